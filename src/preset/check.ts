@@ -75,8 +75,8 @@ function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Pro
 }
 
 /**
- * Returns the path of the setting that a validation issue is about. If the file has a list where a mapping belongs,
- * Valibot treats the list as a mapping and reports a missing key. We drop that key, so that the path ends at the list.
+ * Returns the path of the invalid setting. Special case: the user wrote a list instead of a mapping. Valibot then
+ * reports a missing key inside the list, but we return the path of the list itself.
  */
 function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   const path: readonly v.IssuePathItem[] = issue.path ?? [];
@@ -224,8 +224,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
       replicas === count
         ? 'one port for each node, including the clients'
         : 'one port for each replica and each client';
-    // The list may leave out the clients' ports. A client always sends first, so replicas learn its port from the
-    // datagram.
+    // Clients need no fixed port. A client always sends first, and the replica replies to the port that it sent from.
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }
@@ -234,8 +233,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
 }
 
 /**
- * Checks that the title names every deliberate bug that the preset switches on. The title then warns users that this
- * Paxos is broken.
+ * Checks that the preset's title names each deliberate bug in `quirks`, so that users see that this Paxos is broken.
  */
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
@@ -312,7 +310,7 @@ const valueAtPath = (data: unknown, path: DataPath): unknown =>
 
 type NodeReference = { readonly path: DataPath; readonly id: number | undefined };
 
-/** Every number in a planned fault is checked as a node id, except under these keys. */
+/** The keys of a planned fault whose numbers are not node ids. All other keys with a number name a node. */
 const nonNodeIdKeys: ReadonlySet<string> = new Set<keyof PlannedFault>(['at', 'loss']);
 
 const nodeReferencesIn = (path: DataPath, fault: PlannedFault): readonly NodeReference[] => [

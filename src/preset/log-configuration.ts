@@ -85,8 +85,8 @@ function problemOfQuorums(shape: LogShape): Problem | null {
   return { path, text };
 }
 
-// The clients of a replicated log. Each client has lists of operations, in which `$key`, `$number` and `$client` are
-// replaced by their values.
+// The clients of a replicated log. A client's operations may contain placeholders: `$key` (an entry of `keys`),
+// `$number` (the repetition, from 1) and `$client` (the client's index, from 0).
 
 type ClientShape = LogShape['clients'][number];
 
@@ -122,7 +122,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
 const operationCountOf = ({ lanes = [], keys, times = 1 }: ClientShape): number =>
   lanes.reduce((sum, lane) => sum + lane.length, 0) * (keys?.length ?? 1) * times;
 
-/** Checks that the client sends `end-session` at most once in total, and only as the last operation of a lane. */
+/** Checks that a client sends `end-session` at most once, and only at the end of a list of operations. */
 function sessionEndMistake({ lanes = [], keys, times = 1 }: ClientShape): string | null {
   const ending = lanes.filter((lane) => lane.includes(endSessionCommand));
   if (ending.some((lane) => lane.indexOf(endSessionCommand) < lane.length - 1)) {

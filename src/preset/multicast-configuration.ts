@@ -9,9 +9,7 @@ import { defaultBroadcastSettings } from './shapes/multicast-shape.js';
 import type { Problem } from './shapes/problem.js';
 import type { MulticastShape } from './shapes/shape.js';
 
-/**
- * Stands in for a multicast address that the preset leaves open. The real address is chosen when the cluster starts.
- */
+/** Used if the preset gives no multicast addresses. Real addresses are chosen when the cluster starts. */
 const placeholderGroupAddress = { address: '0.0.0.0', port: 0 };
 
 /** Number of slots between snapshots. It is so high that snapshots are in effect turned off. */

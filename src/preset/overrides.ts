@@ -110,8 +110,7 @@ function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndV
   const isCount = key === 'clients' && rest.length === 0 && typeof value === 'number' && value >= 0 && value <= 1_000;
   if (!isCount || !Number.isInteger(value)) return { path, value };
   const clients = expandClientCounts(data);
-  // `clients=N` is an error if the preset has no client to copy. We leave the error message to the preset's validation,
-  // which rejects the plain number N because `clients` must be a list.
+  // The preset has no client to copy. Leave the number in place: validation will report that `clients` must be a list.
   if (clients.length === 0 && value > 0) return { path, value };
   // `clients=N` repeats the preset's clients until there are N.
   return { path, value: Array.from({ length: value }, (_, index) => clients[index % clients.length]) };

@@ -1,7 +1,6 @@
 /**
- * A notice tells nodes on other hosts how to reach the dashboard of their cluster. It is an authenticated datagram
- * (sealed-socket.ts) with the dashboard's TCP port. Connections to that port use TLS with the cluster's key as the
- * pre-shared key.
+ * A notice is a datagram that tells nodes on other hosts the TCP port of their cluster's dashboard. The cluster's key
+ * authenticates the notice (sealed-socket.ts). It is also the pre-shared key for TLS connections to the dashboard.
  */
 import type { DiscoveryRecord } from './discovery-file.js';
 
@@ -10,8 +9,8 @@ export type DashboardNotice = {
   /** The TCP port of the dashboard. */
   readonly port: number;
   /**
-   * The dashboard's IP address, filled in by the replica that forwards the notice. The dashboard does not know which of
-   * its addresses other hosts can reach, so it sends the notice without an address.
+   * The dashboard's IP address. The dashboard leaves this out, since it cannot tell which of its addresses other hosts
+   * can reach. A replica adds the address when it forwards the notice.
    */
   readonly address?: string;
   readonly startedAtMs: number;
@@ -35,13 +34,13 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
     const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
     return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
   } catch {
-    return null; // Not JSON. Probably a newer version of paxos-tui sent it, in a format that we cannot read.
+    return null; // Not JSON. The notice may come from a newer version of paxos-tui.
   }
 }
 
 /**
- * Converts the dashboard's notice to the record that a local node would read from a discovery file. `controlToken` is
- * empty, since the cluster's shared key protects the connection. `pid` is 0, since a notice has no process id.
+ * Converts a notice to a `DiscoveryRecord`, as if it had been read from a local discovery file. No `controlToken` is
+ * needed, since the cluster's key protects the connection. `pid` is unknown and set to 0.
  */
 export const discoveryRecordOf = ({ port, startedAtMs, clock }: DashboardNotice, address: string): DiscoveryRecord => ({
   url: `wss://${address}:${port}/`,

@@ -16,8 +16,8 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * The hub's monotonic clock (machine-clock.ts). `zeroMs` is the reading of this clock at the start of the cluster. A
-   * process that shares the clock measures its timestamps (`atMs`) from `zeroMs`.
+   * `name` identifies the hub's monotonic clock (machine-clock.ts), and `zeroMs` is its reading when the cluster
+   * started. Processes that read the same clock count their timestamps (`atMs`) from `zeroMs`.
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
@@ -27,8 +27,8 @@ export type DiscoveryRecord = {
    */
   readonly startedAtMs: number;
   /**
-   * For each node id, the highest incarnation (start count) that the node has reported. A node without a disk cannot
-   * remember its incarnation, so after a restart it continues from this number.
+   * The highest incarnation (start count) that each node has reported, by node id. A diskless node looks up its count
+   * here after a restart.
    */
   readonly starts?: { readonly [node: string]: number };
 };
@@ -40,10 +40,11 @@ export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
  * Returns the two folders to search for a discovery file. New files go into the first.
- * - With a valid XDG_RUNTIME_DIR: a folder under that directory, then a temporary folder.
- * - Without one: the temporary folder, then a folder under /run/user/UID, the variable's usual value.
+ * - If XDG_RUNTIME_DIR is valid: a subfolder of $XDG_RUNTIME_DIR, then a subfolder of the temporary directory.
+ * - If not: a subfolder of the temporary directory, then a subfolder of /run/user/UID (the usual XDG_RUNTIME_DIR).
  *
- * We search both folders because processes of one user may disagree on that variable: `su -` and cron do not set it.
+ * We need both because `su -` and cron do not set XDG_RUNTIME_DIR. The writer of a file may have it, and the reader
+ * not.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -149,9 +150,9 @@ export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;
   readonly zeroMs: number;
 } {
-  // The dashboard recorded the start time in `clock`. If this process reads the same clock, that time is exact.
+  // If we read the same monotonic clock as the hub, the hub's start time is exact for us too.
   if (clock !== undefined && clock.name === machineClockName()) return clock;
-  // Otherwise we estimate the start from the wall clock, which is good enough for display. A null name marks this case.
+  // With a different clock, estimate the start time from the wall clock. That is good enough for display.
   return { name: null, zeroMs: machineClockMs() - (Date.now() - startedAtMs) };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Lossless JSON for the messages of hosted programs (external programs that run as nodes). `JSON.parse` rounds integers
- * beyond 2^53, so two different ids could become equal. We therefore parse such an integer into a string with a marker
- * prefix, and write it back as a number.
+ * above 2^53, which could make two different ids equal. So we parse large integers into specially marked strings, and
+ * write those strings back as numbers.
  */
 
 const longIntegerMark = '\\u0001';

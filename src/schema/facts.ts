@@ -9,8 +9,8 @@ import { digestOfText } from '../paxos/encoding/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
 /**
- * Maximum number of slots in one protocol event. To add a slot to an event, we copy the event's whole list of digests.
- * Without a limit, that would take quadratic time.
+ * Maximum number of slots in one protocol event. Adding a slot copies the event's list of digests, so an unlimited list
+ * would take quadratic time.
  */
 const digestsPerEventMax = 64;
 

@@ -1,6 +1,6 @@
 /**
- * The settings of hosted programs, which are nodes that other people wrote. The command line, the checker and the views
- * need these names without loading src/hosted, the code that runs such programs.
+ * The settings for hosted programs (external programs that run as nodes). They are kept apart from src/hosted, so that
+ * the command line, the checker and the views need not load that code.
  */
 import type { HostedLayout } from '../paxos/configuration.js';
 
@@ -30,25 +30,22 @@ export const consistencyModels = [
 ] as const;
 export type ConsistencyModel = (typeof consistencyModels)[number];
 
-/** A `HostedLayout` with the exact types of its names. */
+/** A `HostedLayout` whose `workload` and `consistencyModel` are unions of the valid names instead of `string`. */
 export type HostedSettings = HostedLayout & {
   /** The name 'protocol' is for simulations of a user-written protocol (src/sim/protocol), which have no clients. */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly consistencyModel?: ConsistencyModel;
 };
 
-/**
- * Casts a layout to `HostedSettings`, where the workload and the consistency model are known names instead of any
- * string. The cast is safe because both names were validated when the options or the recording were parsed.
- */
+/** This cast is safe: the workload and the consistency model were validated when they were parsed. */
 export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout as HostedSettings;
 
-/** Sizes for the workload `kafka` and for workloads with transactions. */
+/** Limits for the `kafka` workload and for the workloads that run transactions. */
 export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */
   readonly keyCount: number;
   readonly operationsPerTransactionMax: number;
-  /** After this many writes, a key is retired and a fresh key takes its place. */
+  /** After this many writes to a key, clients stop using it and switch to a new key. */
   readonly writesPerKeyMax: number;
 };
 

@@ -55,8 +55,8 @@ export type PlayMessage = {
   readonly dropCommand: string;
   readonly duplicateCommand: string;
   /**
-   * The command that delivers all in-flight messages of this type to this receiver. For a held message, the command
-   * delivers just that message.
+   * The command that delivers all in-flight messages of this type to this receiver. If `isHeld` is true, it delivers
+   * only this message.
    */
   readonly deliverSameTypeCommand: string;
   /**
@@ -118,9 +118,8 @@ export type PlayState = {
    */
   readonly verdict: {
     /**
-     * 'withheld' hides the verdict while a student plays a deliberately broken version of Paxos. The checker would
-     * report the violation before the student can see any harm. The verdict appears once two values are chosen or the
-     * scenario ends.
+     * 'withheld': the verdict is hidden while a student plays a deliberately broken Paxos. Showing it would reveal the
+     * violation before any harm is visible. It appears once two values are chosen or the scenario ends.
      */
     readonly state: 'holds' | 'violated' | 'unknown' | 'withheld';
     readonly property: string;

@@ -12,9 +12,8 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long a write took to become visible at all nodes. The time begins when the write is acknowledged. It ends at
-   * the start of the last read that still missed the write, and is 0 if no later read missed it. The field is null if
-   * no write was seen to reach all nodes.
+   * How long stale reads lasted: the time from a write's acknowledgement to the start of the last read that missed the
+   * write. It is 0 for a write that no later read missed. Null if no write was seen to reach all nodes.
    */
   shownByAll: v.nullable(timeDistribution),
 });

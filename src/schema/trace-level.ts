@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * Something that a node reports besides its steps: an injected network fault, a refused datagram, a disk sync, or a
- * dump of its state. A node dumps its state, in the form of a `StepRecord`, when a dashboard attaches.
+ * What a node reports besides its steps: an injected network fault, a refused datagram or a disk sync. The `StepRecord`
+ * here is a dump of the node's state, sent when a dashboard attaches.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -47,9 +47,9 @@ export const activityCountsIntervalMs = 250;
 const batchedEventsMax = 256;
 
 /**
- * Creates a reducer, which passes on only as much of a node's reports as the trace level requires. It buffers protocol
- * events for up to `batchDelayMs`, to emit several in one report. Call `tick` at that interval. Buffered events are
- * lost if the process is killed.
+ * Creates a filter for a node's reports, which passes on only what the trace level needs. Protocol events are buffered
+ * for up to `batchDelayMs` and sent in batches, so a killed process loses the latest ones. Call `tick` every
+ * `batchDelayMs`.
  */
 export function createTraceReducer(
   { level, self, batchDelayMs }: { readonly level: TraceLevel; readonly self: NodeId; readonly batchDelayMs: number },
@@ -192,10 +192,7 @@ export type LatencyCounter = {
 
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
-  /**
-   * The current streak of operations with equal latency: `count` operations took `us` microseconds each. We add a
-   * streak to `counts` all at once, which saves many map updates.
-   */
+  /** Run-length encoding, to save updates of `counts`: the last `count` operations each took `us` microseconds. */
   const row = { us: 0, count: 0 };
   const count = (): void => {
     if (row.count === 0) return;

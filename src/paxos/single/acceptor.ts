@@ -59,7 +59,7 @@ function handlePrepare(acceptor: Acceptor, from: NodeId, decree: Decree, ballot:
   const order = memory.promised === null ? 1 : ballotComparator(ballot, memory.promised);
   if (order < 0 && !bugs.has('promises-any-ballot')) return sendRejection(from, decree, ballot, memory);
   const promise = send([from], { type: 'promise', decree, ballot, accepted: proposalForPromise(bugs, memory) });
-  if (order === 0) return [promise]; // The proposer resent its prepare because the promise was lost.
+  if (order === 0) return [promise]; // A repeated prepare: send the same promise again.
   memory.promised = ballot;
   if (bugs.has('forgets-promise')) return [promise];
   return [persist({ type: 'promised', decree, ballot }), promise];
@@ -89,7 +89,7 @@ function handleAccept(acceptor: Acceptor, from: NodeId, decree: Decree, proposal
   }
   const { accepted } = memory;
   if (accepted !== null && ballotComparator(accepted.ballot, ballot) === 0) {
-    if (accepted.value === proposal.value) return [vote]; // The proposer resent its accept because the vote was lost.
+    if (accepted.value === proposal.value) return [vote]; // A repeated accept: send the same vote again.
     const reason = `accept ${formatBallot(ballot)} with a second value in one ballot`;
     return [{ type: 'ignored', from, reason }];
   }

@@ -29,10 +29,9 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Submits `client.task.value` after `afterMs`. Called when the leader election ends or a new decree is opened.
+ * Submits the client's value after `afterMs`. Called when the leader election ends or a new decree is opened.
  *
- * `asks` says whether the client should also poll for the decision. Pass false if a learner on the same node already
- * polls for it.
+ * If `asks` is true, the client also polls for the decision. Pass false if this node has a learner, which polls anyway.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

@@ -95,9 +95,8 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // We also ask the proposers and the other learners for the decision, because asking the acceptors is not always
-    // enough. Suppose that two of three acceptors chose a value, and one of the two then lost its disk. The acceptors
-    // can now report only one vote, and we need two to learn the value.
+    // Ask the proposers and the other learners too, since the acceptors may no longer show a quorum. Example: two of
+    // three acceptors vote for a value, so it is chosen. Then one of the two loses its disk, and only one vote is left.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -124,8 +123,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // If this vote is not for the winning ballot, the proposer that asked for the vote may still be trying. Send that
-    // proposer the decision, so that it can stop.
+    // A vote for a different ballot suggests that its proposer has missed the decision. Tell that proposer, so that it
+    // stops retrying.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];
@@ -144,8 +143,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. A proposer sends its decision only to the learners, so we pass it on to all
- * proposers, clients and other learners. We do not pass on a decision from a learner, which has done that already.
+ * Learns a decision from another node. If the sender is not a learner, we forward the decision to all proposers,
+ * clients and other learners. This is needed because a proposer informs only the learners.
  */
 function handleDecision(
   learner: Learner,

@@ -54,8 +54,8 @@ import { activeDecreesMax } from './timing.js';
 export type SingleDecreeNode = ReturnType<typeof createNode>;
 
 /**
- * Creates and steps a node whose state the caller holds. The model checker needs this form, because it keeps many
- * states of the same node.
+ * The protocol as functions that take a node's state as an argument. The model checker uses them to keep many states of
+ * one node.
  */
 export type SingleDecreeFunctions = {
   create(options: MachineOptions): SingleDecreeNode;
@@ -136,8 +136,8 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // A token shows that its candidate thinks the election is still running. If the election is over, we send that
-      // candidate the result.
+      // The token's candidate thinks that the election is still running. If we already know the result, send it to the
+      // candidate.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -171,9 +171,9 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * These two functions ignore the messages and timers of the other protocols. Call them in the `default` branch of a
- * `switch`. If the `switch` forgets a single-decree `case`, that type reaches the call, and the compiler rejects it as
- * an argument.
+ * `ignoreForeignMessage` and `ignoreForeignTimer` drop inputs that belong to a replicated log or an atomic broadcast.
+ * Call them in the `default` branch of a `switch`. They accept no single-decree type, so a forgotten `case` fails to
+ * compile.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -275,10 +275,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree, one that is not among the latest `activeDecreesMax`. An old decree must not cause
- * traffic forever.
- * - A proposer's timer runs if a node has recently asked for the decision. Otherwise we save the timer until one asks.
- * - Every other timer is dropped.
+ * Handles a timer of an old decree (older than the latest `activeDecreesMax`). Old decrees must not cause traffic
+ * forever, so we drop their timers. The exception is a proposer's retry timer, which goes to `postponeProposerTimer`.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';
@@ -310,7 +308,7 @@ function announceIfElected(node: SingleDecreeNode, effects: Effect[]): Effect[] 
   return [...effects, ...startDecreeAfterElection(node, announceRoles(node.announcement, elected.election))];
 }
 
-/** Starts work on the current decree if `effects` show that the ring election has just ended for this node. */
+/** If `effects` include 'started' (this node has learned the election result), begins work on the current decree. */
 function startDecreeAfterElection(node: SingleDecreeNode, effects: Effect[]): Effect[] {
   if (!effects.some((effect) => effect.type === 'started')) return effects;
   return [
@@ -338,8 +336,8 @@ function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
   return effects;
 }
 
-// Nodes with several roles. Each role handles a message separately. These functions then remove duplicate effects, and
-// share decisions between the roles.
+// Nodes with several roles, such as proposer and learner. Each role handles a message on its own. The functions below
+// then remove duplicate effects, and pass decisions from one role to the others.
 
 type LocalRoles = { readonly proposer: Proposer | null; readonly client: Client | null };
 

@@ -27,9 +27,7 @@ type ProposerState = {
   highestRound: number;
   /** The first value that a client asked for. It is proposed only if phase 1 finds no accepted value. */
   ownValue: string | null;
-  /**
-   * Number of ballots that this proposer has started only to find out whether a value was chosen (see `handleQuery`).
-   */
+  /** Number of ballots that we started in response to a query, to find out whether a value was chosen. */
   queryBallotCount: number;
   /** The number of queries for the decision from each node. `handleQuery` resets the counts when it starts a ballot. */
   readonly queriesByNode: Map<NodeId, number>;
@@ -44,14 +42,13 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * Once this decree is no longer among the latest `activeDecreesMax`, the proposer stops retrying it. Retry timers
-   * that expire are saved here instead. They run when a node next asks for the decree's decision.
+   * Retry timers that expired but did not run, because the decree is old (see `activeDecreesMax`). They run when a node
+   * asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * How many more retry timers may run for this decree once it is no longer among the latest `activeDecreesMax`. At 0,
-   * further timers wait in `postponedTimers`. A query or request for the decree resets the count to
-   * `timersAfterQueryMax`.
+   * Retries left for an old decree (see `activeDecreesMax`). Each query or request resets this to
+   * `timersAfterQueryMax`. At 0, retry timers wait in `postponedTimers`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -151,8 +148,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Handles a timer of an old decree (see `activeDecreesMax`). If a node has recently asked about the decree, the timer
- * runs normally. Otherwise it is saved in `postponedTimers`.
+ * Handles a retry timer of an old decree (see `activeDecreesMax`). Runs the timer if the decree has retries left. If
+ * not, saves the timer until a node asks for the decision.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -186,8 +183,8 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
-  // Another proposer may still be working on the decree. So we start the ballot only when the same node has sent
-  // several queries (see `queriesBeforeBallot`).
+  // Do not start a ballot at the first query: it could preempt another proposer that is about to finish. Wait until one
+  // node has asked several times (see `queriesBeforeBallot`).
   const questions = (proposing.queriesByNode.get(from) ?? 0) + 1;
   proposing.queriesByNode.set(from, questions);
   // After a restart, the first query starts a ballot at once.
@@ -309,8 +306,8 @@ function recomputeProposal(
 }
 
 /**
- * Counts the acceptors that have voted in the current ballot. Counting continues while the proposer backs off, because
- * a late vote may complete the quorum.
+ * Counts an acceptor's vote for our current ballot. A vote counts even after another acceptor has rejected the ballot,
+ * since it may still complete the quorum.
  */
 function handleAccepted(
   proposer: Proposer,

@@ -1,11 +1,11 @@
 /**
  * The ring election of Chang and Roberts (1979). Each candidate sends a token with its id around the ring. A node drops
- * tokens with a lower id than its own, and a candidate whose token returns has won.
+ * tokens from candidates with a lower id. A candidate wins when its own token comes back.
  *
- * To tolerate crashes, a node resends each token until the next node acknowledges it, and skips a node that stays
- * silent. An election without a winner is repeated with a higher election number.
+ * To tolerate crashes, a node resends each token until the next node acknowledges it. A node that never answers is
+ * skipped. If nobody wins, a new election starts with a higher number.
  *
- * No rule of Paxos depends on the election. The winner only announces the roles, which the cluster layout fixes anyway.
+ * Paxos does not rely on this election. The winner only announces the roles, which are fixed in the configuration.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';
@@ -128,20 +128,19 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // We become a candidate even if the token's candidate has a higher id than ours. Suppose that this candidate can send
-  // messages but cannot receive any. It then never gets its token back, and only another candidate can win.
+  // Run as a candidate, even against a higher id. The higher candidate might be able to send but not to receive. It
+  // would never get its token back, and without a rival nobody would win.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
-  // A token normally goes round once and stops at its candidate. But nodes skip a neighbour that does not acknowledge,
-  // so the token of an unreachable candidate would circle forever. We drop it after two laps.
+  // Drop a token after two laps. Normally it stops at its candidate after one lap. But the ring skips a candidate that
+  // has crashed, so its token would circle forever.
   if (token.hops >= 2 * ring.nodes.length) return effects;
   return [...effects, ...sendTokenToNext(ring, { ...token, hops: token.hops + 1 })];
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // Our own token has returned. If we are idle, we do not remember sending a token in this election. The token then
-  // dates from before a restart, and does not count.
+  // Our own token has returned. If we are 'idle', we sent it before a restart, so it does not count.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -178,9 +177,10 @@ function joinElection(ring: RingElection, election: number): void {
   ring.unacknowledgedTokens.clear();
 }
 
-// Announcing the roles. The election's winner first tells each node its role. Then it broadcasts START, the message
-// that ends the election. Both messages are resent a few times if unacknowledged, and a node that missed START can ask
-// for it. Both list the roles of all nodes, and a receiver ignores a list that contradicts its own cluster layout.
+// Announcing the roles. The election's winner sends two messages, and resends each a few times until acknowledged:
+// 1. `role` tells each node its role.
+// 2. `start` ends the election. A node that misses `start` can ask for it.
+// Each message lists the roles of all nodes. A node ignores a list that contradicts its own configuration.
 
 type AnnouncementMessage = Exclude<ElectionMessage, { type: 'token' | 'token-ack' }>;
 
@@ -261,9 +261,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // We have reached the limit of resends, so we stop waiting for acknowledgements. If we were announcing the roles, we
-  // go on to announce the election result. If we were announcing the result, we are done: a node that has missed the
-  // result will ask for it.
+  // Stop resending. After `role`, move on to `start`. After `start`, we are done: a node that missed it will ask.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

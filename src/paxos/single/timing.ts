@@ -36,26 +36,25 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * After one node has asked this many times for a decision, an idle proposer runs a ballot to find out whether a value
- * was chosen. The threshold then doubles: the second ballot takes 8 queries, and the third takes 16.
+ * An idle proposer waits for this many queries from one node. Then it runs a ballot to find out whether a value was
+ * chosen. It waits for 8 queries before a second ballot, and for 16 before a third.
  */
 export const queriesBeforeBallot = 4;
 /**
- * The most queries that an idle proposer waits for before it runs a ballot (see `queriesBeforeBallot`). A node that
- * lacks the decision asks at least every 3 seconds (`learnQuery`), so 16 queries take less than a minute if none is
- * lost.
+ * `queriesBeforeBallot` doubles up to this limit. A node repeats its query at least every 3 seconds (`learnQuery`), so
+ * without message loss the wait stays under a minute.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */
 export const requestSendsMax = 2;
 
 /**
- * The number of latest decrees that are "active". Nodes resend messages only for active decrees, so that undecided
- * decrees do not cause traffic forever. A proposer retries an inactive decree only when a node asks for its decision.
+ * How many of the latest decrees are "active". Nodes stop resending messages for older decrees, so that an undecided
+ * one does not cause traffic forever. A proposer still retries an older decree when a node asks for its decision.
  */
 export const activeDecreesMax = 8;
 /**
- * A proposer stops retrying a decree that is no longer among the latest `activeDecreesMax`. A query or request for that
- * decree allows this many further retries. That is enough to resend some lost messages and to start one higher ballot.
+ * Number of retries that a proposer makes for an old decree (see `activeDecreesMax`) after a query or request. This is
+ * enough to resend a few lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

@@ -99,7 +99,7 @@ function replicaLineMistake(
     return `this line has ${here}, but line ${first.lineNumber} has ${there}. Give an id on every line, or on no line`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
-    // Remote hosts are not allowed here. If the file lists several, we report only the first.
+    // Report only the first remote host in the file.
     return before.every(isLocalReplica) ? `${remoteHostAdvice}, not "${host}"` : null;
   }
   if (host === '0.0.0.0')

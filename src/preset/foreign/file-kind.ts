@@ -24,10 +24,7 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/**
- * Checks the file that a user passed when starting a single node by hand. Returns an error message if the file is of a
- * different kind than `wanted`, otherwise null.
- */
+/** Checks that the file for a manually started node is of the `wanted` kind. Returns an error message or null. */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;
@@ -118,8 +115,8 @@ function unsupportedProgramReason(file: string, text: string): string | null {
 }
 
 /**
- * Recognises the shell scripts of a university course on atomic broadcast (docs/multicast.md). These scripts cannot be
- * loaded as presets, so this returns advice on how to run them. Returns null for other files.
+ * If the file is a shell script from the university course in docs/multicast.md, returns advice on how to run it. We
+ * cannot load these scripts as presets. Returns null for other files.
  */
 function unsupportedCourseScriptReason(file: string, text: string): string | null {
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;

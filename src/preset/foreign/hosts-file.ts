@@ -75,7 +75,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const nodes = processes.filter(({ isClient }) => !isClient).length;
   const seats = proposers + acceptors + learners;
   if (nodes === seats) return null;
-  // The error points at the first surplus node, or at the last node if the file lists too few.
+  // If the file lists too many nodes, report the line of the first extra one. If too few, report the last node's line.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,
@@ -89,8 +89,8 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
   roleNames.find((role) => role === word.toUpperCase()) ?? null;
 
 /**
- * Stores the count from a line such as "acceptors 3". Returns the mistake in the line, or null. An invalid count is
- * stored too, to avoid a second error that says the "acceptors" line is missing.
+ * Parses a line such as "acceptors 3" into `counts`. Returns an error text or null. Even an invalid count is stored, or
+ * the user would also be told that the line is missing.
  */
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;

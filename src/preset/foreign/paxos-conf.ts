@@ -49,8 +49,8 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const [word = ''] = line.words;
     if (word === '') continue;
     const { lineNumber } = line;
-    // We accept `Clients` or `client` for `clients`, unless another line has the exact spelling. In that case, the
-    // misspelled line counts as an unknown setting.
+    // `Clients` and `client` also mean `clients`. But if the file has a real `clients` line too, they are ignored as
+    // unknown settings.
     const loose = groupNames.find((name) => [name, name.slice(0, -1)].includes(word.toLowerCase()));
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);

@@ -221,7 +221,7 @@ class ScriptInterpreter {
 
   #runStep({ command, line }: CommandStep): void {
     this.#commandCount++;
-    if (command.precedingOperator === '||') return; // Assume that commands succeed, so the one after `||` never runs.
+    if (command.precedingOperator === '||') return; // In `a || b`, assume that `a` succeeds and skip `b`.
     const words = command.words.map((word) => expandWord(word, this.#variables));
     if (words.some((word) => word.length > wordLengthMax)) {
       this.#addMistake(line.lineNumber, `a word in this line is longer than the limit of ${wordLengthMax} characters`);
@@ -276,11 +276,11 @@ class ScriptInterpreter {
   }
 
   /**
-   * Updates our copy of hosts.txt if a shell command writes to that file.
+   * If the command writes to hosts.txt, updates `hostsLines` to match.
    *
-   * Returns false if we cannot tell what hosts.txt will contain. That happens in two cases:
-   * - The command writes a variable to hosts.txt, and we do not know the variable's value.
-   * - The command writes host addresses to another file, which the script might later use as hosts.txt.
+   * Returns false if the command makes the content of hosts.txt unpredictable:
+   * - It writes an unknown value to hosts.txt.
+   * - It writes lines such as "localhost 10000 con" to another file, which the script might later rename to hosts.txt.
    */
   #writeHostsLines(
     printed: readonly string[],

@@ -69,9 +69,7 @@ export const udpTransportFieldShapes = {
   ),
 };
 
-/**
- * The schemas of the general settings of a run, such as `storage`. In a preset file, they come just before `expect`.
- */
+/** The schemas of general settings, such as `storage` and `pace`. Preset files list these keys just before `expect`. */
 export const runSettingFieldShapes = (naming: NodeNaming) => ({
   storage: v.optional(
     describe(

@@ -45,8 +45,8 @@ const operationShape = (() => {
 })();
 
 /**
- * The schema of the `app` key. The value `custom` stands for the user's own state machine. A preset cannot load that
- * code, so `custom` is valid only after --app or the calling program has registered a state machine.
+ * The schema of the `app` key. `custom` means the user's own state machine. It is valid only if one has been
+ * registered, by --app or by the calling program. A preset cannot load code itself.
  */
 const appShape = v.lazy((input) =>
   input === 'custom' && customApp() !== null ? v.literal('custom') : oneOfShape(appNames),

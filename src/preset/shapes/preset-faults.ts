@@ -49,8 +49,8 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
     v.transform(parse),
     shape,
   );
-  // Validate only against the form that the user wrote (string or mapping), so that the error message fits that form.
-  // The JSON Schema generator passes no input, and gets a union of both forms.
+  // Pick the string schema or the mapping schema to match the input, which gives clearer errors than a union. The JSON
+  // Schema generator has no input, so it gets the union.
   const either = v.lazy((input) =>
     input === undefined ? v.union([text, shape]) : typeof input === 'string' ? text : shape,
   );
@@ -147,7 +147,10 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
   });
 
-/** The schema for a crash. "a3 before-persist accept 2" crashes a3 before it persists the second accept. */
+/**
+ * The schema of a planned crash. Example: "a3 before-persist accept 2" means that node a3 crashes on its second accept
+ * message, just before it writes to disk.
+ */
 export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
@@ -191,7 +194,7 @@ export const partitionGroupsOf = (partition: readonly (readonly number[])[] | un
 
 export const omitCrashNode = ({ point, on, nth }: Crash): Crash => ({ point, on, nth });
 
-// A preset file names a node by its number or by its label, such as a2. An atomic broadcast uses only labels.
+// How presets name nodes: by id, such as 4, or by label, such as a2. Presets of an atomic broadcast use labels.
 
 /** Maximum number of nodes in each role. Clients count as a role. */
 export const nodesPerRoleMax = 64;

@@ -1,9 +1,8 @@
 /**
- * Schemas ("shapes") of the simple values in a preset: durations, ratios, ids, client values. Each value is checked,
- * and then converted to a number or text.
+ * Schemas ("shapes") that validate and convert the simple values in a preset: durations, ratios, ids, client values.
  *
- * The parameter `about` is the help text that an editor shows. Put it before the conversion in `v.pipe(...)`, since the
- * JSON Schema generator stops reading at the conversion.
+ * `about` is the help text that an editor shows. In `v.pipe(...)`, it must come before any `v.transform`. The JSON
+ * Schema generator ignores everything after a transform.
  */
 import * as v from 'valibot';
 import { paces } from '../../faults/pace.js';

@@ -77,8 +77,8 @@ export type Diagram = {
 };
 
 /**
- * Maximum number of cluster-wide changes ("turning points", such as a chosen value or a new leader) to buffer.
- * `diagramOf` reads the buffer after every event, so it only has to hold the changes of one event.
+ * Size of the buffer for cluster-wide changes, such as a chosen value or a new leader. It only needs to hold the
+ * changes caused by one event, since `diagramOf` reads it after each event.
  */
 const turningPointsPerEventMax = 100;
 
@@ -124,8 +124,8 @@ class DiagramBuilder {
   readonly #moments: Moment[] = [];
   readonly #arrows: Arrow[] = [];
   /**
-   * Messages that have not arrived yet, by message key. `sent` is the index of the sending step in `#moments`, or null
-   * if the message was sent before the diagram's time range.
+   * Messages in flight, by message key. `sent` is the index in `#moments` where the message was sent, or null if it was
+   * sent before the time window.
    */
   readonly #inFlight = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
   /** Messages that arrived or were lost. They are kept in case a duplicate arrives later. */
@@ -153,10 +153,7 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /**
-   * Adds a node's event to the diagram. The texts in `rules` describe what the event means for the whole cluster, for
-   * example that a value is now chosen.
-   */
+  /** Adds a node's event to the diagram. `rules` are notes about the whole cluster, such as that a value is chosen. */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -183,7 +180,7 @@ class DiagramBuilder {
     const isShown = isInWindow(this.selection, atMs);
     const moment = isShown && (marks.length > 0 || sends.length > 0 || isArrivalShown) ? this.#moments.length : null;
     if (moment !== null) this.#moments.push({ node, atMs, marks, clusterNotes });
-    // A received heartbeat is drawn only if its step puts a mark on the lifeline, such as a decision.
+    // Draw the arrow of a heartbeat only if the receiver did something visible, such as learn a decision.
     const isNews = isArrivalShown && (marks.length > 0 || !isHeartbeat(input.message));
     if (isArrivalShown) this.#addArrival(node, cause, input.message, isNews ? moment : null);
     for (const copy of sends) this.#inFlight.set(messageKeyText(copy.key), { ...copy, from: node, sent: moment });
@@ -195,7 +192,7 @@ class DiagramBuilder {
     const known = open ?? this.#ended.get(key);
     if (open !== undefined) this.#ended.set(key, open);
     this.#inFlight.delete(key);
-    // A step gets no arrow if the diagram leaves it out: it is outside the time range, or a heartbeat without effect.
+    // No arrow is drawn for an arrival outside the time window, or for a heartbeat that changed nothing.
     if (moment === null) return;
     this.#arrows.push({
       from: cause.from,
@@ -214,7 +211,7 @@ class DiagramBuilder {
     const open = this.#inFlight.get(messageKeyText(key));
     if (open === undefined) return; // The sender is not in the diagram, or its record is missing.
     this.#inFlight.delete(messageKeyText(key));
-    this.#ended.set(messageKeyText(key), open); // The message is kept, since another copy may still arrive.
+    this.#ended.set(messageKeyText(key), open); // Remember the message, in case a duplicate arrives.
     if (!isInWindow(this.selection, atMs)) return;
     this.#moments.push({ node, atMs, marks: [], clusterNotes: [] });
     const { from, message, sent: sentMomentIndex, hasManyReceivers } = open;
@@ -246,12 +243,12 @@ function withoutEmptyMoments(
   };
 }
 
-// Sorts the steps in causal order, so that no arrow points upward. Timestamps are not enough, since the clocks of two
-// processes differ slightly, which can make a message seem to arrive before it was sent.
+// Sorts the steps in causal order, so that no arrow points upward. Timestamps alone are not enough: with clock skew, a
+// message can seem to arrive before it was sent.
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 
-/** A message is drawn as arriving at least this long after it was sent: one unit of the trace's clock. */
+/** Minimum time between a send and its arrival in a diagram. One microsecond is the resolution of timestamps. */
 const receiptDelayMinMs = 0.001;
 
 function nodeEventsOf(records: readonly TraceRecord[]): readonly NodeEvent[] {
@@ -274,7 +271,7 @@ function nodeEventsOf(records: readonly TraceRecord[]): readonly NodeEvent[] {
       }
       happenings.push({ node: record.node, atMs, record });
     },
-    onGap: () => {}, // A gap in the records does not matter for a diagram.
+    onGap: () => {}, // A diagram can be drawn even if some records are missing.
     onMissingCause: () => {},
   });
   for (const record of records) {
@@ -301,17 +298,17 @@ export type DiagramSelection = {
 export const isInWindow = ({ fromMs, toMs }: DiagramSelection, atMs: number): boolean => atMs >= fromMs && atMs <= toMs;
 export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean => nodes === null || nodes.has(node);
 
-// Collects the records that are needed to draw a time window. Records from long before the window are dropped to save
-// memory. Those with a lasting effect, such as a change of leader, are kept (see `hasLastingEffect`).
+// Collects the records for drawing a time window. To save memory, we drop most records from long before the window. We
+// keep the ones that still matter, such as a change of leader (see `hasLastingEffect`).
 
 /**
- * Initial limit on the records in memory. At the limit, we drop old records from before the diagram's time range. If
- * that frees too little, the limit is raised.
+ * When this many records are in memory, we drop old ones from before the time window. If that frees too little, the
+ * limit grows.
  */
 const keptRecordsMax = 40_000;
 /**
- * Share of `keptRecordsMax` that is reserved for records just before the time window. These records show which messages
- * are in flight when the window starts.
+ * When we drop old records, we keep the last ones before the time window: this fraction of `keptRecordsMax`. They show
+ * which messages are in flight when the window starts.
  */
 const recordsBeforeWindowRatio = 0.25;
 /** Maximum time by which a record may be out of order in the recording, since workers send records in batches. */
@@ -323,7 +320,7 @@ export class TimeWindowRecords {
   isIncomplete = false;
   readonly #lookBackLength: number;
 
-  /** `isEnough` returns true if the records so far fill the diagram, so that reading can stop. */
+  /** `isEnough` tells whether the given records already fill a diagram. If so, we stop reading. */
   constructor(
     private readonly window: Pick<DiagramSelection, 'fromMs' | 'toMs'>,
     private readonly isEnough: (records: readonly TraceRecord[]) => boolean,
@@ -349,9 +346,8 @@ export class TimeWindowRecords {
     const recent = (begin < 0 ? this.keptRecords.length : begin) - this.#lookBackLength;
     if (recent <= 0) return;
     const gone = this.keptRecords.slice(0, recent);
-    // Keep the newest of each node's old records. The diagram needs it to sort the records by cause and effect. For
-    // example, B receives a message that A sent in step 5, and we drop step 5. The sort holds back B's record until it
-    // has seen step 5 or a later record of A. If we kept no such record, the sort would wait forever.
+    // Keep the newest old record of each node, or the causal sort would get stuck. Example: we drop step 5 of node A,
+    // which sent a message to B. The sort then delays B's step until it sees a record of A from step 5 or later.
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];

@@ -45,8 +45,8 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
 }
 
 /**
- * On each lifeline that several nodes share, merges nearly simultaneous events. `newIndexes[i]` is the index that
- * `moments[i]` has after the merge.
+ * Merges events that are on the same shared lifeline and at nearly the same time. In the result, `newIndexes` maps each
+ * old index in `moments` to its new index.
  */
 function mergeMoments(
   { moments, arrows }: Diagram,

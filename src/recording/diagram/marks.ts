@@ -63,8 +63,8 @@ function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
 }
 
 /**
- * Returns a function that turns an event into a mark, a short text on the node's lifeline. `isLog` selects the
- * wording: a slot of a replicated log holds a batch of commands, while a single decree holds one value.
+ * Returns a function that turns an event into a short text for the node's lifeline. With `isLog`, the texts speak of
+ * slots and batches of commands instead of single values.
  */
 const paxosMark =
   (isLog: boolean): MarkOfEvent =>

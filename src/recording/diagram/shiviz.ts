@@ -1,10 +1,9 @@
 /**
- * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
- * The second line, the delimiter between executions, is empty because the log has only one execution.
+ * Formats a recording as a log for ShiViz. Line 1 is the regular expression that ShiViz uses to parse the log. Line 2
+ * is the delimiter between executions. It is empty, since we have only one execution.
  *
- * We compute vector clocks from the sends and receipts of all steps, even of steps that the output omits. For example,
- * A sends a message to B, and B reacts by sending one to C. If B's step is omitted, ShiViz still sees that A's event
- * came before C's.
+ * Steps that we leave out of the log still update the vector clocks. So if A causes B and B causes C, ShiViz orders A
+ * before C even if B is left out.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';

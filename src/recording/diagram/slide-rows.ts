@@ -32,10 +32,10 @@ type Sent = Pick<Arrow, 'from' | 'to' | 'message'> & { readonly sender?: StepRec
 const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', unseen: ' (in flight)' } as const;
 
 /**
- * Returns the rows of a slide. Records before index `after` belong to earlier slides and get no rows.
+ * Returns the rows of a slide. Records before index `after` were shown on earlier slides.
  *
- * A message appears at the point where it arrives or is lost. A message still in flight appears at the bottom, if it is
- * a client's request or was sent in the last step.
+ * A message gets its row when it arrives or is lost. Messages still in flight go at the bottom, but only client
+ * requests and the messages of the last step.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -58,10 +58,11 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
     const [words, phase] = [labelOf(message, ballotText), messagePhase(message.type)];
     const key = `${deliveryOutcome === 'lost'} ${from} ${to} ${words}`;
     const isSurplus = rows.some((row) => hasBox(row, to) && row.arrows[0]?.label.startsWith(words) === true);
-    // Routine messages include heartbeats, resends, and replies that arrive after a quorum is complete.
+    // Examples of routine messages: heartbeats, decisions, resends, and replies that arrive after the quorum is
+    // complete.
     const isRoutine = phase === 'other' || phase === 'decision' || isSurplus || shown.has(key);
     const isOfLast = (sender === last && sender?.input.type !== 'boot') || causesOfLast.includes(copy);
-    // We show a routine message only if it had an effect, led to the last step, or was sent by the last step.
+    // Hide a routine message, unless it had an effect or is a cause or result of the slide's last step.
     if (from === to || (isRoutine && !hasEffect && !isOfLast)) return null;
     shown.add(key);
     const isLate = event <= after && deliveryOutcome === 'delivered';
@@ -115,8 +116,8 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
 }
 
 /**
- * Puts the arrow in the last row with the same label, provided that each node's events stay in order. Otherwise starts
- * a new row.
+ * Adds the arrow to the latest row that has the same label. Starts a new row if there is no such row, or if sharing it
+ * would show a node's events out of order.
  */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);

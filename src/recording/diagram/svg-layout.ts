@@ -32,7 +32,7 @@ export const diagramSizes = {
 } as const;
 
 const rowHeightMin = 36;
-/** Events that are further apart in time than this get different rows. */
+/** Events can share a row only if they are at most this far apart in time. */
 const rowMergeWindowMs = 5;
 /** Extra space between two rows: `gap` is added if at least `ms` have passed between them. */
 const rowGapsByWait = [

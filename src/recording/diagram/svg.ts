@@ -113,10 +113,7 @@ function nodeNameElements({ label, roles }: Lifeline, x: number, y: number): str
   ].join('');
 }
 
-/**
- * Returns the parts of the lifeline during which the node had no process: from each exit to the next start, or to the
- * bottom.
- */
+/** Returns the vertical ranges in which the node is down: from each exit to the restart, or to the bottom. */
 function downtimeSpans(node: NodeId, { moments }: Diagram, layout: SvgLayout) {
   const spans: { from: number; to: number }[] = [];
   let from: number | null = null;
@@ -163,10 +160,7 @@ type Point = { readonly x: number; readonly y: number };
 type Line = { readonly start: Point; readonly end: Point };
 
 const labelCharactersMax = 34;
-/**
- * Vertical distance between the end of an arrow and the middle of a box. Arrows arrive above the middle and leave below
- * it.
- */
+/** Arrows arrive this many pixels above the middle of a box, and leave this many pixels below the middle. */
 const arrowEndOffset = 3;
 /** The arrow of a lost message covers this fraction of the way from sender to receiver. */
 const lostArrowLengthRatio = 0.8;
@@ -187,8 +181,8 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
   const direction = Math.sign(layout.nodeX(to) - layout.nodeX(from));
   const startX = layout.nodeX(from) + direction * halfBoxWidth(diagram, sentMomentIndex);
   const endX = layout.nodeX(to) - direction * halfBoxWidth(diagram, endMomentIndex);
-  // One end of an arrow may have no row, for example if the send or the arrival is outside the time window. We then put
-  // that end about one row above or below the other end.
+  // If the send or the arrival is outside the time window, that end of the arrow has no row. We draw it about one row
+  // away from the visible end.
   const startY =
     sentMomentIndex === null
       ? Math.max(diagramSizes.top - 12, layout.momentY(endMomentIndex ?? 0) - 44)
@@ -252,8 +246,8 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
       class: 'label',
       fill: colour,
       x: isAnchoredLeft ? offset : -offset,
-      // A node's step is drawn as a box. Arrows arrive just above the middle of the box and leave just below it. To
-      // keep their labels apart, we put the label above an arriving arrow and below a leaving one.
+      // A label near the receiver goes above its arrow, and a label near the sender goes below. This avoids overlaps
+      // where one arrow arrives at a node and another leaves.
       y: isAtEnd ? -5 : 14,
       'text-anchor': isAnchoredLeft ? 'start' : 'end',
       transform: `translate(${place.x.toFixed(1)} ${place.y.toFixed(1)}) rotate(${degrees.toFixed(1)})`,

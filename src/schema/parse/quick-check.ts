@@ -1,9 +1,9 @@
 /**
- * Compiles Valibot schemas into fast checks. Valibot copies every value that it validates, whereas a fast check only
- * reads the value.
- *
- * True means that Valibot would accept the value and return it unchanged. False means "unknown", so the caller must
- * then run Valibot. For example, a valid value gets false if it omits a field that has a default.
+ * Compiles a Valibot schema into a fast check. The check is faster because it only reads a value, while Valibot copies
+ * it. The check returns:
+ * - true if Valibot would accept the value and return it unchanged.
+ * - false if the caller must run Valibot to find out. The value may still be valid: it might just lack a field that has
+ *   a default.
  */
 import type { GenericSchema } from 'valibot';
 import { nodeId } from '../../paxos/ballot.js';

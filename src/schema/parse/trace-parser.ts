@@ -118,7 +118,7 @@ const input = v.variant('type', [
     seated: v.boolean(),
     session: uint32,
     recovered: v.pipe(v.array(diskRecord), v.maxLength(10_000_000)),
-    // The id of the node's disk. `disk` and `byHand` are both absent in single-decree Paxos.
+    // The id of the node's disk. Absent in single-decree Paxos, as is `byHand`.
     disk: v.exactOptional(hex64),
     byHand: v.exactOptional(v.literal(true)),
   }),
@@ -296,10 +296,7 @@ export const traceRecordSchema = v.variant('kind', [
   v.object({ kind: v.literal('end'), ...supervisorHeaderFields, reason: text }),
 ]);
 
-/**
- * A fast validator from quick-check.ts, tried before Valibot. It is compiled on first use, since most paxos-tui
- * commands read no records.
- */
+/** A fast check (quick-check.ts) that we try before Valibot. Compiled lazily, since most commands read no records. */
 let traceRecordValidator: FastValidator | null = null;
 
 /** Validates a record. On failure, `reason` names the invalid field, the expected value and the actual value. */
@@ -318,10 +315,10 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`, in which ids have types such as `NodeId` instead of plain `number`.
+ * Casts a parsed record to `ReleasedRecord`. This turns plain numbers into branded types such as `NodeId`.
  *
- * The two record types may differ only in these id types and in `readonly`. The compiler checks this: any other
- * difference turns the type of `output` into `never`, so that calls of this function fail to compile.
+ * The type of `output` guards the cast. If the two types differ in more than brands and `readonly`, it becomes `never`,
+ * and calls fail to compile.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

@@ -7,9 +7,8 @@ import type { Socket } from 'node:net';
 
 const pingIntervalMs = 2_000;
 /**
- * The link is closed after this many unanswered pings in a row. We count pings instead of elapsed time because our own
- * process may have been paused. After a pause, a time limit would expire before we could read the data that arrived
- * meanwhile.
+ * The link is closed after this many unanswered pings in a row. A timeout would not work if our own process is paused:
+ * on resuming, it would expire before we had read the waiting replies.
  */
 const unansweredPingsMax = 5;
 

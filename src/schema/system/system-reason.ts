@@ -8,7 +8,7 @@ import { getSystemErrorMap } from 'node:util';
 export function errorReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, errno } = error as NodeJS.ErrnoException;
-  if (code === 'EISDIR') return 'it is a folder'; // The system's text, "illegal operation", would mislead.
+  if (code === 'EISDIR') return 'it is a folder'; // Clearer than "illegal operation on a directory".
   const words = errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1];
   return words ?? error.message;
 }

@@ -7,10 +7,7 @@
 export type DecodedText = {
   /** The text without a byte-order mark. All lines end in \n. */
   readonly text: string;
-  /**
-   * The lines that were not valid UTF-8 and were decoded as Windows-1252 instead. Their non-ASCII characters may be
-   * wrong.
-   */
+  /** The lines that were not valid UTF-8. We guessed Windows-1252, so their non-ASCII characters may be wrong. */
   readonly windows1252Lines: readonly string[];
 };
 

@@ -13,10 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /**
-   * The first decoding error. Reading past the end does not set this field, so use `faultSoFar`, which detects that
-   * too.
-   */
+  /** The first decoding error, except for truncated input. Call `faultSoFar` to check for both. */
   fault: ByteFault | null;
 };
 
@@ -107,13 +104,13 @@ export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
 /**
- * Size of the buffer that writers reuse. The longest datagram fits, even if its text takes three bytes per character.
- * If a writer outgrows this size, its enlarged buffer is not reused.
+ * Size of the buffer that writers share. The longest datagram fits, even at three bytes per character. A buffer that
+ * has grown beyond this size is discarded after use.
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * If a writer's output has at most this many bytes, it is returned as a slice of one shared buffer. For such short
- * output, allocating a separate buffer would cost more than writing the bytes.
+ * Output of up to this many bytes is returned as a slice of a shared buffer. Allocating a new buffer would take longer
+ * than the writing itself.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();
@@ -167,7 +164,7 @@ export function writeUint32(writer: ByteWriter, value: number): void {
   overwriteUint32(writer.bytes, at, value);
 }
 
-/** Replaces four bytes. Throws the same errors as `writeUint32`. */
+/** Overwrites the four bytes at offset `at`. Throws a RangeError unless `value` is an unsigned 32-bit integer. */
 export function overwriteUint32(bytes: Uint8Array, at: number, value: number): void {
   if (!isUint(value, uint32Max)) throw new RangeError(`${value} is not an integer from 0 to ${uint32Max}`);
   storeUint32(bytes, at, value);

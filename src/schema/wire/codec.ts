@@ -108,8 +108,8 @@ export const utf8BytesPerCodeUnit = 3;
 const batchBytesMax = utf8BytesPerCodeUnit * batchLengthMax;
 
 /**
- * A batch: the client commands of one slot. Decoding also caches the batch's digest, since hashing the raw bytes now is
- * faster than hashing the decoded text later.
+ * The client commands of one slot. `read` also computes and caches their digest, because hashing bytes is faster than
+ * hashing the decoded string later.
  */
 const batch: Encoding<string> = {
   ...textUpTo(batchBytesMax),
@@ -185,15 +185,15 @@ export const encodings = {
 type WithType = { readonly type: string };
 
 /**
- * A table of messages or disk records, with one row for each type. `Traits` adds further columns.
+ * A table with one row for each type of message or disk record. `Traits` adds more fields to each row.
  *
- * `codes` has the type's field layouts, keyed by the numeric code that is written before the fields. Existing disks and
- * other versions of this program depend on these codes. So never change or remove an entry, and never reuse a code.
- * - For a new type, take the next free code in the table.
- * - To add a field to a type, copy the type's latest layout to the next free code, and append the field to the copy.
- *   Make the field optional. A value without the field is still written with the old code.
+ * Each value is written as a numeric code followed by its fields. A row's `codes` maps each code to its list of fields.
+ * Existing disks and other versions of this program depend on the codes. Never change, remove or reuse one.
+ * - To add a type, give it the next free code.
+ * - To add a field, copy the type's latest layout to the next free code, and append the field as optional. Values
+ *   without the new field are still written with the old code.
  *
- * test/schema/codes.test.ts lists the bytes of each code in order, and fails if a code is missing or its bytes changed.
+ * test/schema/codes.test.ts lists the expected bytes for each code. It fails if a code is missing or its bytes change.
  */
 export type LayoutTable<Value extends WithType, Traits = unknown> = {
   readonly [Each in Value as Each['type']]: Traits & {
@@ -207,8 +207,8 @@ type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
   /**
-   * The name of the optional field that this layout adds, or null in a type's original layout. A type gets one more
-   * wire layout each time it gains an optional field.
+   * A type gets a new layout whenever an optional field is added to it. This is the name of the added field, or null in
+   * the type's first layout.
    */
   readonly newFieldName: string | null;
 };

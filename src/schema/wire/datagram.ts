@@ -233,8 +233,8 @@ export function datagramRefusalReason(
   if (header.cluster !== receiver.cluster) return 'other cluster';
   if (header.configurationDigest !== receiver.configurationDigest) return 'other configuration';
   if (receiver.group !== undefined && header.to === receiver.group) {
-    // Any process may join a multicast group, so we do not look the sender up in `peers`. We check only that its id is
-    // valid for some role. The protocol code decides later whether the sender's votes count.
+    // Any process may join a multicast group, so the sender need not be in `peers`. Its id only has to be in the range
+    // of some role. Whether its votes count is up to the protocol code.
     return groupOf(header.from) === null ? 'unknown sender' : null;
   }
   const sender = peers.get(header.from);

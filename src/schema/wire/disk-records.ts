@@ -1,6 +1,6 @@
 /**
- * The binary encoding of disk records, used by real and simulated nodes. One table lists the type code, the fields
- * and the released names of every record.
+ * The binary encoding of disk records, used by real and simulated nodes. A table gives each record's type code, its
+ * fields, and the names that recordings use for them.
  */
 import type { NonCheckpointRecord, PersistRecord } from '../../paxos/effect.js';
 import {
@@ -47,10 +47,7 @@ export const logRecordTable = {
 } as const satisfies LayoutTable<NonCheckpointRecord>;
 const logRecordCodec = createCodec<NonCheckpointRecord>(logRecordTable);
 
-/**
- * The lowest code among the record types of a replicated log. Inside a checkpoint, the type of each record is stored as
- * `code - firstLogRecordCode`.
- */
+/** The record types of a replicated log have codes from 4 up. Inside a checkpoint they are renumbered from 0. */
 const firstLogRecordCode = 4;
 const logRecords: Encoding<readonly NonCheckpointRecord[]> = {
   write(writer, records) {

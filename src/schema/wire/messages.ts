@@ -39,8 +39,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. Real messages have far fewer, because a node drops old configurations
- * when it compacts its log. In a large cluster, the datagram is full before this limit is reached.
+ * Maximum number of configurations in a message. Real messages have far fewer, because log compaction drops old ones.
+ * In a large cluster, this many would not even fit into a datagram.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);
@@ -67,8 +67,8 @@ const clientToReplica: MessageRoles = { from: ['client'], to: ['replica'] };
 const replicaToClient: MessageRoles = { from: ['replica'], to: ['client'] };
 
 /**
- * Describes how a message type is used. Each protocol that uses the type has a key, which lists the roles that send and
- * receive the message. For example, a prepare has `decrees: proposerToAcceptor`. `LayoutTable` adds the encoding.
+ * Says which protocols use a message type, and which roles send and receive it. For example, `decrees:
+ * proposerToAcceptor` means that in single-decree Paxos, proposers send it to acceptors.
  */
 type MessageTraits = { readonly [Name in Protocol]?: MessageRoles } & {
   /** Marks background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
@@ -327,7 +327,7 @@ export const messageTypes = Object.keys(messageTable) as readonly PaxosMessageTy
 
 const traitsByType: { readonly [Type in MessageType]?: MessageTraits } = messageTable;
 
-/** Returns the row of a message type. The messages of hosted programs have an empty row. */
+/** Returns the entry of `messageTable` for this type, or `{}` for a message of a hosted (external) program. */
 export const messageTraits = (type: MessageType): MessageTraits => traitsByType[type] ?? {};
 
 /** Whether the nodes of this protocol send messages of this type. */

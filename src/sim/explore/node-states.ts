@@ -39,12 +39,12 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. `key` sums up what matters about the records:
+ * The disk of a node. The search compares disks by `key`, which consists of:
  * - the state that the node would have after a restart
  * - the highest promised ballot and the highest accepted ballot
  *
- * The search treats disks with equal keys as the same disk. That is safe because their keys stay equal when the same
- * record is appended to both. A search without crashes never reads a disk, so all its keys are empty.
+ * This is safe: if two disks have equal keys, they still do after appending the same record to both. In a search
+ * without crashes, disks are never read and `key` is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -80,8 +80,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * A proposer or learner keeps sets of acceptors, such as those that have promised. This method returns a hash of
-   * which of the node's sets contain `acceptor`. Symmetry reduction sorts the acceptors by this hash.
+   * Returns a hash of the places where `acceptor` appears in this node's state, such as the set of acceptors that have
+   * promised. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -151,7 +151,7 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We can ignore any violations in `told`: the search reports them when it runs the same step without a crash.
+      // Ignore `told.findings`. The search finds the same violations when it runs this step without a crash.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {
@@ -168,8 +168,8 @@ export function createNodeStates(options: Options): NodeStates {
 }
 
 /**
- * Creates and boots a node. A real cluster first holds an election, which ends with a `start` message that assigns the
- * roles. The model checker skips the election and delivers that message directly.
+ * Creates and boots a node. The model checker skips the startup election: it directly delivers the `start` message that
+ * the winner would send.
  */
 function startNode(
   { core, configuration, bounds }: Options,
@@ -215,7 +215,7 @@ function timersAfter(
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
-      return true; // Each firing starts a higher round, so `bounds.rounds` already limits this timer.
+      return true; // `bounds.rounds` limits this timer, since each firing starts a higher round.
     case 'phase-resend':
     case 'decision-resend':
     case 'learn-query':

@@ -11,9 +11,8 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * The renaming assumes that every number in a `Set` is an acceptor id. So proposers and learners must follow two rules:
- * - Keep every acceptor id in a `Set`. An id that is stored elsewhere would not be renamed.
- * - Keep no other numbers in a `Set`. They would be renamed by mistake.
+ * We rename every number that is in a `Set`, and nothing else. So proposers and learners must keep acceptor ids only in
+ * sets, and must put no other numbers in sets.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -46,8 +45,8 @@ export function serializableNodeOf({ canVote, proposer, acceptor, learner }: Sin
 }
 
 /**
- * Rebuilds a node that another thread sent. Functions cannot be sent between threads, so we take them from `fresh`, a
- * newly created node with the same id.
+ * Rebuilds a node that another thread sent. Only its data was sent, so its functions come from `fresh`, a new node with
+ * the same id.
  */
 export function restoreSerializableNode(portable: SerializableNode, fresh: SingleDecreeNode): SingleDecreeNode {
   const { canVote, proposer, acceptor, learner } = portable;
@@ -97,8 +96,8 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
 }
 
 /**
- * Describes where an acceptor appears in a node's state. Proposers and learners keep acceptor ids in sets, such as the
- * set of acceptors that have promised. The result has one digit per set: 1 if the set contains `acceptor`, else 0.
+ * Returns one digit for each set of acceptors that the node keeps, such as the acceptors that have promised. The digit
+ * is 1 if `acceptor` is in the set, else 0.
  */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;

@@ -131,9 +131,8 @@ async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint):
   }
 }
 
-// Each thread owns one shard of the states; a state's fingerprint (its 64-bit hash) determines the shard. A shard
-// expands its states of the current depth in batches. Successors that belong to other shards are returned to the caller
-// for forwarding.
+// States are assigned to shards by their fingerprint (a 64-bit hash), and each thread owns one shard. A shard expands
+// its states in batches. If a successor belongs to another shard, the caller forwards it there.
 
 export type Fingerprint = readonly [number, number];
 
@@ -161,8 +160,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * A step at the current search depth that violates a property, or null. If several steps do, we pick the one whose
-   * resulting state has the lowest hash. That way, the result does not depend on the number of threads.
+   * A step at the current depth that violates a property, or null. If there are several, we pick the one that leads to
+   * the lowest fingerprint, so that any number of threads gives the same result.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -298,9 +297,8 @@ function createRecentlySentFilter() {
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
 /**
- * A batch of states for another thread. A state is a vector of ids, and each id stands for an object, such as one
- * node's state. Each thread assigns its own ids. So `definitions` carries the object for every id that we have not sent
- * to this thread before.
+ * A batch of states for another thread. Each state is a vector of ids, such as the id of one node's state. Ids mean
+ * nothing in another thread, so `definitions` includes the object behind each id the first time that we send it.
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
@@ -325,8 +323,8 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Returns a function that packs states into a `StateBatch`. Create one per receiving thread, since the function
-   * remembers which definitions it has sent. The receiving thread unpacks the batch with `createStateReceiver`.
+   * Returns a function that packs states into a `StateBatch`, for `createStateReceiver` to unpack. Create one function
+   * per receiving thread, because it sends each definition only once.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;

@@ -27,8 +27,8 @@ export function findLogCounterexample(
 ): Counterexample | null {
   if (end.state !== 'violated') return null;
   const world = createLogWorld(options);
-  // The violations that the last step causes. We recompute them while retracing the path, so that they name the right
-  // replicas. The search's own findings may have the wrong ids, because symmetry reduction reorders the replicas.
+  // The violations that the last step causes. We recompute them here, because symmetry reduction reorders the replicas,
+  // so the search may have reported the wrong replica ids.
   let findings: readonly Finding[] = [];
   const moves = stepsAlongTrail<LogMove>(
     logStateSpaceOf(world),
@@ -124,8 +124,8 @@ function deliveryTextsOf(move: LogMove): readonly string[] {
 }
 
 /**
- * Returns the scenario commands that make one replica (`who`) catch up from a given peer (`whom`). A replica that knows
- * no leader asks a different peer at each timeout, so the commands fire timeouts until the right peer is asked.
+ * Returns the scenario commands that make replica `who` catch up from replica `whom`. Without a leader, `who` asks a
+ * different peer at each timeout. So we fire its timers until it asks `whom`.
  */
 function catchUpCommands(
   { who, whom }: { who: NodeId; whom: NodeId },

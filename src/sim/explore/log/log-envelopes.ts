@@ -1,11 +1,11 @@
 /**
- * How the model checker models the messages between the replicas of a log:
+ * The model checker's network between the replicas of a log:
  *
  * - A request from a candidate or leader stays in the network forever. It may be delivered at any time, repeatedly, or
  *   never.
  * - A reply stays in the network as long as its receiver is waiting for it.
- * - A rejection is delivered at once or never. To get the effect of a late rejection, the search delivers the request
- *   again later, and the receiver rejects it again.
+ * - A rejection is delivered at once or never. Late rejections are still covered: the request can arrive again later
+ *   and be rejected again.
  */
 import type { LogMessage } from '../../../paxos/message.js';
 import {
@@ -22,7 +22,7 @@ import { canonicalKeyOf } from '../plain-data.js';
 export type RequestMessage = LogMessage & { readonly type: 'slot-prepare' | 'slot-accept' | 'heartbeat' };
 export type ReplyMessage = LogMessage & { readonly type: 'slot-promise' | 'slot-accepted' };
 
-/** A request or a reply between two replicas. Both carry the requester's ballot, so `ballot.node` is the requester. */
+/** A request or a reply between two replicas. In both, `ballot.node` is the replica that sent the request. */
 export type LogEnvelope = RequestMessage | ReplyMessage;
 
 export type LogEnvelopes = InternTable<LogEnvelope>;
@@ -46,8 +46,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // The search ignores a heartbeat that announces no decided slot. Its only effect would be to delay an election,
-      // and the search lets an election start at any time, since heartbeats can be lost.
+      // Ignore a heartbeat that reports no decided slot. It could only delay an election, and in the search an election
+      // can start at any time anyway.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

@@ -1,10 +1,10 @@
 /**
- * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
- * message late, repeatedly or never. For each state, this file lists every possible next step.
+ * The model checker's model of a replicated log. This file lists the possible next steps from each state. Replicas run
+ * the real protocol code. The network can deliver a message late, repeatedly or never.
  *
  * A cluster state is a vector of numbers:
- * - One number for each replica, the id of its state. The replicas that may lead come first.
- * - One last number, which packs two counters: how many more crashes and how many more catch-ups may occur.
+ * - First, the id of each replica's state, starting with the replicas that may lead.
+ * - Last, one number that packs two counters: the crashes left and the catch-ups left.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -129,8 +129,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // Each voter in the pre-vote reports the round that it has promised, and the candidate picks a round above the
-    // highest one. Two quorums with the same highest round thus lead to the same ballot, so we try only one of them.
+    // The candidate's ballot depends only on the highest round that its pre-vote quorum reports. So we try just one
+    // quorum for each such round.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -142,7 +142,7 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       if (outcome !== null) finish(who, outcome, 0, () => ({ type: 'campaign', who, voters: nodes }));
     }
   };
-  /** Returns the replies in flight that belong to this ballot and match `isMeant`, each with its sender. */
+  /** Returns the in-flight replies for this ballot that satisfy `isMeant`, along with their senders. */
   const answersTo = (ballot: Ballot, isMeant: (envelope: LogEnvelope) => boolean) =>
     places.flatMap((from) =>
       stateOf(from)
@@ -237,9 +237,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the node id that a replica uses in the search. With symmetry reduction, all replicas that can never lead use
- * the same id, so that their states can compare as equal. For example, if only replicas 0 and 1 can lead, replicas 2, 3
- * and 4 all use id 2.
+ * Returns the node id for the replica at index `place`. With symmetry reduction, all replicas that never lead share one
+ * id, so that their states can be equal. Example: five replicas with two possible leaders get 0, 1, 2, 2, 2.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;
@@ -280,8 +279,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // `holding` counts the acceptors whose latest vote is for this value. Earlier votes do not matter. Once a value is
-    // chosen, every higher ballot proposes the same value, so the acceptors that chose it never switch to another.
+    // `holding` counts the acceptors whose latest vote is for this value. Checking latest votes is enough: once a value
+    // is chosen, all higher ballots propose it too, so its voters never switch to another value.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value. A quorum is ${formatQuantity(phase2, 'acceptor')}`;
@@ -313,7 +312,7 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   return {
     /** Returns the replica's applied values joined into a string, for quick comparison. */
     history: (state: number): string => (histories[state] ??= itemOf(stateTable, state).executedValues.join()),
-    /** Maps the id of a replica's state to an id for its `LeadershipState`. Equal leadership states share an id. */
+    /** Returns an id for the `LeadershipState` within this replica state. Equal leadership states get the same id. */
     leadershipIdOf(state: number): number {
       const known = offices[state];
       if (known !== undefined) return known;
@@ -325,12 +324,11 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops the replies that are no longer needed. For example, r1 has sent a promise to r0, but r0 is already leader.
-     * A reply in flight is part of its sender's state, so this method returns the sender's new state id.
+     * Drops the in-flight replies that replica `asker` no longer needs, such as promises once it is leader. Replies are
+     * stored in their sender's state, so this returns the sender's new state id.
      *
-     * @param state The state id of the sender (r1).
-     * @param asker The receiver (r0).
-     * @param number The receiver's `leadershipIdOf`, which determines the replies that it still waits for.
+     * @param state The state id of the replica that sent the replies.
+     * @param number The result of `leadershipIdOf` for the state of `asker`.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;
