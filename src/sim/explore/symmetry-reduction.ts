@@ -1,10 +1,12 @@
 /**
- * Symmetry reduction and state fingerprints. States that differ only in the order of the acceptors count as one state.
- * To compare states, we sort the acceptors of each state, and update the rest of the state with their new ids.
+ * Symmetry reduction and state fingerprints. Two states count as one if they differ only in the order of the acceptors.
+ * To detect this, we sort the acceptors of each state and renumber them throughout the state.
  *
- * Two acceptors are interchangeable if they have the same sort key. The key has two parts:
+ * An acceptor's sort key has two parts:
  * - The acceptor's state, with the messages to and from it.
  * - What the proposers and learners have recorded about the acceptor, for example that it has promised.
+ *
+ * Acceptors with equal keys are interchangeable.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AcceptorSteps } from './single/node-steps.js';

@@ -20,7 +20,7 @@ export type SingleDecreeBugSetup = {
   readonly clients: number;
   /** Whether the first acceptor is also a proposer, a learner and a client. */
   readonly hasMultiRoleNode?: true;
-  /** Whether clients stay idle unless told to submit, so that only learners wait for a decision. */
+  /** Whether clients submit no values on their own. An idle client waits for no decision, so only learners do. */
   readonly hasIdleClients?: true;
   readonly profile: SingleDecreeFaultProfile;
 };

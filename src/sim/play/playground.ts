@@ -1,10 +1,9 @@
 /**
- * The playground, where the user drives a simulated cluster one command at a time. Its state is the list of commands
- * played so far, and saving writes that list to a file. Undo replays all commands but the last, which is fast because
- * the clusters are tiny.
+ * The playground, where the user drives a simulated cluster one command at a time. We keep the list of commands played
+ * so far. Saving writes that list to a file. Undo replays all commands but the last, which is fast because the clusters
+ * are tiny.
  *
- * The user can also step through a prepared scenario, as long as the commands played so far match the start of that
- * scenario.
+ * The user can also step through a prepared scenario, as long as the user's own commands do not deviate from it.
  */
 import { isSameMessageKey } from '../../faults/held-messages.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
@@ -48,9 +47,8 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * The checker that takes over once the user has forged a message. The normal checker waits for the step that sent
-   * each message, and a forged message has no such step. `lenientJudge` gets the same records without their `cause`
-   * field, so it does not wait.
+   * A second checker, for runs with forged messages. `judge` waits for the step that sent each message, but no step
+   * sent a forged message. `lenientJudge` is not told where a forged message came from, so it does not wait.
    */
   lenientJudge: Judge;
   /** Sentences that explain to the user what the current command did. */
@@ -316,10 +314,8 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict that the playground shows.
- *
- * Normally the verdict comes from the checker `judge`. But the user can forge a message, and `judge` then waits forever
- * for the step that sent it. In that case we ask `lenient`, a second checker that does not wait for this step.
+ * Returns the verdict that the playground shows, normally that of `judge`. After a forged message, `judge` waits
+ * forever for the step that sent the message. We then use the checker `lenient`, which does not wait.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());
@@ -328,7 +324,7 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const fine = 'no property is violated';
   if (state !== 'holds' || pending === 0) return { state, property: '', text: unknown[0] ?? fine };
   const beside = sortAgreementFirst(lenient.verdict());
-  // A correct acceptor keeps its promises even if it receives forged messages. So a broken promise is a real violation.
+  // Forged messages cannot make a correct acceptor break a promise, so a broken promise is a real violation.
   const own = beside.violations.find(({ property }) => isAcceptorProperty(property));
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;

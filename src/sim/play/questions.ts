@@ -92,11 +92,10 @@ export type QuestionRun = {
 };
 
 /**
- * Shows why a rule of Paxos is needed, by playing a scenario twice: once with correct Paxos, and once with `bug`, which
- * breaks the rule. Both runs get the same commands. A command is skipped if it names a message or timer that does not
- * exist in that run.
+ * Shows why a rule of Paxos is needed. Plays a scenario once with correct Paxos, and once with `bug`, which breaks the
+ * rule. Each run skips the commands whose message or timer does not exist.
  *
- * `galleryText` is the bug's example file, from which we take the wording of the rule.
+ * `galleryText` is the text of the bug's example scenario. Its "Broken rule:" comment states the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -154,11 +153,11 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // `commentOf` returns the scenario comments to show at each command. Suppose that the scenario reads: comment 1,
-  // command A, command B, comment 2, command C. The result depends on the mode in `comments`:
-  // - 'with the events': comment 1 is shown at A, and comment 2 at C. The comment above the scenario's very first
-  //   command is left out, because it only sums up the run.
-  // - 'after the events': comment 1 is shown at C, when A and B have run. Until then, it waits in `open`.
+  // `commentOf` returns the comments to show at a command. Example scenario: comment 1, commands A and B, comment 2,
+  // command C.
+  // - In mode 'with the events', A shows comment 1 and C shows comment 2. The scenario's very first command shows no
+  //   comment, since the comment there only sums up the run.
+  // - In mode 'after the events', C shows comment 1, which describes A and B. `open` stores the comment until then.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -181,8 +180,8 @@ function questionRunOf(
 }
 
 /**
- * An extra command for the end of a bug's scenario, used when we run that scenario with correct Paxos. The scenario
- * stops at the violation, and correct Paxos may not have decided by then.
+ * A bug's scenario ends at the violation. Correct Paxos may not have decided by then, so we append this command when we
+ * play the scenario without the bug.
  */
 const soundEnding = 'deliver everything';
 /**

@@ -88,7 +88,7 @@ export function createProtocolMachine(
 
 const functionOf = ({ type }: Input): string => `your ${type === 'boot' ? 'start' : type}() function`;
 
-/** Returns a `print` effect whose line the checker reports as a broken invariant. */
+/** Reports a broken invariant to the checker, by printing a line with a special prefix. */
 export const brokenRule = (text: string): Effect => ({
   type: 'print',
   text: `${brokenInvariantPrefix}${text}`,

@@ -28,7 +28,7 @@ export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSe
 const namedDisksMax = 9;
 const namedProcessesMax = 3;
 
-/** Describes a message of an atomic broadcast. Returns null if the wording for a replicated log applies. */
+/** Describes a message of an atomic broadcast. Returns null to fall back to the text for a replicated log. */
 export function describeBroadcastMessage(message: Message, ballotText: BallotFormatter): string | null {
   if (message.type === 'slot-promise' && message.to !== undefined) {
     return `${messageWords(message, ballotText)}, for ${describeProcess(message.ballot.node, message.to)}`;
@@ -73,7 +73,7 @@ function describeProcess(node: NodeId, disk: string): string {
   return `${name}#${disk.slice(0, 4)}`;
 }
 
-/** Describes a disk record of an atomic broadcast. Returns null if the wording for a replicated log applies. */
+/** Describes a disk record of an atomic broadcast. Returns null to fall back to the text for a replicated log. */
 export function describeBroadcastRecord(record: PersistRecord, ballotText: BallotFormatter): string | null {
   if (record.type === 'log-members') {
     const [first, second] = record.configurations;
@@ -88,7 +88,7 @@ export function describeBroadcastRecord(record: PersistRecord, ballotText: Ballo
   return `promised ${ballotText(record.ballot)} to ${describeProcess(record.ballot.node, record.to)}`;
 }
 
-/** Describes an effect of an atomic broadcast. Returns null if the wording for a replicated log applies. */
+/** Describes an effect of an atomic broadcast. Returns null to fall back to the text for a replicated log. */
 export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   switch (effect.type) {
     case 'persist': {

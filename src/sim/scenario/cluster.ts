@@ -236,7 +236,7 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
   const [, digits] = /^[a-z](\d+)$/.exec(label) ?? [];
   const isByLabel = labelsDifferFromIds(configuration);
   const named = allNodes(configuration).find((node) => labelOf(configuration, node) === label);
-  // In some clusters, the number in a label is the node id. There the letter does not matter: "x2" also means node 2.
+  // If labels contain the node id, we read only the digits: both "a2" and "x2" mean node 2.
   const id = isByLabel ? (named ?? -1) : Number(digits ?? -1);
   const knownPoint = crashPointByWord.get(point);
   const knownType = parseMessageType(on, paxosProtocolOf(configuration));
@@ -317,9 +317,7 @@ const isBroadcastCluster = (words: readonly string[]): boolean => words.includes
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };
-/**
- * A snapshot interval too long to ever be reached, since the acceptors of an atomic broadcast never compact their log.
- */
+/** The acceptors of an atomic broadcast never compact their log, so this interval is practically infinite. */
 const snapshotEvery = 1_000_000_000;
 
 const defaultBroadcastOptions = {

@@ -376,7 +376,7 @@ function waitCommand(
 
 /** Parses a command that kills, restarts, pauses or resumes a node. Returns null for any other command. */
 export function parseScenarioProcessCommand(words: readonly string[]) {
-  // Scenarios of version 0.1.0 may have any words after "pause NODE" and "resume NODE".
+  // Ignore extra words after "pause NODE" and "resume NODE". Version 0.1.0 allowed them.
   const read = words[0] === 'pause' || words[0] === 'resume' ? words.slice(0, 2) : words;
   const limit = 'a scenario can kill a node, but cannot stop it gracefully';
   return parseProcessCommand(read, ['kill', 'kill-written', 'restart', 'wipe', 'pause', 'resume'], limit);
@@ -396,8 +396,8 @@ function processCommand(verb: string): ScenarioCommand {
     if (action === 'pause') pauseNode(world.nodes, node);
     else if (action === 'resume') resumeNode(world.nodes, node);
     else {
-      // If the scenario holds this node's syncs, one of them may be waiting, and it must not complete after the crash.
-      // Calling `holdDisk` again discards the waiting sync.
+      // After `hold-disk`, the node may have a pending sync, which must not complete after the crash. Calling
+      // `holdDisk` again discards that sync.
       if (world.heldDisks.has(node)) holdDisk(world, node);
       endNode(world.nodes, node, 'kill', action === 'kill-written');
     }
@@ -417,8 +417,8 @@ function restartAndDescribe(
   const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
   skipElection(cluster.world, [node]);
   scenario.newRecords = [];
-  // Print only the line about the boot. A restarted node also asks who won the election, but we hide that message
-  // because this scenario skips the election.
+  // Print only the "starts with ..." line. The restarted node also sends election messages, but this scenario skips the
+  // election.
   return commandSucceeded(
     boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
   );
@@ -475,8 +475,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // We show only the latest record of each type for each decree. A record that covers a range of slots is filed under
-    // the first slot of the range.
+    // Keep the latest record per type and decree. For a record that covers several slots, the key is its first slot.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

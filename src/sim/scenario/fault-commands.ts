@@ -69,11 +69,11 @@ function changeFaultSettings(world: ScenarioCluster['world'], change: Partial<Fa
 export const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNodes =>
   [...nodesByName].map(([label, node]) => ({ label, node, roles: rolesOf(preset.configuration, nodeOfProcess(node)) }));
 
-/** Parses a fault. An error message loses its full stop, since scenarios put it into a longer sentence. */
+/** Parses a fault. Strips the final period from an error message, since the message goes into a longer sentence. */
 function parseScenarioFault(cluster: ScenarioCluster, text: string): ParseResult<Fault> {
   const nodes = namedNodesOf(cluster);
-  // An error message may suggest a command such as "crash a2 before-persist accept". That example must name an
-  // acceptor, since only acceptors persist anything for an accept message.
+  // Error messages suggest an example, such as "crash a2 before-persist accept". We put an acceptor in the example,
+  // since other nodes write nothing to disk on an accept.
   const acceptors = nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ node }) => node);
   const crashExample = (node: NodeId): string =>
     `${cluster.label(acceptors.includes(node) ? node : (acceptors[0] ?? node))} before-persist accept`;

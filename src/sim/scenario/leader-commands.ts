@@ -30,9 +30,11 @@ export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   // `found p1 with a1,a2` bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
   found: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, ({ bootstrap }, election) => bootstrap(election)),
-  // `campaign r2 with r1` makes r2 start phase 1. Its prepares stay in flight. The command first fires r1's timers
-  // until r1 forgets its current leader. In a replicated log, r2 then wins a pre-vote. In an atomic broadcast, r2
-  // probes the acceptors instead, and starts phase 1 once it has an active configuration.
+  // `campaign r2 with r1` makes r2 start phase 1:
+  // 1. r1's timers fire until r1 forgets its current leader.
+  // 2. In a replicated log, r2 wins a pre-vote. In an atomic broadcast, r2 probes the acceptors until it has an active
+  //    configuration.
+  // 3. r2 sends its prepares, which stay in flight.
   campaign: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, (electionSteps, election) => electionSteps.campaign(election)),
   // `lead r2 with r1` goes further than `campaign`: r2 receives the promises and becomes leader, and r1 receives r2's
@@ -196,9 +198,9 @@ const acceptorProbesMax = 16;
 const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'acceptor-status', 'catch-up', 'decisions'];
 
 /**
- * Bootstraps an atomic broadcast: the candidate probes the voters, then creates and activates a configuration with them
- * as members. If a configuration already exists, the candidate learns it instead. Probes and replies that are still in
- * flight at the end are dropped. Returns an error text, or null on success.
+ * Bootstraps an atomic broadcast. The candidate probes the voters, and makes them the members of the first
+ * configuration. If a configuration already exists, the candidate only learns it. Leftover probes and replies are
+ * dropped. Returns an error text, or null on success.
  */
 function bootstrapBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;

@@ -100,8 +100,8 @@ type MessageParser = {
   /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
   expected(name: string): string;
   /**
-   * Parses the sender of a forged message, if it has a disk number: "a1#9" means a1 on its ninth disk. Naming a disk
-   * that a1 does not have imitates a message left over from an earlier cluster.
+   * Parses a sender with a disk number: "a1#9" means a1 with its ninth disk. Returns null if there is no "#". To forge
+   * a stale message from an earlier cluster, a scenario names a disk that the node never had.
    */
   parseSender(
     sender: string,

@@ -87,8 +87,7 @@ function parseBallot(text: string): Ballot {
   return { round: Number(round), node: nodeId(Number(node)) };
 }
 
-// Parsing the messages of a replicated log. There is no syntax for messages that carry a client command, so scenarios
-// cannot forge those.
+// The messages of a replicated log that a scenario can forge. Messages with a client command cannot be forged.
 
 export const logMessageSyntaxes = [
   'prepare <ballot> from slot <number>',
@@ -101,7 +100,10 @@ export const logMessageSyntaxes = [
   'join',
 ] as const;
 
-/** The nonce of forged heartbeats. Real leaders never use this value, so they do not count the replies. */
+/**
+ * The nonce in a forged heartbeat. No real heartbeat has this nonce, so a leader does not count the replies to a forged
+ * one.
+ */
 const unusedNonce = 0;
 
 /** Parses a message of a replicated log. Returns null if the text matches none of `logMessageSyntaxes`. */
@@ -141,9 +143,11 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
 type NodesByName = ReadonlyMap<string, NodeId>;
 
 /**
- * Parses a message of a broadcast. Ballots are written with the proposer's label, as in 1.p2. Returns null if the text
- * follows none of the forms in docs/scenarios.md. The syntax differs from that of a replicated log in three ways: a
- * prepare also names a configuration, `status` is added, and `accepted` and `join` are missing.
+ * Parses a message of an atomic broadcast (see docs/scenarios.md). Returns null for invalid text. The syntax is that of
+ * a replicated log, with these differences:
+ * - A ballot names its proposer, as in 1.p2.
+ * - A prepare also names a configuration.
+ * - There is a `status` message, but no `accepted` or `join`.
  */
 export function parseBroadcastMessage(words: string, nodes: NodesByName): Message | null {
   const [, told] = /^status configuration (.+) in force$/.exec(words) ?? [];

@@ -25,23 +25,23 @@ import {
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Returns the text that a scenario prints for a malformed operation. Earlier releases cut this text short, so
- * `replacedTexts` replaces their short text with this full one.
+ * Returns the full error text for a malformed operation. Old scenario files contain a truncated version, which
+ * `replacedTexts` replaces with this text.
  */
 const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
 /**
- * A scenario file contains the output that each command should print. Old files have the wording of earlier releases.
- * This table translates that wording to the current one, so that those files still pass.
+ * Translates the output of earlier releases to the current wording. Old scenario files contain that output as their
+ * expected result, and must still pass.
  *
  * When you add an entry:
  * - Entries are applied in order, so a later entry sees the result of an earlier one.
  * - Entries are also applied to current output. Make sure that yours leaves the current wording unchanged.
  *
- * You usually need no entry to reword a verdict, the reason for a refusal, or the reason why nothing is decided (the
- * command `obstacle`). There we compare only node names, numbers and values (see `factsOf`). If the sentence has no
- * name, number or value, we compare its words, and you do need an entry.
+ * Three kinds of sentence usually need no entry: verdicts, reasons for a refusal, and the output of `obstacle`. We
+ * compare only their node names, numbers and values (see `factsOf`). They need an entry only if they contain no name,
+ * number or value.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -160,9 +160,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Texts about membership.
-  // Earlier releases had no commas between the node names in "r0, r1 are running, but the cluster cannot ...". We
-  // remove these commas from current output, so that both versions compare equal.
+  // Texts about membership:
+  //
+  // Turns "r0, r1 are running, but ..." into "r0 r1 are running, but ...", as earlier releases printed it.
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot )/g, ''],
   [' but the cluster cannot form until ', ' but the cluster cannot begin work until '],
   [
@@ -270,7 +270,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
   ['the recording has a gap: it shows an event, but not the earlier event that caused it', missingCauseText(1)],
-  // Earlier releases also said up to which slot a learner had learned, if it printed too few or too many lines.
+  // Drops a phrase that earlier releases added when a learner printed the wrong number of lines.
   [/(?<= printed .*) the slots below \d+/, ''],
   [
     /the order of (?:operations of some clients is not known|some operations is unknown): .* cannot be compared/,
@@ -290,8 +290,8 @@ const newQuotePatterns: readonly RegExp[] = [
 ];
 
 /**
- * The current output has more punctuation than that of earlier releases, and puts a message last in its line. This
- * table restores the released form, and is applied before `replacedTexts`.
+ * Converts current output back to the layout of earlier releases, which had fewer quotes and another word order. For
+ * example, "lost: X" becomes "X is lost". Applied before `replacedTexts`.
  */
 const releasedForms: readonly (readonly [current: RegExp, released: string])[] = [
   [/^(\S+) receives from (\S+): (.*)$/, '$1 receives $3 from $2'],
@@ -329,24 +329,20 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Puts "=" before the value in a current sentence: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0".
- *
- * Earlier releases wrote this proposal as "2.p0 = x". With the added "=", `factsOf` finds the value in the same place
- * in both wordings: after the "=".
+ * Marks a proposed value with "=", so that `factsOf` finds it: "accepts x in ballot 2.p0" becomes "accepts = x in
+ * ballot 2.p0". The wording of earlier releases already has the "=": "2.p0 = x".
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/**
- * Some verdicts of the checker quote the value of a slot. These patterns recognise such a verdict by its first words.
- */
+/** Matches the start of each checker verdict that may contain a slot's value in quotes. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
 };
 
 /**
- * Rewrites a slot's value in a verdict into the form that `factsOf` recognises: after an "=", without quotation marks.
+ * Marks a slot's value with "=" and removes its quotes, so that `factsOf` finds it.
  * - Before: `"put a 1" for slot 3 in ballot 2.r0`
  * - After: `= put a 1 for slot 3 in ballot 2.r0`
  */

@@ -51,8 +51,8 @@ export type ScenarioCluster = {
   /** Node ids by name, such as "p1". A second process of p1 has its own entry, with an apostrophe: "p1'". */
   readonly nodesByName: Map<string, NodeId>;
   /**
-   * Whether the scenario skips the initial election, whose winner tells the nodes their roles. If so, each node is
-   * handed the list of roles (the START message) as soon as it boots.
+   * Normally the nodes first elect a leader, which assigns their roles in a START message. If this is true, the
+   * scenario skips that election and hands each node the START message at boot.
    */
   readonly skipsElection: boolean;
   /** Every record since the cluster started. The checker needs all of them. */
@@ -73,8 +73,8 @@ export function createScenarioState(
 }
 
 /**
- * Creates and starts a cluster. With `hasElection`, the nodes of a single-decree cluster first elect a node that
- * assigns their roles. Without it, they are given their roles at boot.
+ * Creates and starts a cluster. `hasElection` concerns single-decree Paxos. If true, the nodes first elect a leader,
+ * which assigns their roles. If false, they get their roles at boot.
  */
 export function createScenarioCluster(
   scenario: ScenarioState,
@@ -208,10 +208,7 @@ export function takeRecordLines(scenario: ScenarioState, cluster: ScenarioCluste
   return lines.map(cluster.decodeValues);
 }
 
-/**
- * Returns the function that names nodes when `record` is printed. If two processes run as p1, the second one is named
- * p1'.
- */
+/** Returns a function that labels the nodes in `record`. A second process of node p1 gets the label "p1'". */
 function processLabelFor({ label, world }: ScenarioCluster, record: TraceRecord): NodeLabel {
   const { nodes } = world;
   if (nodes.secondProcesses.length === 0) return label;

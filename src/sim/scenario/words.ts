@@ -44,9 +44,7 @@ type ProtocolFormatter = {
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
   /** The types of effects that are printed even if the scenario command begins with the word `quietly`. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
-  /**
-   * A note such as " (it has lost its original disk)". It is printed when a node starts but may not act as an acceptor.
-   */
+  /** Appended to the "starts with ..." line of a node that may not vote, such as " (it has lost its original disk)". */
   readonly notMemberText: string;
   /** Describes the request to propose a value. */
   request(value: string): string;
@@ -54,8 +52,9 @@ type ProtocolFormatter = {
 };
 
 /**
- * Returns the lines that describe a trace record, or no lines if scenarios do not show the record. In a replicated log
- * or a broadcast, the `decree` fields of the trace hold slot numbers.
+ * Returns the output lines for a trace record. Some records produce none.
+ *
+ * In a replicated log or an atomic broadcast, a record's `decree` field holds a slot number.
  */
 export function describeRecord(
   record: TraceRecord,
@@ -321,7 +320,7 @@ const formattersByProtocol: { readonly [Name in Protocol]: ProtocolFormatter } =
     effect: (effect, ballotText) =>
       describeBroadcastEffect(effect, ballotText) ?? describeSlotEffect(effect, ballotText),
     milestoneTypes: broadcastMilestoneTypes,
-    notMemberText: '', // No note is needed: the printed configuration already lists the members.
+    notMemberText: '', // The printed configuration already shows which nodes may vote.
     request: (value) => `submit ${shortOperation(value)}`,
   },
   guests: {

@@ -221,7 +221,7 @@ function injectBroadcastFault(broadcastFaultContext: BroadcastFaultContext): voi
       world.act({ type: 'restart', node, wipe: false });
       break;
     case 'wipe':
-      // `wipeableAcceptor` is the only acceptor that may be wiped.
+      // Any learner or proposer may be wiped, but only one specific acceptor.
       world.act({
         type: 'restart',
         node: pick(random, [...learners, ...proposers, ...(wipeableAcceptor === null ? [] : [wipeableAcceptor])]),

@@ -1,6 +1,6 @@
 /**
- * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery.
- * During a recovery, at least a majority of the acceptors is healthy, and the current decree must be decided.
+ * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery. Each
+ * recovery must decide the current decree, unless the faults have destroyed the quorum for good.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -139,10 +139,10 @@ function drawFewestNodes(
 }
 
 /**
- * Stages a situation in which a value is chosen but no node knows it:
- * - Sometimes the cluster first idles for a long time, while learners ask for the decision.
- * - The acceptors vote, but their `accepted` messages are dropped.
- * - The nodes outside `survivors` are killed, and the survivors may restart.
+ * Tries to get a value chosen without any node learning it:
+ * 1. Sometimes the cluster first idles for 10 s, while the learners keep asking for the decision.
+ * 2. A client proposes a value. The acceptors vote, but their `accepted` messages are dropped.
+ * 3. All nodes except `survivors` are killed. Sometimes the survivors restart.
  */
 function chooseUnlearnedValue(
   decreeFaultContext: SingleDecreeFaultContext,
@@ -298,8 +298,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner counts as knowing the decision only when it outputs the decision (`decide`), since that is its job.
-        // For any other node, it is enough to have counted a quorum of votes (`chosen`).
+        // A learner knows the decision once it has output it (`decide`). Other nodes also know it once they have
+        // counted a quorum of votes (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

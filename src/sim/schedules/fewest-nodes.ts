@@ -1,9 +1,9 @@
 /**
- * The last phase of a randomized test. The random faults end, and some nodes are stopped for good. The survivors, some
- * of them freshly restarted, must still answer every client over fault-free links.
+ * The last phase of a randomized test. The random faults end, and some nodes stop for good. The other nodes may
+ * restart, and must then answer every client. All links between them work.
  *
- * A node is stopped either at a random moment or right after an event such as an election. Stopping right after an
- * event tests whether the survivors can cope with work that the node left half done.
+ * A node stops either at a random time, or right after an event such as an election. Stopping it after an event leaves
+ * half-done work, which the other nodes must finish.
  */
 import { isolationRules } from '../../faults/rules.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -69,8 +69,8 @@ export function stopNodesExcept(faultContext: FaultContext, random: Random, stop
 const eventsMax = 100_000;
 
 /**
- * Lets time pass before the next node is stopped. Picks one of three at random: no wait, a random delay, or a wait for
- * an event such as an election.
+ * Waits before the next node is stopped. The wait is chosen at random: zero, a random delay, or until an event such as
+ * an election occurs.
  */
 function waitBeforeStop({ world }: FaultContext, random: Random, eventCounters: readonly (() => number)[]): void {
   const how = random.between(0, 1 + 2 * eventCounters.length);

@@ -13,7 +13,7 @@ export class PersistedConfigurations {
   /** The disk of each node's latest process. */
   readonly #disks = new Map<NodeId, string>();
   readonly #running = new Set<NodeId>();
-  /** The configurations that were persisted as active, keyed by disk id. */
+  /** For each acceptor's disk id, the active configurations that were written to that disk, oldest first. */
   readonly #activeConfigurations = new Map<string, MemberConfiguration[]>();
 
   /** Number of times that a proposer became leader. */
@@ -35,7 +35,7 @@ export class PersistedConfigurations {
       this.#running.add(record.subject);
     }
     if (record.kind === 'process' && record.event.type === 'exited') this.#running.delete(record.subject);
-    // With storage in memory, a node loses its promises when its process exits.
+    // With in-memory storage, a process that exits loses its "disk".
     if (record.kind === 'process' && record.event.type === 'exited' && !this.#hasDisks) {
       this.#disks.delete(record.subject);
     }
@@ -57,15 +57,15 @@ export class PersistedConfigurations {
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
-    // If a quorum of acceptors does not know the configuration, they could conclude that no cluster exists yet, and
-    // bootstrap a second one.
+    // Acceptors without the configuration may think that no cluster exists. A quorum of them could bootstrap a second
+    // cluster.
     if (configuration === null || this.#countUnaware(configuration, null) >= this.#quorum) return false;
     return this.#membersOnTheirDisk(configuration).filter((node) => !gone.includes(node)).length >= this.#quorum;
   }
 
   /**
-   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. We refuse the
-   * wipe if a quorum of acceptors would then lack that configuration, because they could bootstrap a second cluster.
+   * Whether the test may wipe this node's disk. A wipe erases the acceptor's copy of the active configuration. The
+   * acceptors without a copy must stay fewer than a quorum, or they could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

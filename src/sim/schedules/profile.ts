@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Limits the number of decrees: once this many exist, the random 'decree' action does nothing. The test also opens
-   * one decree per cycle of faults and recovery, regardless of this limit.
+   * Once this many decrees exist, the random 'decree' fault opens no more. Each round of faults still gets a new
+   * decree.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];

@@ -36,9 +36,11 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Builds the outcome of a test phase. The outcome is the report `work`, plus the number of simulated events and a
- * phrase such as "800 ms after the faults stopped". `sinceMs` is the time at which the faults stopped. `gone` lists the
- * nodes that are permanently down.
+ * Returns the outcome of a test phase: `work`, the number of events, and a text such as "800 ms after the faults
+ * stopped".
+ *
+ * @param sinceMs The time at which the faults stopped.
+ * @param gone The nodes that are down for good.
  */
 export function phaseOutcome(
   world: World,
@@ -56,7 +58,7 @@ export const hasFailed = ({ mustFinish, unfinishedWork }: ScheduleOutcome): bool
 
 export type ProtocolSchedule<Context extends FaultContext> = {
   readonly random: Random;
-  /** The preset with the random settings of this schedule. */
+  /** The preset, with its settings randomized for this run. */
   readonly preset: Preset;
   readonly profile: NetworkFaultProfile;
   /** Called with each trace record before any other consumer sees the record. */
@@ -90,8 +92,8 @@ export type FinalPhase<Context extends FaultContext> = {
 export const eventsMax = 200_000;
 
 /**
- * Returns the time and the event count at which the test stops waiting for recovery. If the cluster must finish its
- * work (`canFinish`), it gets 60 s, several times any protocol timeout. Otherwise only safety is checked, for 5 s.
+ * Returns the deadline for recovery, as a time and an event count. If the cluster can make progress (`canFinish`), it
+ * gets 60 s, which is several times any protocol timeout. If not, it runs for 5 s to check safety only.
  */
 export const recoveryLimits = (
   world: World,
@@ -137,8 +139,8 @@ export function runFaultRounds<Context extends FaultContext>(
     onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
     injectFaults(faultContext, schedule.injectFault);
     const healthyNodes = schedule.drawHealthyNodes(faultContext);
-    // A crash that was planned during the faults can still happen after the healing. Restart the node if it is meant to
-    // be healthy.
+    // A crash that was planned in the fault phase may strike only during recovery. If it hits a node in `healthyNodes`,
+    // restart that node.
     onExit = (node) => {
       if (healthyNodes.has(node)) scheduleRestart(faultContext, node);
     };

@@ -45,8 +45,8 @@ const logOnlyCoverageGoals = [
 type LogCoverageGoal = (typeof logOnlyCoverageGoals)[number];
 
 /**
- * Whether a node learns a new decision in the step. An acceptor of an atomic broadcast reports 'saved-decisions'
- * instead of 'learned', and that counts too.
+ * Whether the node learns a new decision in this step. Acceptors of an atomic broadcast report this as
+ * 'saved-decisions'.
  */
 const hasNewDecision = (step: StepRecord): boolean => hasEvent(step, 'learned') || hasEvent(step, 'saved-decisions');
 
@@ -57,10 +57,7 @@ const acceptsMoreSlotsThan =
 
 class LogCoverage {
   #ballot: Ballot | null = null;
-  /**
-   * One past the highest slot that was proposed. `#appliedTo` is one past the highest slot that any replica has
-   * applied.
-   */
+  /** The highest proposed slot plus one, and the highest applied slot plus one, over all replicas. */
   #proposedTo = 0;
   #appliedTo = 0;
   /** The slot in which a command was decided, by session and sequence number. */
@@ -160,9 +157,7 @@ class LogCoverage {
     this.#ballot = ballot;
   }
 
-  /**
-   * Handles the heartbeat of a leader. If another leader already has a higher ballot, there are two leaders at once.
-   */
+  /** A heartbeat with a lower ballot than the latest leader's shows that two nodes lead at once. */
   #beats(ballot: Ballot): void {
     if (this.#ballot !== null && compareBallots(ballot, this.#ballot) < 0) this.markCovered('two leaders at once');
   }
@@ -232,8 +227,8 @@ const burstLossesMin = 4;
 export type CoverageGoal = (typeof singleDecreeCoverageGoals)[number] | (typeof logCoverageGoals)[number];
 
 /**
- * Clearer wording for some coverage goals, used in the printed report. The goals cannot simply be renamed, since JSON
- * reports use their names as keys.
+ * Maps a coverage goal's name to a clearer text for the printed report. The names must not change, since they are keys
+ * in JSON reports.
  */
 const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGoal, string>([
   ['a message lost', 'a lost message'],
@@ -331,16 +326,15 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Nodes that have lost the right to vote, because their disk was replaced. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * Whether consecutive message losses count towards the coverage goal for burst loss. True while a fault rule drops
-   * messages in bursts, except during a partition, which also causes consecutive losses.
+   * True while a fault rule drops messages in bursts and the network is not partitioned. Only then do consecutive
+   * losses count as a burst.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */
   readonly #lossesInARow = new Map<number, number>();
   /**
-   * Detects reordered messages. Each message carries the number of the step that sent it. This map holds the highest
-   * number received so far, by receiver and then by the sender's incarnation. A message that arrives with a lower
-   * number was reordered.
+   * Detects reordered messages. Each message carries its sender's step number. For each receiver and sender
+   * incarnation, we store the highest number received. A lower number means that the message was overtaken.
    */
   readonly #latestSteps = new Map<NodeId, Map<number, { step: number }>>();
 

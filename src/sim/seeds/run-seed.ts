@@ -228,8 +228,8 @@ export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions)
 };
 
 /**
- * Runs the seed a second time to test determinism, and returns the trace hash, which must equal that of the first run.
- * Unlike the first run, this run has no checker and encodes its messages as bytes.
+ * Runs a seed and returns only its trace hash. To test determinism, the caller compares the hash with that of an
+ * earlier run. This run has no checker, and encodes its messages as bytes.
  */
 export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string {
   const hash = createTraceHash();
@@ -258,7 +258,7 @@ class TraceJudge {
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
-  /** The `run` record names the preset's pace for the dashboard. We pass it on with the pace that is really used. */
+  /** Hashes and forwards a record. In the `run` record, replaces the preset's dashboard pace with this run's pace. */
   fold(record: TraceRecord): void {
     this.#hash?.fold(record);
     this.#pass(record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record);
@@ -293,9 +293,9 @@ const hashPrimes = [0x01000193, 0x85ebca6b] as const;
 const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6, list: 7, object: 8, end: 9 } as const;
 
 /**
- * Hashes a trace with two 32-bit FNV-1a hashes that use different constants and together give 64 bits. The input is
- * the value of every field, in the form that a recording stores. Field names are left out: they follow from the type
- * of the record, and hashing them would take a quarter of a simulation's time.
+ * Hashes a trace to 64 bits, using two 32-bit FNV-1a hashes with different constants. Each record is hashed as it would
+ * appear in a recording, but without its field names. The names follow from the record's type, and hashing them would
+ * take a quarter of the simulation's time.
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();

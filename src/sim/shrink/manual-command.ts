@@ -85,10 +85,7 @@ export function nodesOf(action: ManualAction): readonly NodeId[] {
   }
 }
 
-/**
- * Returns the proposer's ballot in a message to or from a proposer. A rejection contains two ballots; this returns the
- * rejected ballot, not the ballot that the acceptor has promised.
- */
+/** Returns the ballot that a message is about. For a rejection, that is the rejected ballot, not the promised one. */
 export function proposerBallotOf(message: Message): Ballot | null {
   if ('ballot' in message) return message.ballot;
   return 'proposal' in message ? message.proposal.ballot : null;
@@ -133,8 +130,7 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 
 /** Applies a `Renaming` to the message of a script command: replaces the message's decree, ballots and value. */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
-  // In a message of a replicated log, we rename the ballot but leave the values unchanged. The replay only needs to
-  // find this message among those in flight, and it can do that even if the values differ.
+  // In a replicated log, only the ballot is renamed. The replay can find the message even if its values differ.
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;
   if (!('decree' in message)) return message;
   const renamed = { ...message, decree: decree(message.decree) };

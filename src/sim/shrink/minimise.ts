@@ -222,7 +222,7 @@ function ballotsIn(commands: readonly ManualCommand[]): readonly Ballot[] {
   return ballots;
 }
 
-/** Returns each item alone if `some` is 1, otherwise each pair of items. */
+/** For [a, b, c], returns [[a], [b], [c]] if `some` is 1, and otherwise [[a, b], [a, c], [b, c]]. */
 const singlesOrPairs = <Item>(items: readonly Item[], some: number): readonly (readonly Item[])[] =>
   some === 1
     ? items.map((one) => [one])

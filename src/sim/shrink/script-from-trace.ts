@@ -27,7 +27,7 @@ import { messageKeyText } from '../../views/trace/step.js';
 
 /** The part of a trace that is converted. */
 export type TraceSelection = {
-  /** The only decree to put in the script, where it becomes the first decree. Null means all decrees. */
+  /** If set, the script contains only this decree, renumbered as the first decree. Null keeps all decrees. */
   readonly decree: Decree | null;
   /** Whether to keep steps that belong to no decree: the election, or messages that cover several slots. */
   readonly includesElection: boolean;
@@ -104,9 +104,8 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // A client of an atomic broadcast collects values, and sends them as one batch when its `submit-due` timer fires.
-    // `isGathered` marks a step in which a client submitted values. The script replaces that step with one `propose`
-    // command per value, and then fires `submit-due` to send the batch.
+    // A client of an atomic broadcast buffers its values until its `submit-due` timer fires. So a step that submitted
+    // values (`isGathered`) becomes one `propose` command per value, followed by a `submit-due` timer command.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -134,9 +133,8 @@ class TraceReader {
   }
 
   /**
-   * Whether the script needs a command to fire this timer. Timers that pace a client's workload are left out, since the
-   * script has a command for each request. In a replicated log or an atomic broadcast, timers that had no effect are
-   * left out too.
+   * Whether the script must fire this timer. The script skips a client's workload timer ('lane-due'), since each
+   * request has its own command. In a replicated log or an atomic broadcast, it also skips timers that had no effect.
    */
   #isTimerNeeded(timer: Timer, effects: readonly Effect[]): boolean {
     if (isLogTimer(timer) || isBroadcastTimer(timer)) return timer.type !== 'lane-due' && effects.length > 0;
@@ -156,7 +154,7 @@ class TraceReader {
     if (!this.#isSelected('decree' in message ? message.decree : null)) return;
     const key = deliveryKey(cause, to);
     const copies = this.copies.get(key) ?? 1;
-    this.copies.delete(key); // Makes sure that the copies are created only once.
+    this.copies.delete(key); // Only the first delivery of a message adds the `duplicate` commands.
     for (let copy = 1; copy < copies; copy++) this.#addCommand({ type: 'duplicate', from, to, message }, null);
     this.#addCommand({ type: 'deliver', from, to, message }, opens);
   }
@@ -176,9 +174,8 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written a record to disk and then crashed before it could report the write. The trace then does
-    // not show which input caused the write. To reproduce the write, the script tries every possible cause just before
-    // the crash.
+    // Extra records on the disk mean that the node crashed after a write, but before reporting it. We do not know which
+    // input caused the write, so we insert all possible inputs just before the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -215,11 +212,10 @@ class TraceReader {
 }
 
 /**
- * Adds `sync` commands for each node that has crashed with a held disk.
+ * Adds the `sync` commands that a node needs after `hold-disk` and a crash.
  *
- * The command `hold-disk` blocks a node's syncs, so that a crash loses the node's latest writes. But the syncs stay
- * blocked after the restart, and no later write would become durable. So after the crash, we add a `sync` whenever the
- * node receives a message or one of its timers fires.
+ * `hold-disk` blocks a node's syncs, so that the crash loses its latest writes. The block remains after the restart.
+ * From the crash on, we therefore add a `sync` after each message or timer that the node handles.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -262,13 +258,13 @@ type ClientRequest = {
 };
 
 /**
- * A node wrote `record` to disk and then crashed. We do not know which input caused the write, so this function returns
- * commands for every input that could have.
+ * Returns commands for every input that could have made the node write `record`. We have to guess, because the node
+ * crashed before the write reached the trace.
  *
- * Wrong guesses are harmless, for three reasons:
+ * Wrong guesses are harmless:
  * - The replay skips a command whose message or timer does not exist.
- * - If a wrong command does run, the crash erases its effect on the node's memory.
- * - A wrong command cannot use up a message that a later command needs, because it delivers only a copy.
+ * - The crash erases whatever a wrong command did to the node's memory.
+ * - Each command delivers a copy of its message, so the original stays in flight for later commands.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -302,11 +298,11 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns commands that make a replica write `record` during the replay. We have to infer these commands from the
- * record, because the replica crashed before the write could appear in the trace.
+ * Returns commands that make a replica write `record`. We have to guess them, because the replica crashed before the
+ * write reached the trace.
  *
- * Only promises and votes need commands. Any other record, such as a decision, holds data that the replica can get
- * again: from another part of the trace, or by catching up after its restart.
+ * Only promises and votes need commands. The replica can get other data, such as a decision, from another message in
+ * the trace or by catching up.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

@@ -70,8 +70,8 @@ export function createScriptRunner(
     play(script, isLoose = false) {
       const whole = playAll(script, isLoose);
       if (whole === null) return null;
-      // Find the commands that produced the violation's evidence. Later commands are usually irrelevant, so try the
-      // script again without them.
+      // The evidence is the pair of steps that proves the violation. Commands after those steps are usually irrelevant,
+      // so try the script without them.
       const places = whole.violation.evidence.map(
         (each) => whole.causalIndex.commandIndexOfStep.get(stepKey(each)) ?? Infinity,
       );
@@ -96,7 +96,7 @@ function performScript(
   const done: ManualCommand[] = [];
   const commandIndexOfStep = new Map<string, number>();
   const sendingStepOfCommand: (string | null)[] = [];
-  /** Ballots that the current command began. */
+  /** The ballots that proposers started during the current command. */
   let opened: Ballot[] = [];
   const onRecord = (record: TraceRecord): void => {
     judge.fold(record);
@@ -121,7 +121,7 @@ function performScript(
    */
   const ballots = new Map<string, Ballot>();
   const names = { ...identityRenaming, ballot: (ballot: Ballot) => ballots.get(formatBallot(ballot)) ?? ballot };
-  commandIndexOfStep.clear(); // Forgets the steps of the cluster's startup, which no command caused.
+  commandIndexOfStep.clear(); // The steps so far belong to the cluster's startup, not to any command.
   for (const command of commands) {
     opened = [];
     const did = performAction(world, skipsElection, renameAction(command.action, names), isLoose);
@@ -244,8 +244,8 @@ function expireMatchingTimer(
   return { action: { type: 'timer', node: wanted.node, timer: pending.timer }, nth, sendingStep: null };
 }
 
-// A script's commands come from an earlier run, so their messages and timers may differ slightly in this replay. These
-// functions find the best match.
+// The script was recorded in an earlier run, so the messages and timers of this replay may differ slightly from it. The
+// functions below find the closest match for a command.
 
 /**
  * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
@@ -263,8 +263,8 @@ function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: 
   if (candidates.length < 2) return candidates[0] ?? null;
   const words = formatMessage(message);
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
-  // Several messages match. In a replicated log or an atomic broadcast, a node resends a request until it gets an
-  // answer. The node ignores replies to earlier attempts, so an older message would be useless. We pick the newest.
+  // Several messages match. In a replicated log or an atomic broadcast, pick the newest. Nodes there resend their
+  // requests, and ignore replies to earlier attempts.
   if (isSlotMessage(message)) return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
   return candidates.find(isAlike) ?? candidates[0] ?? null;
 }
@@ -295,7 +295,7 @@ function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boo
 // Finds the script commands in the causal past of a violation. The other commands did not influence the violation, so
 // the shrinker can remove them.
 
-/** Links commands and steps of a replayed script. */
+/** Records which command caused each step, and which step sent each delivered message. */
 type CausalIndex = {
   /** Index of the command that caused a step, by node, incarnation and step number. */
   readonly commandIndexOfStep: ReadonlyMap<string, number>;
@@ -310,9 +310,10 @@ type StepId = { readonly node: NodeId | null; readonly incarnation: number; read
 const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
 
 /**
- * Returns the script commands in the causal past (happens-before) of the two trace records that prove the violation.
- * The causal past of a record includes all earlier commands on the same node. For each delivered message, it also
- * includes the causal past of the step that sent the message.
+ * Returns the commands that happened before the violation, in Lamport's sense. We start from the two steps that prove
+ * the violation. A command depends on:
+ * - all earlier commands on the same node
+ * - the command that sent its message, if it delivers one
  */
 export function causalPast(
   commands: readonly ManualCommand[],
@@ -325,8 +326,8 @@ export function causalPast(
     if (place !== undefined) needed.add(place);
   }
   /**
-   * We walk backwards through the script. Once a command is needed, we add the node that it affects to this set. All
-   * earlier commands that affect that node are then needed too.
+   * The nodes affected by the needed commands found so far. We scan the script backwards, so every further command on
+   * one of these nodes is needed too.
    */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
@@ -348,7 +349,7 @@ function changedNode(action: ManualAction): NodeId | null {
     case 'propose':
       return action.client;
     case 'deliver':
-    case 'duplicate': // A later command may deliver this copy to the receiver.
+    case 'duplicate': // Counts for the receiver, since a later command may deliver the copy.
       return action.to;
     case 'open-decree':
       return null;

@@ -26,7 +26,7 @@ export type LogClusterSpec = Omit<LogSettings, 'members' | 'joiners'> & {
 };
 
 type BroadcastClusterSpec = {
-  /** Number of acceptors that may be added beyond the existing ones. */
+  /** The cluster's `acceptors-max` minus its number of acceptors. */
   readonly spareAcceptors: number;
   readonly window: number;
   readonly batchMax: number;

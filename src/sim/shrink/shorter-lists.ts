@@ -1,12 +1,12 @@
 /** The core of delta debugging: chooses which commands to leave out of the next replay. */
 
 /**
- * Delta debugging: given the commands of a failing run, yields copies of the list, each without one piece. The pieces
- * shrink from halves of the list to single commands.
+ * Delta debugging: yields copies of a list of commands, each with one piece removed. The first pieces are half the
+ * list, and the last are single commands.
  *
- * The caller replays each copy, skipping commands that depend on a removed one, and passes the result to `next()`:
- * - If the bug still occurs: the commands that actually ran. Further copies are made from this shorter list.
- * - Otherwise: null.
+ * The caller replays each copy, and passes the result to `next()`:
+ * - Null if the bug is gone.
+ * - Otherwise the commands that actually ran. The search continues from this shorter list.
  */
 export function* shorterLists<Item>(
   items: readonly Item[],

@@ -164,7 +164,7 @@ function reproduceLogViolation(
   runner: ScriptRunner,
 ): ReproducedViolation {
   const [run] = trace;
-  // We need the preset from the 'run' record, since it includes the settings that the schedule chose at random.
+  // The test randomized the preset's settings. Only the 'run' record has the settings that were really used.
   if (run?.kind !== 'run')
     throw new Error('cannot shorten the run: its first record, which lists the nodes and settings, is missing');
   const { configuration } = run.preset;
@@ -173,9 +173,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // The script will be saved as a scenario file, but it may contain a value that this format cannot express. In an
-    // atomic broadcast, values have no meaning, so we can replace them with short names. In a replicated log, values
-    // are commands and cannot be renamed, so we give up on a script with such a value.
+    // Some values cannot be written in a scenario file. In an atomic broadcast, values are opaque, so we rename them.
+    // In a replicated log, values are commands and cannot be renamed, so we skip the script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

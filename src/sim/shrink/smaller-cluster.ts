@@ -57,8 +57,8 @@ export function withRemainingNodes(
 /**
  * Renames the nodes in a command, including the node in each ballot.
  *
- * In a replicated log, a ballot holds a member id: the node id, plus 100 for each time that the node was added again.
- * We rename only the node id in it. So renaming node 3 to 2 turns the member id 103 into 102.
+ * In a replicated log, a ballot holds a member id. For example, node 3 is member 3 at first, and member 103 after it is
+ * removed and added again. Renaming node 3 to 2 turns member 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -134,9 +134,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Returns one script for each learner, with that learner removed. The only learner of a cluster is never removed. The
- * votes (`accepted` messages) that the removed learner received go to the proposer of their ballot instead, since
- * proposers count votes too.
+ * Returns one script per learner, with that learner removed. Returns none if there is only one learner. Proposers count
+ * votes too, so each `accepted` message to the removed learner is redirected to its ballot's proposer.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];
@@ -189,8 +188,8 @@ export function* smallerLogClusters(script: ShrinkScript, log: LogClusterSpec): 
     yield withRemainingReplicas(script, log, { ...all, clients: withoutNodes(clients, [gone]) });
   if (clients.length > 1 && first !== undefined)
     yield withRemainingReplicas(script, log, { ...all, clients: withoutNodes(clients, [first]) });
-  // Removing a replica renumbers the nodes, which would break the node ids in the text of a membership change. So a
-  // script with such a change keeps all its replicas.
+  // Keep all replicas if the script has a membership change. Removing a replica renumbers the nodes, but the text of
+  // the change would still have the old ids.
   if (script.commands.some(({ action }) => action.type === 'propose' && action.value.startsWith('members'))) return;
   for (const gone of joiners)
     yield withRemainingReplicas(script, log, { ...all, joiners: withoutNodes(joiners, [gone]) });
@@ -226,9 +225,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the groups of voters that the shrinker tries to remove. The groups are pairs, since removing two voters makes
- * a majority one vote smaller. If removing a pair would leave fewer than `votersMin` voters, we try single voters
- * instead.
+ * Returns the sets of voters to try removing. Normally these are all pairs, since removing two voters lowers the
+ * majority by one. With `votersMin` + 1 voters, only one can be removed.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

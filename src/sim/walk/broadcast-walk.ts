@@ -21,13 +21,11 @@ export type BroadcastWalk = {
   readonly learners: readonly ManualProcess[];
   readonly clients: readonly ManualProcess[];
   /**
-   * The acceptor whose disk the walk may wipe, or null if there is none. The wipe happens only after every acceptor has
-   * persisted the full list of acceptors.
+   * An acceptor whose disk the walk may wipe, or null. The wipe is allowed only once every acceptor has persisted a
+   * configuration that lists all acceptors.
    */
   readonly acceptorLosingDisk: ManualProcess | null;
-  /**
-   * Tests whether an acceptor's disk can be wiped safely. If this is null, the walk may wipe only `acceptorLosingDisk`.
-   */
+  /** Returns whether it is safe to wipe an acceptor's disk. If null, only `acceptorLosingDisk` may be wiped. */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
   readonly stepsPerConnectivityChange: number;
@@ -40,8 +38,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Tests that acceptors keep track of the active configuration under bad conditions: membership changes reach only a few
- * acceptors, and some acceptors start late or lose their disks.
+ * Tests that the active configuration is not lost when few acceptors store it. Membership changes reach only some
+ * acceptors, while others start late or lose their disks.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -259,8 +257,7 @@ const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, 
 };
 
 /**
- * Whether `acceptor` knows which disk each acceptor in `all` currently has. We look for the ids of those disks in the
- * latest active configuration that `acceptor` has persisted.
+ * Whether the latest active configuration on `acceptor`'s disk lists every acceptor in `all` with its current disk id.
  */
 function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProcess[]): boolean {
   const members = acceptor.disk.syncedRecords.flatMap((record) =>
@@ -281,11 +278,11 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // The wiped nodes will bootstrap a new cluster. We want to test that prepares from the old cluster do it no harm. So
-  // we spare the disk of the old leader, and usually the disks of a minority of the acceptors.
+  // Test that prepares from the old cluster do not harm the new one. The old leader keeps its disk, and usually so does
+  // a minority of the acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
-  // We spare acceptors that have not promised the leader's ballot. The leader resends its prepare as long as their
-  // promises are missing, so old prepares keep arriving while the new cluster runs.
+  // The acceptors that keep their disks have not promised the old leader's ballot. The old leader therefore keeps
+  // resending its prepare while the new cluster runs.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -376,9 +373,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // The leader will add the acceptors in `late`. Their replies should arrive first whenever all acceptors are
-  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`, so `late` must come from the front of that
-  // list. With a0, a1 and a2, `late` is [a0], and the acceptor that misses the change (`behind`) is a2.
+  // Example with a0, a1 and a2: the leader adds a0 (`late`), and a2 (`behind`) misses the change. We reverse the list
+  // so that `late` gets the lowest ids. Their replies then arrive first.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -462,7 +458,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // We drop all heartbeats, so no acceptor learns of a new decision. We also drop the votes for slots after `first`.
+  // Drop all heartbeats, so that no acceptor learns of a decision. Also drop the votes for slots above slot `first`.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,
@@ -479,9 +475,10 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Holds back the messages to one learner, wipes all disks so that the cluster bootstraps again, and then delivers the
- * old messages. The same proposer leads the old and the new cluster with the same ballot, so old and new messages look
- * alike.
+ * Tests that a learner ignores messages from an earlier cluster:
+ * 1. We hold back all messages to the learner.
+ * 2. We wipe all disks, and the cluster bootstraps again.
+ * 3. We deliver the held messages. They look current, since both clusters have the same leader and ballot.
  */
 const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors, learners } = broadcastWalk;
@@ -518,9 +515,11 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Mixes the acceptors of an old and a new cluster. The cluster is bootstrapped anew, but a few acceptors keep their old
- * disks, which hold higher ballots than the new cluster uses. Then all acceptors restart and forget who the leader was,
- * and a proposer campaigns among both kinds of acceptors.
+ * Mixes the acceptors of an old and a new cluster:
+ * 1. Most disks are wiped, and a new cluster bootstraps. A few acceptors keep their old disks, with higher ballots than
+ *    the new cluster uses.
+ * 2. All acceptors restart, and forget their leader.
+ * 3. A proposer campaigns among old and new acceptors.
  */
 const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;

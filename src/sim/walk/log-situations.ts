@@ -157,13 +157,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests that a pending read stays correct while the members and the quorum sizes change. With five members:
- * 1. We lower the phase-1 quorum to 2. The leader is elected with two promises: its own, and that of `leaver`.
+ * Tests that a pending read stays correct while the quorum sizes change. With five members:
+ * 1. We lower the phase-1 quorum to 2. The leader is elected by itself and one other member, called `leaver`.
  * 2. We ask the leader to remove `leaver`, and to lower the phase-1 quorum to 1.
  * 3. The leader receives a read before that change completes.
- * 4. While the read is still pending, we add `leaver` again with its old disk, and restore the usual quorum of 3.
+ * 4. While the read is pending, we add `leaver` again and restore the usual quorum of 3.
  *
- * The leader now has a pending read, but only two promises where a quorum needs three.
+ * The leader now has a pending read, but only two of the three promises that a quorum needs.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -172,8 +172,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // This situation needs at least five members. Some walks start two processes with the same node id, and we skip those
-  // walks. `members` has one entry per process, so it is then longer than `logSettings.members`.
+  // We need at least five members, each with one process. A member with two processes appears twice in `members`.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -197,8 +196,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const { length: size } = members;
   if (!walk.isLeader(node)) electLeader(logWalk, node);
   hear(tell(walk.pick(clients), `members quorums 2+${size - 1}`));
-  // Restarts the leader, so that it campaigns with a new ballot. Its prepare reaches only one other member: `leaver`,
-  // which we remove below.
+  // Restart the leader, so that it campaigns with a new ballot. Deliver its prepare only to `leaver`, the member that
+  // we remove below.
   cluster.restartProcess(node);
   for (const voter of [leaver, ...others])
     for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
@@ -209,11 +208,11 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // `leaver` is now removed, and a read is waiting at the leader. We want to add `leaver` again while the read keeps
-  // waiting. Both requests wait for heartbeat replies, but the read needs more:
-  // - The read needs replies from all members. With a phase-1 quorum of 1, any silent member could have elected itself.
-  // - The change needs replies from only one of its new quorums: `phase1` members, counting the leader.
-  // So we deliver just enough replies for the change.
+  // Add `leaver` again, but keep the read pending. Both requests wait for heartbeat replies:
+  // - The membership change needs replies from `phase1` members, counting the leader.
+  // - The read needs replies from all members. The phase-1 quorum is still 1, so any silent member could have elected
+  //   itself.
+  // We deliver enough replies for the change, but too few for the read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));

@@ -1,9 +1,8 @@
 /**
- * A random walk for a replicated log. Its steps are, for example, an election with certain voters, a proposal, a
- * request for decisions, or a restart. Several ballots can be active at once, since a leader that is cut off does not
- * notice its successor.
+ * A random walk for a replicated log. Typical steps are an election, a proposal, a catch-up request or a restart.
+ * Several leaders can be active at once, since a leader that is cut off does not notice its successor.
  *
- * The walk also wipes disks, but only if every result that a client has received will survive (see `VoterTracker`).
+ * The walk also wipes disks, but never so many that an acknowledged result could be lost (see `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -128,8 +127,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A replica that has a leader asks for decisions only if it seems to be behind. We want it to ask in any case, so we
-  // first fire its election timeout until it forgets its leader.
+  // A follower asks for decisions only if it seems to be behind. A replica without a leader always asks. So fire the
+  // election timeout until the replica forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -178,15 +177,17 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
   return lost.length === 0 ? null : `${processNamesOf(lost)} lose their disks at the same time`;
 };
 
-/** Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member. */
+/**
+ * Requests a random membership change. If a member has lost its disk, the request instead removes that member and adds
+ * it again.
+ */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
   const { newestConfiguration, membersWithoutDisk, isChanging } = voterTracker;
   if (!changesMembership || newestConfiguration === null) return null;
   const [gone] = membersWithoutDisk;
-  // If a change is already pending, we usually request no second one. We never do while a member has lost its disk:
-  // that member cannot vote, and we cannot predict whether the other members would still form quorums after both
-  // changes.
+  // Allow a second concurrent change one time in four, and only if all members have their disks. A member without its
+  // disk cannot vote, so two changes might leave too few voters for a quorum.
   if (isChanging && (gone !== undefined || !walk.chanceOneIn(4))) return null;
   if (gone !== undefined) return requestOperation(logWalk, node, `members remove ${gone} add ${gone}`);
   const leaver = walk.pick(newestConfiguration.members).node;
@@ -209,8 +210,8 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Decides a few more slots in such a way that the replicas in `gone` know the decisions, but the followers in `staying`
- * do not. The replicas in `gone` are about to stop for good.
+ * Decides a few more slots, and hides the decisions from the followers in `staying`. The replicas in `gone` learn the
+ * decisions, but are about to stop for good.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -243,8 +244,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Prepares a test in which the leader outlives its voters. The replicas in `gone` are about to stop for good. Before
- * they do, this function elects a surviving replica as leader, usually with their promises.
+ * Call this just before the replicas in `gone` stop for good. It elects one of the other replicas, usually with
+ * promises from `gone`. The new leader then has to continue without the replicas that elected it.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -414,7 +415,7 @@ export class VoterTracker {
     const { members, quorums } = newestConfiguration;
     const standing = members.filter((member) => member.node !== node && this.#hasItsDisk(member));
     if (standing.length < Math.max(quorums.phase1, quorums.phase2)) return false;
-    // Normally a supervisor remembers each node's original disk, and stops a wiped node from voting.
+    // With a supervisor, the wipe is safe: the supervisor bars the wiped node from voting.
     if (!this.isStandalone) return true;
     // Standalone nodes have no supervisor. If we wiped all initial members, they would bootstrap a second log. So one
     // initial member must keep its disk.
@@ -422,8 +423,8 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the cluster can continue if the nodes in `gone` stop for good. False while a membership change is pending,
-   * since quorums of both the old and the new configuration may then be needed.
+   * Whether the cluster can continue if the nodes in `gone` stop for good. Always false during a membership change,
+   * which may need quorums of both the old and the new members.
    */
   canContinueWithout(gone: readonly NodeId[]): boolean {
     const { newestConfiguration } = this;

@@ -57,8 +57,8 @@ export type ManualClusterOptions = {
   /** Called when a broken invariant ends a process. */
   readonly onFailure: (manualProcess: ManualProcess, reason: string) => void;
   /**
-   * Whether to simulate nodes that a user starts by hand. Normally a supervisor bars a node with a replaced disk from
-   * voting. These nodes have no supervisor, so they may try to vote.
+   * Whether the nodes run without a supervisor, as if a user had started each by hand. A supervisor would bar a node
+   * with a wiped disk from voting. Without one, the node may try to vote.
    */
   readonly isStandalone: boolean;
   /** Nodes that may have a second process at the same time. */
@@ -224,7 +224,7 @@ export class ManualCluster {
           }
         },
         report: (report) => {
-          if (report.type === 'observation') return; // Observations report network faults, which do not exist here.
+          if (report.type === 'observation') return; // These describe network faults, and there is no network here.
           const { sequence, input, effects, cause } = report;
           onRecord(
             { kind: 'step', node, incarnation, sequence, atMs: this.nowMs, input, effects, cause },

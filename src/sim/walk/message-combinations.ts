@@ -139,8 +139,8 @@ const ballotOrderDescriptions: { readonly [text: string]: string } = {
 };
 
 /**
- * Describes a combination for the printed report. Its name cannot change, since JSON reports use the name as a key.
- * Returns null if `name` is not the name of a combination.
+ * Turns a combination's name into a readable text for the printed report. Returns null for an unknown name. The names
+ * must not change, since they are keys in JSON reports.
  */
 export function describeCombination(name: string): string | null {
   const [, typeName, order = '', role] = /^(\S+)(.*) at a (\w+)$/.exec(name) ?? [];

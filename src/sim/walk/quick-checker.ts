@@ -73,8 +73,8 @@ export class QuickChecker {
     /** Whether the cluster runs an atomic broadcast rather than a replicated log. */
     private readonly isBroadcast: boolean,
     /**
-     * If the walk has wiped the cluster and bootstrapped a new one: the ids of the old cluster's remaining disks. The
-     * checker ignores the processes that use these disks.
+     * Disks left over from an earlier cluster, if the walk has bootstrapped a second one. Processes with these disks
+     * are not checked.
      */
     private readonly disksOfEarlierRun: ReadonlySet<string> = new Set(),
   ) {
@@ -220,8 +220,8 @@ export class QuickChecker {
   }
 
   /**
-   * Checks that only one process leads with a ballot. Two processes, for example two incarnations of a node, could
-   * propose different values with the same ballot.
+   * Checks that each ballot has only one leader process. Otherwise two incarnations of a node could propose different
+   * values in the same ballot.
    */
   #checkLeader({ node, incarnation }: StepRecord, ballot: Ballot): FindingInStep | null {
     const text = formatBallot(ballot);
@@ -253,9 +253,8 @@ export class QuickChecker {
   }
 
   /**
-   * A leader announces that all slots below `decided` are decided. A follower that accepted a value from this leader in
-   * such a slot now treats that value as chosen. So in each slot below `decided`, the leader's proposal must equal the
-   * chosen value. Anything else is a violation.
+   * Checks a leader's announcement that all slots below `decided` are decided. Followers will take this leader's
+   * proposals in those slots as chosen. So each of those proposals must equal the chosen value.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {

@@ -111,8 +111,8 @@ export class RandomWalk {
   }
 
   /**
-   * Starts a new checker, because the nodes have lost their disks and bootstrap again. Earlier decisions no longer
-   * count. `strangers` are the processes that are left over from the old cluster. Their steps are not checked.
+   * Replaces the checker when a second cluster bootstraps, since the old decisions no longer count. The new checker
+   * ignores `strangers`, the processes left over from the old cluster.
    */
   restartChecker(strangers: readonly ManualProcess[]): void {
     const disks = new Set(strangers.map(({ disk }) => disk.id));
@@ -138,7 +138,7 @@ export class RandomWalk {
     }
   }
 
-  /** Delivers all messages in flight, and the replies to them, where the links allow it. */
+  /** Delivers all messages in flight, including those sent in response. Messages on cut links are lost or delayed. */
   deliverAll(deliveryFilter: DeliveryFilter = {}): void {
     const { inFlightMessages } = this.cluster;
     for (let at = 0; at < inFlightMessages.length && at < deliveriesPerStepMax && !this.isOver; at++) {

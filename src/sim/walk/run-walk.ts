@@ -58,8 +58,8 @@ const logStepsMax = 160;
 const broadcastStepsMax = 80;
 const stepsAfterSituationMax = 20;
 /**
- * Some walks set up a rare situation, take a few random steps, and then stop some nodes for good. This is the maximum
- * number of those steps. It is small, so that the cluster has no time to recover before the nodes stop.
+ * Maximum number of random steps between setting up a rare situation and stopping some nodes for good. The number is
+ * small, so that the cluster cannot recover in between.
  */
 const stepsBeforeLossMax = 4;
 
@@ -84,7 +84,7 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   const isLosing = shouldLoseNodes(options);
   const changesMembership = random.between(1, 3) === 1;
   const isStandalone = changesMembership && random.between(0, 1) === 1;
-  // Without a supervisor, a user can start one replica as two processes at once, each with its own disk.
+  // Sometimes run one replica as two processes with separate disks. Users can do that if there is no supervisor.
   const duplicateNodes =
     isStandalone && random.between(0, 1) === 1 && !isLosing ? [pick(random, replicasOf(logSettings))] : [];
   const voterTracker = new VoterTracker(isStandalone, (node, disk) =>
@@ -120,14 +120,11 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Test that a node with a wiped disk does not mistake an old message for a new one: keep copies of the startup
-  // messages, and deliver the copies much later.
-  // Only standalone nodes need this test. In other clusters, each message carries the receiver's disk id, so a wiped
-  // receiver rejects old messages.
+  // Deliver copies of the startup messages much later, to test that a wiped node does not take them for new ones. With
+  // a supervisor this is unnecessary: each message names the receiver's disk, so a wiped node rejects old messages.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
-  // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
-  // bootstrapped together, each might create a log.
+  // Start a replica's second process only after the bootstrap. Otherwise each of the two processes might create a log.
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
@@ -239,15 +236,15 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
   for (const manualProcess of manualProcesses)
     if (random.between(1, lateOneIn) > 1) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
-  // If the walk begins with a rare situation, only a few random steps follow. The final recovery test should start
-  // while the situation still has an effect.
+  // After a rare situation, take only a few random steps. More steps would undo the situation before the final recovery
+  // test.
   const most = Math.min(broadcastStepsMax, options.stepsMax ?? broadcastStepsMax);
   const strokes = startBroadcastInRareSituation(broadcastWalk, isLosing)
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // `hasStartedNewRun` means that the nodes bootstrapped a second cluster during this walk. We then skip the liveness
-  // check, because a proposer left over from the first cluster can keep the second from making progress.
+  // Skip the liveness check if this walk has bootstrapped a second cluster. A proposer left over from the first cluster
+  // could block the second.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =

@@ -55,7 +55,7 @@ export function syncBatch(disk: Disk): void {
   else disk.falselySyncedBatches.push(unsyncedBatch);
 }
 
-/** Sets whether the disk reports syncs that it has not done. Turning this off makes the affected batches durable. */
+/** A lying disk reports syncs without doing them. When it stops lying, it performs the syncs that it skipped. */
 export function setDiskLying(disk: Disk, isLying: boolean): void {
   disk.isLying = isLying;
   if (isLying) return;

@@ -45,8 +45,8 @@ export type ManualWorld = {
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
   /**
-   * The keys are the nodes whose disks sync only when the scenario says so. Each key maps to the node's incarnation
-   * number while the node waits for a sync, and to null otherwise.
+   * The nodes whose disks sync only on a `sync` command. While a node has a pending sync, its value is its incarnation
+   * number. At other times the value is null.
    */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
@@ -63,8 +63,8 @@ export type ManualWorld = {
 };
 
 /**
- * A message's key contains the number of the step that sent the message. Forged messages get step numbers from this
- * value up, which no real step of a scenario reaches.
+ * A `MessageKey` includes the sender's step number. Forged messages get step numbers from here up, far above any real
+ * step.
  */
 const firstInjectedStep = 1_000_000;
 
@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * A message that a node sends to itself normally arrives at once. If this function returns true, the message goes
- * through the network instead, so that a scenario can choose when it arrives.
+ * Selects the messages that go through the network even when a node sends them to itself. A scenario can then choose
+ * when they arrive. Other messages from a node to itself arrive at once.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,9 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // Special case: the cluster has only one initial member. Before that member creates the cluster, it asks the other
-  // nodes whether a cluster already exists. The loop above did not deliver those questions, so no answer will come.
-  // Fire the member's resend timer until the member stops waiting.
+  // A sole initial member first asks the other nodes whether a cluster already exists. The loop above did not deliver
+  // those questions, so fire the member's resend timer until it gives up waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

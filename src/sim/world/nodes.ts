@@ -53,7 +53,7 @@ export type WorldOptions = {
   readonly seed: number;
   readonly onRecord: (record: TraceRecord) => void;
   readonly createMachine: (options: MachineOptions) => Machine;
-  /** Whether datagrams are encoded ('bytes') or delivered as objects ('handed-on', the default). */
+  /** With 'bytes', datagrams are encoded and decoded. With 'handed-on', the default, they are passed as objects. */
   readonly wireFormat?: WireFormat;
   /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
@@ -63,8 +63,8 @@ export type WorldOptions = {
    */
   readonly isStandalone?: boolean;
   /**
-   * The function that merges the outgoing messages of several steps, as real workers do under load. If it is given, a
-   * node handles all messages that have arrived as one batch. Otherwise each step sends its messages separately.
+   * Simulates load. If this is set, a node handles all waiting messages as one batch, and this function merges the
+   * messages that the batch sends. If absent, each step sends its messages separately.
    */
   readonly joinSends?: typeof joinSends;
 };
@@ -78,9 +78,8 @@ export type SimulatedNode = {
   readonly processKey: NodeId;
   incarnation: number;
   /**
-   * Each start of a node gets the node's next incarnation number, and this list collects those numbers. A test may run
-   * two copies of one node. Each copy has its own list, but both use the same counter. So one copy might have [1, 3],
-   * and the other [2].
+   * The incarnation numbers of this process, one per start. Two processes of the same node share one counter, so one
+   * might have [1, 3] and the other [2].
    */
   readonly incarnations: number[];
   state: 'down' | 'up' | 'paused';
@@ -113,7 +112,7 @@ export type SimulatedNodes = {
   currentDecree: Decree;
 };
 
-/** The n-th extra process of a node has the key `node + n * processKeyStride`, which is higher than any node id. */
+/** The n-th extra process of a node has the key `node + n * processKeyStride`. This key never equals a node id. */
 const processKeyStride = nodeIdLimit;
 export const secondProcessKey = (node: NodeId, secondProcess: number): NodeId =>
   (node + secondProcess * processKeyStride) as NodeId;
@@ -163,7 +162,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
   };
 }
 
-/** Whether a datagram's header names the receiver's disk. A multicast cannot, since it has several receivers. */
+/** Whether datagram headers contain the receiver's disk id. False for multicast, which has several receivers. */
 const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
   decrees: true,
   log: true,
@@ -182,7 +181,7 @@ export function startAllNodes(nodes: SimulatedNodes): void {
     ...(protocolCodeDigest === null ? {} : { core: protocolCodeDigest }),
     cluster: nodes.sharedSettings.clusterId,
     startedAt: '1970-01-01T00:00:00.000Z',
-    preset: { ...preset, seed }, // The world's seed replaces that of the preset.
+    preset: { ...preset, seed }, // Record the seed in use, which may differ from `preset.seed`.
     url: null,
   });
   nodes.trace.writeSupervisorRecord({ kind: 'faults', settings: { seed, rules: preset.rules, groups: preset.groups } });
@@ -239,7 +238,7 @@ export function hasVotingDisk(nodes: SimulatedNodes, node: NodeId): boolean {
   return nodes.sharedSettings.peers.get(node)?.seatDisk === diskOf(nodes, node).id;
 }
 
-/** Stops or kills a node. Does nothing if it is down. With `keepsUnsynced`, a batch that is being synced survives. */
+/** Stops or kills a node, unless it is already down. If `keepsUnsynced` is true, its pending disk write survives. */
 export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill', keepsUnsynced: boolean): void {
   const simulatedNode = simulatedNodeOf(nodes, node);
   if (simulatedNode.state === 'down') return;
@@ -254,8 +253,8 @@ export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill
 }
 
 /**
- * Restarts the node, and kills it first if it is running. With `wipe` or in-memory storage, the node gets an empty
- * disk. The node has then forgotten its promises, so it loses the right to vote (see `hasVotingDisk` for exceptions).
+ * Restarts the node, killing it first if it is running. With `wipe` or in-memory storage, the node gets an empty disk.
+ * A node with a new disk has forgotten its promises, so it normally may not vote (see `hasVotingDisk`).
  */
 export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, keepsUnsynced: boolean): void {
   endNode(nodes, node, 'kill', keepsUnsynced);
@@ -264,7 +263,7 @@ export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, 
     simulatedNode.diskFormatCount++;
     const { isLying, storesBytes } = simulatedNode.disk;
     simulatedNode.disk = formatDisk(hexId(nodes.options.seed, node + 1, simulatedNode.diskFormatCount), storesBytes);
-    setDiskLying(simulatedNode.disk, isLying); // The new disk lies if the old one did.
+    setDiskLying(simulatedNode.disk, isLying); // If the old disk faked its syncs, so does the new one.
   }
   startNode(nodes, node);
 }

@@ -24,7 +24,10 @@ export type SingleDecreeBounds = {
   readonly crashes: number;
   /** How often each retransmission timer may fire. */
   readonly timers: number;
-  /** Whether losing a message is a step of its own. If not, a loss is modelled by never delivering the message. */
+  /**
+   * Whether the search has an explicit step that drops a message. Even without that step the search covers message
+   * loss, since a message may stay undelivered forever.
+   */
   readonly loss: boolean;
 };
 

@@ -131,10 +131,7 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /**
-   * The receiver of the message. It equals `node`, except in a step that loses a message, where `node` may be the
-   * sender.
-   */
+  /** The receiver of the message. Usually the same as `node`. When a message is lost, `node` may be its sender. */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */
@@ -142,8 +139,8 @@ export type TrailStep = {
 };
 
 /**
- * Reconstructs the steps that lead to a violation. `trail` has the fingerprint of each state on the way. The result
- * uses the original acceptor ids, not the ids after symmetry reduction.
+ * Reconstructs the steps that lead to a violation. `trail` lists the fingerprints of the states along the path.
+ * Symmetry reduction renumbers the acceptors during the search, but the returned steps use the original ids.
  */
 export function retraceTrail(
   world: SingleDecreeWorld,

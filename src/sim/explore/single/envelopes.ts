@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. `from` is null if the sender is an acceptor, and `to` is null if the receiver
- * is one. The message is stored with that acceptor's state, so the envelope need not name the acceptor.
+ * A message with its sender and receiver. In `from` and `to`, null stands for an acceptor. The acceptor's id is not
+ * needed, because the envelope is stored with that acceptor's state.
  */
 export type Envelope = {
   readonly from: NodeId | null;
@@ -29,8 +29,8 @@ export type Envelope = {
 export type Envelopes = InternTable<Envelope>;
 
 /**
- * Maximum number of distinct envelopes in one search. Cache keys rely on this limit to pack an envelope's id and an
- * acceptor's index into one number.
+ * Maximum number of distinct envelopes in one search. The limit lets a cache key hold both an envelope id and an
+ * acceptor index in one number.
  */
 export const envelopesMax = 2 ** 16;
 

@@ -65,13 +65,15 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Explores the ways to deliver a message to the proposer or learner `to`. As far as the bounds allow, the message
-   * arrives normally, or it arrives and a duplicate stays in flight, or it arrives and the receiver then crashes.
+   * Explores the delivery of a message to `to`, a proposer or learner. The bounds allow up to three outcomes:
+   * - The message arrives normally.
+   * - The message arrives, and a duplicate stays in flight.
+   * - The message arrives, and the receiver crashes.
    *
    * @param parcel The id of the message's envelope.
    * @param place The sender's index among the acceptors, or `missingAcceptorIndex` if the sender is not an acceptor.
-   * @param holder The index of the entry in the state vector that contains the message.
-   * @param without The value of that entry once the message is removed.
+   * @param holder The index in the state vector at which the message is stored.
+   * @param without The new value at index `holder` once the message is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);

@@ -1,10 +1,9 @@
 /**
  * The model checker's steps for acceptors.
  *
- * An `AcceptorWithLinks` ("column" in variable names) is an acceptor's state plus the messages in flight to and from
- * that acceptor. For example, a promise stays there until the proposer receives it.
- *
- * The acceptor's possible steps depend on nothing else, so we compute them once per `AcceptorWithLinks` and cache them.
+ * An acceptor's possible steps depend only on its state and on the messages in flight to and from it.
+ * `AcceptorWithLinks` bundles these (variable names call it a "column"). We compute the steps once for each
+ * `AcceptorWithLinks`, and cache them.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {

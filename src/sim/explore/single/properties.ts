@@ -274,8 +274,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` lists only the ballots in which some acceptor has voted. To cover all other lower ballots, we check
-      // that a quorum has promised the proposal's ballot. That quorum will never vote in a lower ballot.
+      // `lower` omits the ballots in which nobody has voted yet. Those ballots are safe if a quorum has promised the
+      // proposal's ballot, because that quorum will never vote in them.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -170,9 +170,8 @@ type InternedParts = {
 };
 
 /**
- * The values that another thread needs in order to read a batch of states. A state holds only numeric ids, and these
- * lists hold the nodes and messages that the ids stand for. Each value is sent only once, and each list is in the order
- * of the sending thread's ids.
+ * The lookup tables that go with a batch of states to another thread. A state holds only numeric ids, and these lists
+ * hold the nodes and messages behind the ids. Each list is sorted by id, and omits entries sent earlier.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];

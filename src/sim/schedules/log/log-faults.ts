@@ -236,7 +236,7 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
   /** The targets of fault injection. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
-  /** Each run picks its log settings at random from these lists. A pick above the preset's setting is capped to it. */
+  /** Each run picks a random value from each of these lists. The preset's own setting is an upper limit. */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];

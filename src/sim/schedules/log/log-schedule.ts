@@ -1,10 +1,11 @@
 /**
  * A randomized fault test ("schedule") for a replicated log. It alternates between faults and recovery. First, random
- * faults happen while clients send requests. Then the faults end. A few replicas may stay faulty if the quorums do not
- * need them.
+ * faults happen while clients send requests. Then the faults end, except on a few replicas that no quorum needs.
  *
- * To pass, every client must get its answers, and all healthy replicas must reach the same history. Those replicas that
- * are voting members must also follow the same leader.
+ * The test passes if:
+ * - every client gets its answers,
+ * - all healthy replicas have the same log, and
+ * - all healthy voting members follow the same leader.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { isMembersOperation, parseMembershipChange } from '../../../paxos/log/membership/membership.js';
@@ -164,9 +165,8 @@ const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4
 /**
  * Runs until the healthy clients have their answers and the healthy replicas have the same log.
  *
- * `isWhole` means that the cluster has no permanent fault. In that case, we also wait until all healthy voting members
- * follow the same leader. We cannot require this after a permanent fault, since a cut link may keep a member from
- * hearing the leader.
+ * If there is no permanent fault (`isWhole`), all healthy voting members must also follow the same leader. A permanent
+ * fault may make that impossible, for example by cutting a member's link to the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,

@@ -49,10 +49,10 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Tempts a leader with stale information into a membership change that would stall the log:
- * 1. The leader is paused, and members are cut off until a bare quorum is left.
- * 2. A client asks to remove a member of that quorum. Too few reachable members would remain to form a quorum.
- * 3. The leader resumes. Old replies from the cut-off members may make it think that the removal is safe.
+ * Tests that a leader does not rely on stale replies when it approves a membership change:
+ * 1. We pause the leader, and cut off members until only a quorum is left.
+ * 2. A client asks to remove one member of that quorum. The removal would stall the log.
+ * 3. The leader resumes. Old replies from the cut-off members may make the removal look safe.
  *
  * Call this function only when every earlier request has been answered.
  */
@@ -120,9 +120,9 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 };
 
 /**
- * Tests flexible quorums where phase 2 needs fewer votes than phase 1:
- * 1. We keep just enough members connected to form a phase-2 quorum, counting the leader if it is a member. The
- *    connected members can decide slots, but are too few to elect a new leader.
+ * Tests Flexible Paxos with a phase-2 quorum that is smaller than the phase-1 quorum:
+ * 1. We cut off members until only a phase-2 quorum can reach the leader. (A leader that is a member counts towards the
+ *    quorum.) These members can decide slots, but cannot elect a new leader.
  * 2. For a while, the leader is cut off too.
  * 3. The leader is reconnected, and must resume deciding slots.
  */
@@ -187,12 +187,9 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * Leaves one client able to hear only the leader:
- *
- * 1. Drop all messages from replicas to the client. The client may give up on the leader and turn to a follower.
+ * Tests that a client gets its answers even if it hears only the leader:
+ * 1. Drop all messages from replicas to the client. The client may give up on the leader and try a follower.
  * 2. Restore only the link from the leader to the client.
- *
- * The client must then get its answers, even though no message from a follower reaches it.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;
@@ -259,8 +256,9 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
 // requests, including the request to remove the stopped members.
 
 /**
- * Picks at random the nodes that keep running at the end of the test. Returns null if the cluster needs every node.
- * Also returns null if the workload has a membership change, since the change might wait forever for a stopped node.
+ * Picks the nodes that keep running at the end of the test, at random. Returns null in two cases:
+ * - No node can be spared.
+ * - The workload includes a membership change, which might wait forever for a stopped node.
  */
 export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {
   const { world, progress, nodes, logSettings, operations } = logFaultContext;

@@ -24,8 +24,8 @@ type ClientProgress = {
   /** Number of extra operations, beyond the workload, that the client has been asked to send but has not sent yet. */
   requestedOperations: number;
   /**
-   * The client's latest report of how many operations it has sent since its last start, and how many were answered.
-   * Clients report these counts only when the trace omits individual steps.
+   * The client's latest counts of sent and answered operations, since its last start. Clients report these counts only
+   * if the trace is too coarse to show each step.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };

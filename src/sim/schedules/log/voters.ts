@@ -30,10 +30,10 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration, and the older ones that are still in use.
+ * Returns the newest configuration, plus any older ones that are still in use.
  *
- * For example, an old configuration covers slots 0 to 9. It stays in use until every current member has applied slot 9.
- * The current members are those of the newest configuration, except any that have lost their disks.
+ * An old configuration is in use until every member of the newest one has applied the old one's last slot. Members that
+ * have lost their disks do not count.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
@@ -62,9 +62,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Shortly after the bootstrap, some members may not have received the member list yet. They can get the list only
-  // from another replica, because a cluster bootstraps only once. If we wiped the last copy of the list, the log would
-  // stall for good. To be safe, we count only members that already know the list.
+  // Count only members that know the member list. Right after the bootstrap, some members may not have it yet, and can
+  // get it only from another replica. Wiping the last copy would stall the log for good.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
