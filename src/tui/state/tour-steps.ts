@@ -291,8 +291,8 @@ export type TourScreenState = {
 
 type TourSetup =
   /**
-   * Starts the step in the playground, with `commands` already played. If `possibleBugs` is given, the nodes have one
-   * of these bugs, and the student has to find out which.
+   * Opens the playground and runs `commands`. If `possibleBugs` is given, the nodes get one bug from that list, and the
+   * student must find out which one.
    */
   | { readonly type: 'play'; readonly commands: readonly string[]; readonly possibleBugs?: readonly BugName[] }
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };
@@ -307,7 +307,7 @@ export type TourStep = {
   /** The name of the step on the command line. */
   readonly name: string;
   readonly setup: TourSetup;
-  /** Whether this step continues with the previous step's cluster instead of starting a new one. */
+  /** Set if the step reuses the previous step's cluster. */
   readonly continues?: true;
   readonly task: string;
   /** The text after the task is done. If several answers are possible, each answer has its own text. */
@@ -323,7 +323,7 @@ export type TourStep = {
 
 const duelRounds = 10;
 
-/** The answers to the challenge in which the student must identify a hidden bug. Each answer stands for one bug. */
+/** One challenge asks the student to identify a hidden bug. This table maps each possible answer to its bug. */
 const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; readonly explanation: string } } = {
   1: {
     quirk: 'forgets-promise',
@@ -347,7 +347,7 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
 
 const ballotRound = (ballot: string): number => Number(ballot.split('.')[0]);
 
-/** Whether the student has forced a new ballot with the `ballot` command, instead of letting a proposer retry. */
+/** Whether the student has used the `ballot` command, which starts a new ballot by hand. */
 const hasManualBallot = ({ playedCommands }: PlayState): boolean =>
   playedCommands.some(({ command }) => command.startsWith('ballot '));
 

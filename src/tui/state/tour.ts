@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The three tracks, each a sequence of guided steps. If a track's `hasOneLine` is true, the home screen lists the whole
- * track as one entry, which opens the step where the student stopped.
+ * The tour has three parts ("tracks"), each a list of steps. With `hasOneLine`, the home screen shows a single entry
+ * for the whole track. That entry resumes where the student stopped.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Updates `reached`, which says where the student will resume each part ("track") of the tour. The student resumes at
- * the current step, or at the next step if the current one is done.
+ * Records where the student will resume: at the current step, or at the next step if the current one is done. `reached`
+ * holds at most one step name for each part ("track") of the tour.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
@@ -67,8 +67,8 @@ export const withTourProgress = (entries: readonly HomeEntry[], reached: readonl
   });
 
 /**
- * Checks whether the current step is done. A done step stays done. If the student can no longer complete the step,
- * `offTrackReason` says how to get back on track.
+ * Sets `isDone` once the student has completed the step's task, and never clears it. If the task has become impossible,
+ * sets `offTrackReason` to a hint on how to recover.
  */
 export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'film'>): Tour {
   const step = findStep(now.step);
@@ -79,7 +79,7 @@ export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'fi
   return offTrackReason === now.offTrackReason ? now : { ...now, offTrackReason };
 }
 
-/** Starts the tour step `name`. If `name` is null, ends the tour and frees its space on the screen. */
+/** Starts the tour step `name`. Pass null to end the tour and give its screen rows back to the panes. */
 export function withTourStep(state: State, name: string | null, film = defaultFilm): State {
   const step = name === null ? null : findStep(name);
   if (step === null) {
@@ -111,7 +111,8 @@ export function nextStepTarget(
 ): Extract<HomeTarget, { type: 'step' }> {
   const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
   const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
-  // Do not reuse the student's film if another friend will propose the same one in a later step.
+  // Later steps reuse the film that the student proposed in step 1. The exception is a film in `otherFilms`: other
+  // nodes propose those films later, and the proposals must differ.
   const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
   return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
 }
@@ -183,8 +184,8 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // This step opens a different run, which takes time. The user may press the key again before the run is open. We
-  // update `guide.index` now, so that the second press continues from the new step.
+  // Opening the step's run takes time. Update `guide.index` right away, so that a second key press during the wait
+  // moves on from the new step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;
@@ -237,7 +238,7 @@ export function leaveEvidence(before: State): State {
 
 const guideRowsMax = 6;
 
-/** Number of rows for a guide's text. It is based on the longest step, so that the panes below never move. */
+/** Returns the height of a step-by-step guide. All steps get the same height, so that the panes below never move. */
 function guideHeight(guide: Guide, columns: number, rows: number): number {
   const longest = Math.max(
     ...guide.steps.map(({ text }, index) => wrapBesideLabel(guideLabel({ ...guide, index }), text, columns).length),

@@ -48,7 +48,7 @@ export async function findFirstAfter<Item>(
   return found;
 }
 
-/** Searches backwards from `event`, one checkpoint interval at a time. Yields the matches of each interval. */
+/** Searches backwards from `event`, from one checkpoint to the previous one. Yields the matches of each stretch. */
 async function* searchBackwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -73,8 +73,8 @@ async function* searchBackwards<Item>(
 }
 
 /**
- * Reads the items from `event` to `end` in batches, and passes each batch to `take`. `tell` is the function that
- * produces the batches. Stops early and resolves to false if `take` returns false.
+ * Reads the log lines or messages from `event` to `end`, using the function `tell`. Passes them to `take` in batches.
+ * If `take` returns false, stops early and resolves to false.
  */
 export async function readForwards<Item>(
   look: RunSearch,
@@ -85,8 +85,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Estimate the progress as the batches read so far, divided by the number of events. An event usually yields one
-    // batch. In a search through messages it can yield more, so we cap the progress at 1.
+    // Progress is batches read / number of events, assuming one batch per event. A search through messages can have
+    // more batches than events, so cap the result at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -97,8 +97,8 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // We work until this time, and then yield to the event loop. The initial 0 makes us yield right after the first item,
-  // since that item alone may take long to produce.
+  // The time of the next pause for the event loop. Starting at 0 forces a pause right after the first item, which can
+  // be slow to produce.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -114,7 +114,7 @@ async function processInSlices<Item>(
 // run. The matches are cached until the filter changes.
 
 export type OlderItems<Item> = {
-  /** The items found so far. Whenever more items are found, this is a new array. */
+  /** The matches so far. The array is replaced when more are found, never changed in place. */
   readonly items: readonly Item[];
   /** The part that has been searched, from 0 to 1; null once the search is complete. */
   readonly progress: number | null;
@@ -131,7 +131,7 @@ type OlderItemsQuery<Item> = {
   readonly filterKey: string;
   isMatch(item: Item): boolean;
   readonly itemsInMemory: readonly Item[];
-  /** Whether the pane shows a past event. In this case, the pane receives no new items and drops none. */
+  /** Whether the user has gone back to an earlier point of the run. If so, `itemsInMemory` stays fixed. */
   readonly isPast: boolean;
 };
 
@@ -141,8 +141,8 @@ type OlderItemsSearch = {
   readonly filterKey: string;
   readonly beforeId: number;
   /**
-   * Id of the newest item that the pane has seen. Used to detect that the pane has missed items, in which case the
-   * search restarts.
+   * The id of the newest item seen in `itemsInMemory`. If newer items are dropped before we see them, the search
+   * restarts.
    */
   newestSeenId: number;
 };

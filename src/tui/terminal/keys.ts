@@ -30,7 +30,10 @@ type KeyReader = {
    * ends, and any other incomplete sequence is dropped.
    */
   flush(): readonly KeyPress[];
-  /** How long to wait for more input before calling `flush`; null if no escape sequence or paste is incomplete. */
+  /**
+   * How long to wait for more input before calling `flush`. Null unless we are in the middle of an escape sequence or a
+   * paste.
+   */
   readonly flushAfterMs: number | null;
 };
 
@@ -39,13 +42,13 @@ const pasteEnd = '\u001b[201~';
 /** Maximum length of a paste. The rest is dropped. */
 const pasteLengthMax = 4_096;
 /**
- * Time after which a lone escape character counts as the Esc key. Within an escape sequence, the next character arrives
- * sooner than this.
+ * The ESC byte is either the Esc key or the start of an escape sequence. If no further byte arrives within this time,
+ * we take it as the Esc key.
  */
 const escTimeoutMs = 40;
 /**
- * Time to wait for the rest of an escape sequence once more than ESC has arrived. A slow connection may split a
- * sequence, and half of a bracketed-paste marker must not be read as key presses.
+ * How long to wait for the rest of a partly received escape sequence, such as "ESC [ 2". A slow connection may split
+ * the sequence that marks a paste, and its pieces must not be read as key presses.
  */
 const sequenceTimeoutMs = 500;
 /** An unfinished escape sequence that reaches this length is discarded. */

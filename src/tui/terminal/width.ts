@@ -32,8 +32,8 @@ export function truncate(text: string, width: number): string {
 }
 
 /**
- * Like `truncate`, but prefers to cut at the end of a clause, or else of a word. If no whole clause fits and `width` is
- * below `partialWidthMin`, returns an empty string, since so short a fragment would say too little.
+ * Like `truncate`, but cuts after a whole clause if possible. If not even one clause fits, tries to cut after a word,
+ * or returns an empty string if `width` is below `partialWidthMin`.
  */
 export function shorten(text: string, width: number, partialWidthMin = 24): string {
   const cut = truncate(text, width);
@@ -110,7 +110,7 @@ export function sideBySide(blocks: readonly (readonly string[])[], columns: numb
   );
 }
 
-/** Wraps indented lines with a hanging indent: continuation rows get twice the indent of the first row. */
+/** Wraps lines with a hanging indent. If a line is indented by 2 spaces, its continuation rows are indented by 4. */
 function wrapBlock(lines: readonly string[], width: number): readonly string[] {
   return lines.flatMap((line) => {
     const indent = line.length - line.trimStart().length;

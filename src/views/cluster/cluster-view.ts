@@ -266,18 +266,15 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * Functions that update the node table from one step of a user's own program, by protocol. The program is a black box,
- * so its steps contain only what can be observed from outside.
+ * For each protocol whose nodes are users' own programs, the function that applies a step to the node table. These
+ * programs are black boxes, so a step contains only what we can observe from outside.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
   course: foldStudentProgramStep,
 };
 
-/**
- * The parts of the cluster view that depend on the protocol. `addProtocolState` adds the protocol's fields to a new row
- * of the node table.
- */
+/** The protocol-specific parts of the cluster view. `addProtocolState` adds protocol-specific fields to a new node. */
 type ProtocolFolds = Pick<ClusterFold, 'logView' | 'learnedValues'> & {
   addProtocolState(node: MutableNode): MutableNode;
 };
@@ -305,7 +302,7 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row when its process starts, exits or otherwise changes state.
 
-/** Applies a process event. `announced` is the action that the supervisor has begun on the process, if any. */
+/** Applies a process event. `announced` is 'stop' or 'kill' if the supervisor is shutting the process down. */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,
@@ -334,7 +331,7 @@ function applyProcessEvent(
       node.processState = 'up';
       break;
     case 'ending':
-      break; // This event does not end the process.
+      break; // The process keeps running until the event 'exited'.
     case 'exited':
       node.processState = stateAfterExit(event, announced);
       node.exitReason = formatExit(event);
@@ -364,7 +361,7 @@ const notReportingTexts: { readonly [how in Extract<ProcessEvent, { type: 'not-r
 
 const mayVoteOrPropose = (roles: readonly Role[]): boolean => roles.includes('acceptor') || roles.includes('proposer');
 
-// Message loss: the share of messages from and to each node that the current fault rules drop.
+// Computes each node's message loss from the current fault rules.
 
 /**
  * Sets each node's `lossRatio` from the fault rules that target that node. Returns the loss ratio (0 to 1) of the rules

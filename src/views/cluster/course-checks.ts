@@ -17,8 +17,8 @@ export type LearnerOutputCheck = {
 };
 
 /**
- * Checks the learners' output for order, validity and completeness. The list is empty if the run is not an atomic
- * broadcast, or if the trace has too little detail to contain that output.
+ * Checks the learners' output for order, validity and completeness. Returns an empty list if the run is not an atomic
+ * broadcast, or if the trace does not record what learners print.
  */
 export function learnerOutputChecks(view: ClusterView): readonly LearnerOutputCheck[] {
   if (view.learnedValues === null || !view.learnedValues.hasLearnedLines) return [];
@@ -120,8 +120,7 @@ export function notLearnedReason(view: ClusterView): string | null {
   if (learnedValues === null)
     return 'there is no learner output to check, because this cluster does not run an atomic broadcast';
   const nodes = [...view.nodes.values()];
-  // Whether the check must wait for this node to start. A client that was added outside the preset submits only what a
-  // user types, so we do not wait for it.
+  // We wait for every node to start, except clients that are not in the preset. Those submit only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

@@ -64,8 +64,8 @@ export const broadcastCells = {
 } as const satisfies { readonly [name: string]: NodeCell };
 
 /**
- * Shows what a client of single-decree Paxos requests, such as `wants "A" to be chosen`. A client's row has this
- * cell where other rows have the ballot, the promise and the accepted proposal.
+ * A client's request in single-decree Paxos, such as `wants "A" to be chosen`. In a client's row, this cell replaces
+ * the columns for the ballot, the promise and the accepted proposal.
  */
 export const clientRequestCell: NodeCell = ['request', requestText];
 export const clientProgressCell: NodeCell = ['', clientProgressText];
@@ -123,7 +123,7 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
   return learnedValues;
 }
 
-/** Whether the node has priority for a full row when the node table is short of space. */
+/** If the node table is too small to give every node its own row, these nodes get a row first. */
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
@@ -131,8 +131,8 @@ export const prefersWholeRow = (node: NodeView): boolean =>
 export const hasClientRow = (node: NodeView): boolean => node.roles.includes('client') && !prefersWholeRow(node);
 
 /**
- * Whether the node appears in the node table. A service (a helper node for users' own programs) is hidden until a
- * program sends it a message.
+ * Whether the node table shows the node. Helper nodes for users' programs (role 'service') stay hidden until a message
+ * is sent to them.
  */
 const hasRow = ({ roles, receivedMessages, lostMessages }: NodeView): boolean =>
   !roles.includes('service') || receivedMessages + lostMessages > 0;
@@ -193,8 +193,7 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
-  // The load generator pads values with dots. Replace the padding by a text such as "+ 40 dots", since trailing dots
-  // would look like a truncated answer.
+  // The load generator pads values with dots, which would make the answer look truncated. Show "+ 40 dots" instead.
   const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const pending = `${formatThousands(open)} pending`;
   const counts = `${pending}, ${formatThousands(client.answeredOperations)} answered`;
@@ -202,8 +201,10 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
   const last = `last ${quoted}`;
   const whole = `${counts}, ${last}`;
-  // If the text is too wide, try it without "1,204 answered". In that shorter form, also omit "0 pending". If that
-  // is still too wide, drop the word "last".
+  // Use the first form that fits. The shorter forms leave out "0 pending".
+  // - 16 pending, 1,204 answered, last answer "ok"
+  // - 16 pending, last answer "ok"
+  // - 16 pending, answer "ok"
   const shorter = [last, quoted].map((text) => (open === 0 ? text : `${pending}, ${text}`));
   return [whole, ...shorter].find(({ length }) => length < width) ?? whole;
 }
@@ -211,8 +212,8 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
 /**
- * Returns the answered and the total number of operations, followed by `word`: "1/2 done". From 1,000 operations on,
- * the total is left out: "1,204 done". The numbers come first, so that they stay visible if the text is cut off.
+ * Returns a text such as "1/2 done": 1 of 2 operations is answered, and `word` is "done". A total of 1,000 or more is
+ * left out, as in "1,204 done". The numbers come first, so that they survive truncation.
  */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
@@ -271,15 +272,14 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the short text that the node table shows for a user's program or its client. A small cell has room for only
- * one number, so we show how many requests were answered. Before the first request, we show how many messages the node
- * has received.
+ * Returns the compact node table's text for a user's program or its client: the number of answered requests. Before the
+ * first request, returns the number of received messages, as in "12 in".
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
 }
 
-/** Returns a text such as "12 given" for a client (values to submit), or "12 learned" for a learner. */
+/** Returns "12 given" for a client that was given 12 values to submit, or "12 learned" for a learner. */
 export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
   const given = cluster.nodes.get(node)?.client?.invokedOperations;
   if (given !== undefined) return `${formatThousands(given)} given`;

@@ -1,6 +1,6 @@
 /**
- * Colours of nodes. All are readable on white and on black. The contrast ratio is at least 3.4 on a 256-colour
- * terminal, and as high as possible on a terminal with only the basic colours.
+ * The colours of nodes, chosen to be readable on both white and black backgrounds. With 256 colours, the contrast ratio
+ * is at least 3.4. With only the basic colours, it is as high as those allow.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 

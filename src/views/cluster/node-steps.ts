@@ -1,6 +1,6 @@
 /**
- * Creates and updates the node table's rows for single-decree Paxos, and for nodes that run a user's own program. A row
- * shows only the current decree, so late reports about older decrees are ignored.
+ * Creates and updates the rows of the node table, for single-decree Paxos and for users' own programs. Rows show only
+ * the current decree (Paxos instance). Events of older decrees are ignored.
  */
 import { type Decree, type NodeId, compareBallots, higherBallot } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
@@ -66,7 +66,7 @@ export function applyInput(node: MutableNode, { input, effects }: StepRecord, de
   // After a restart, the node knows only what its disk contains.
   resetDecreeState(node);
   for (const event of readDisk(input.recovered)) applyEvent(node, event, decree);
-  node.ballot = null; // Discard any ballot that `applyEvent` restored: a restarted node never reuses one.
+  node.ballot = null; // A restarted node never reuses a ballot, so clear the one read from disk.
   node.ballotPhase = '';
 }
 
@@ -107,13 +107,13 @@ export function applyEvent(node: MutableNode, event: StepEvent, decree: Decree):
 /**
  * Updates the node's promised ballot and accepted proposal when the node sends a `promise` or `accepted` message.
  *
- * A correct node writes to disk before it answers, so `applyEvent` has already made this update. A deliberately broken
- * node may skip the write, and then the message is our only source.
+ * Normally the disk write before the message has already updated both fields. But a deliberately broken node may skip
+ * that write.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;
   const ballot = message.type === 'promise' ? message.ballot : message.proposal.ballot;
-  // A broken node may promise ballot 5 and then answer ballot 3. That answer does not change what it has stored.
+  // A broken node may promise ballot 5 and later answer ballot 3. Ignore the answer to the lower ballot.
   if (node.promisedBallot !== null && compareBallots(ballot, node.promisedBallot) < 0) return;
   node.promisedBallot = ballot;
   if (message.type === 'accepted') node.acceptedProposal = message.proposal;

@@ -50,7 +50,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    // The node that decided `chosenProposal` may have restarted and forgotten it. We then say "a node".
+    // Name a node that decided the first value. If none still remembers it (after a restart), write "a node".
     const first =
       nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
     const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
@@ -113,8 +113,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // This warning appears when no further acceptor can safely lose its data. An acceptor without data does not know that
-  // the cluster exists. A quorum of such acceptors could form a second cluster and decide other values (split brain).
+  // Warn if wiping one more acceptor could cause a split brain. Wiped acceptors forget that the cluster exists, so a
+  // quorum of them could form a second cluster and decide other values.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'acceptor restart is unsafe';
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
@@ -155,8 +155,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
 // acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
- * Returns the number of further acceptor disks that an atomic broadcast can safely lose. Losing more risks a split
- * brain (see `couldStartSecondBroadcast`). Returns null if the number is unknown, and for other protocols.
+ * Returns how many more acceptors can lose their disks without the risk of a split brain (see
+ * `couldStartSecondBroadcast`). Returns null if that is unknown, or if the run is not an atomic broadcast.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
@@ -175,8 +175,8 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
 /**
- * Returns the acceptors that do not hold the latest configuration, or null if that is unknown. Checks every possible
- * acceptor, from 1 to `acceptorsMax`, even if it was never started.
+ * Returns the acceptors that lack the current membership configuration, or null if that is unknown. Acceptors that were
+ * never started count too, up to the id `acceptorsMax`.
  */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;

@@ -48,8 +48,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of membership configurations to keep: enough for the current one and all pending ones. A change decided in
- * slot s is pending only until slot s + `window`.
+ * Number of membership configurations to keep. This must cover the current one, and all that are decided but not active
+ * yet. A configuration decided in slot s becomes active at slot s + `window`.
  */
 const configurationsMax = 16;
 
@@ -86,7 +86,8 @@ export class LogClusterFold implements LogClusterView {
     }
     if (node.replica === null) return this.leader;
     if (input.type === 'boot') this.#boot(node, input.disk ?? null, readDisk(input.recovered));
-    // Copy on write: earlier copies of the node share `node.replica`. `Object.assign` is much faster than a spread.
+    // Copy `node.replica` before changing it, since older copies of the node point to the same object. `Object.assign`
+    // is much faster than a spread.
     const replica: MutableReplica = Object.assign({}, node.replica);
     node.replica = replica;
     for (const effect of effects) this.#foldEvent(node, replica, readEffect(effect));
@@ -128,8 +129,8 @@ export class LogClusterFold implements LogClusterView {
   }
 
   /**
-   * Updates a replica's row in the node table from one event. There is no case for 'propose', because the leader also
-   * accepts its own proposal, and that event updates the row.
+   * Updates a replica's row in the node table from one event. 'propose' needs no case: the leader accepts its own
+   * proposal, and the 'accepted' event updates the row.
    */
   #foldEvent(node: MutableNode, replica: MutableReplica, event: ReportedEvent): void {
     switch (event.type) {
@@ -190,8 +191,8 @@ export class LogClusterFold implements LogClusterView {
         for (const configuration of event.configurations) this.#configure(replica, configuration);
         break;
       case 'blocked':
-        // Record which nodes this node is waiting for at startup. A membership change can also report 'blocked'. That
-        // event has the field `leaving` or `change`, and we ignore it here.
+        // Remember which nodes the replica waits for at startup. If `leaving` or `change` is set, the event is about a
+        // blocked membership change instead.
         if (event.leaving === undefined && event.change === undefined) replica.nodesBlockingStart = event.nodes;
         break;
       case 'send':
@@ -200,14 +201,14 @@ export class LogClusterFold implements LogClusterView {
     }
   }
 
-  /** Updates `replica` from a message that it sends, since some messages reveal their sender's state. */
+  /** Infers a replica's state from a message that it sends. For example, 'catch-up' means that it is behind. */
   #foldSend(replica: MutableReplica, message: Message): void {
     if (message.type === 'catch-up' || message.type === 'snapshot-request') replica.isCatchingUp = true;
     if (message.type === 'acceptor-status')
       update(replica, { decidedBelow: message.decidedBelow, endSlot: message.endSlot });
   }
 
-  /** Sets the promised ballot. A leader that promised a higher ballot no longer leads. */
+  /** Sets the promised ballot. A leader steps down when it promises a ballot higher than its own. */
   #promise(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
     node.promisedBallot = higherBallot(node.promisedBallot, ballot);
     if (replica.state !== 'leading' || node.ballot === null || compareBallots(ballot, node.ballot) <= 0) return;

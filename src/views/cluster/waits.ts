@@ -43,23 +43,21 @@ export function waitsAfterStep(
 export const stretchWaits = (waits: readonly Wait[], atMs: number, ratio: number): readonly Wait[] =>
   waits.map((wait) => ({ ...wait, setAtMs: atMs - (atMs - wait.setAtMs) * ratio }));
 
-/**
- * Compares all fields of two timers. Comparing only the type would let a stale timer end the countdown of a newer one.
- */
+/** Compares all fields, not just the type. When an old timer fires, it must not end a newer timer's countdown. */
 const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. Such a timer resends only messages that have been unanswered for a full
- * period, so a message can wait up to two periods. For example, the timer fires at 1 s, 2 s and 3 s. A message sent at
- * 1.1 s is resent at 3 s. The countdown on the screen must allow for that.
+ * Whether this is a periodic resend timer. We double the countdown of these timers after a send, because they resend
+ * only messages that are a full period old. For example, if the timer fires at 1 s, 2 s and 3 s, a message sent at 1.1
+ * s is resent at 3 s.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
 /**
- * Whether the timer belongs to the token-ring election. Such a timer waits for a sign of life from the ring, so we end
- * its countdown when the node receives any message.
+ * Whether this is a timeout of the token-ring election. These timeouts detect silence, so any received message ends
+ * their countdown on the screen.
  */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
@@ -72,8 +70,8 @@ const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.
 export const preVoteWords = 'pre-vote';
 
 /**
- * Returns the label of a timer's countdown, such as "retries in", or null to hide the timer. Some resend timers are
- * hidden during the first attempt, since the answer usually arrives in time.
+ * Returns the label of a timer's countdown, such as "retries in", or null to hide the countdown. Some resend timers
+ * stay hidden until the first resend, since most requests are answered in time.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -147,8 +145,8 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
 }
 
 /**
- * Whether to show the timer's countdown now. Election timers are hidden while the cluster has a leader. In a replicated
- * log, non-members never show the election timeout.
+ * Whether to show the timer's countdown now. Election timers are shown only while the cluster has no leader. In a
+ * replicated log, only members show their election timeout.
  */
 function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView }: ClusterView): boolean {
   if (!isElectionTimer(timer)) return true;
@@ -168,11 +166,14 @@ export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: numbe
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
-  // A client's row already contains the word "asks", so its countdown can shrink to "in 6 s".
+  // "asks in 6 s" can shrink to "in 6 s", since a client's cell already says "asks 55".
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 
-/** Groups the waiting nodes by their next countdown, such as "retries in 6 s". The shortest comes first. */
+/**
+ * Maps each countdown text, such as "retries in 6 s", to its nodes. A node is listed only under its shortest countdown.
+ * The shortest countdowns come first.
+ */
 export function waitingNodes(moment: Moment): ReadonlyMap<string, readonly NodeId[]> {
   const waits = [...moment.cluster.nodes.values()].flatMap((node) =>
     currentWaits(node, moment)

@@ -27,9 +27,9 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 }
 
 /**
- * Returns the nodes that need a column, in two groups: those listed in `configuration`, and others, such as clients
- * started by hand. A listed node normally always gets a column. The exception is a node with the role 'service', which
- * gets one only if it appears in `rows`.
+ * Returns the nodes that need a column in the diagram.
+ * - `listedNodes`: the nodes in `configuration`. A node with the role 'service' counts only if it appears in `rows`.
+ * - `otherNodes`: all other nodes that act in `rows`, such as clients started by hand.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -50,7 +50,8 @@ const separateColumnsMax = 3;
  */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * The roles to fold into shared columns if the unfolded diagram is too wide. We use the first set that makes it fit.
+ * If the diagram is too wide, all nodes of a role can share one column. We try these sets of roles in order, until the
+ * diagram fits.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
@@ -94,8 +95,8 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Returns the diagram's columns, normally one per node. If more than `most` nodes have the same role, they share a
- * single column. `roles` limits this merging to the given roles; pass null to allow it for every role.
+ * Returns the diagram's columns, normally one per node. If a role in `roles` has more than `most` nodes, those nodes
+ * share one column. For `roles`, null means all roles.
  */
 function groupByRole(
   nodes: readonly NodeId[],
@@ -153,8 +154,7 @@ export function drawDiagramRow(
     drawArrowLine(cells, from, [...ends.keys()], columnWidth);
     for (const [place, counts] of ends) if (place !== from) drawArrowHead(cells, place, from, counts, columnWidth);
     for (const node of row.nodes) cells[lifelineOffsets.get(node) ?? from] = diagramCharacters.event;
-    // No arrow can be drawn if sender and receiver share a column. Show the number of such messages beside the sender
-    // instead.
+    // Messages between nodes in the same column cannot have an arrow. Draw their count next to the sender.
     const own = ends.get(from);
     if (own !== undefined) cells[from + 1] = countCharacter(own.arrived + own.open + own.lost);
   }
@@ -205,8 +205,8 @@ function drawArrowLine(cells: string[], from: number, places: readonly number[],
 }
 
 /**
- * Draws the arrowheads at the receiver: one each for arrived, in-flight and lost messages. If an arrowhead stands for
- * several messages, their number is drawn beside it.
+ * Draws up to three arrowheads at the receiver: for arrived, in-flight and lost messages. Several messages of one kind
+ * share an arrowhead, with their count beside it.
  */
 function drawArrowHead(cells: string[], place: number, from: number, counts: CountByArrowEnd, step: number): void {
   const toRight = place > from;

@@ -9,7 +9,7 @@ import { createEventLog } from '../sentences/event-log.js';
 export const momentExamples =
   'a time ("2.0s"), a slot ("slot 7"), a ballot ("1.p2"), an event ("event 92") or words from the event log';
 
-/** Returns examples of how to name an event to jump to. The examples use the run's first proposed slot and ballot. */
+/** Like `momentExamples`, but takes the example slot and ballot from this run's first proposal. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
   const others = 'an event ("event 92") or words from the event log';
   let configuration: ClusterLayout | null = null;

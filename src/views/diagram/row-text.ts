@@ -37,7 +37,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Adds phrases for the sent messages, such as "promises 1.r0", to the step's description `told`. */
+  /** `told` lists the phrases that describe a step. Adds phrases for the sent messages, such as "promises 1.r0". */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -67,10 +67,9 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
 const actingNodeNamesMax = 4;
 
 /**
- * Returns the names of the acting nodes, which go in front of the row's sentence; empty for cluster-wide events.
- * - If the sentence starts with a verb, the names are its subject: "each of l1 and l2 learns ...". We add "each of"
- *   because the sentence was written for a single node.
- * - If the sentence already has a subject, the names are just a label: "l1 and l2:".
+ * Returns the node names that go in front of the row's sentence, or an empty string for a cluster-wide event.
+ * - "each of l1 and l2" if the sentence starts with a verb, such as "learns". ("Each of" fits the singular verb.)
+ * - "l1 and l2:" if the sentence has its own subject.
  */
 export function actingNodeNames(
   row: DiagramRow,
@@ -92,8 +91,8 @@ export function actingNodeNames(
 /**
  * Matches a sentence that starts with a verb, or a line that a program printed ("| ...").
  *
- * We take a first word that ends in "s", such as "sends", to be a verb. The lookahead rules out nouns that end in "s",
- * as in "slots 1 to 3" or "apples is chosen".
+ * A first word that ends in "s" counts as a verb, as in "sends". The lookahead excludes nouns, as in "slots 1 to 3" or
+ * "apples is chosen".
  */
 const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
@@ -137,7 +136,7 @@ function shortenActions(actions: readonly string[]): readonly string[] {
       return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
     }
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
-    // If an action itself contains a list, show only the first action and a count. A list of lists would be unreadable.
+    // Joining phrases that already contain commas would be unreadable. In that case, show the first and count the rest.
     const isOfLists = rests.some((rest) => rest.includes(', '));
     return isOfLists
       ? [kind + first, `${rests.length - 1} similar events are not shown`]
@@ -185,11 +184,12 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Extends the description of a diagram row with what the node sent, such as "promises 1.r0".
+ * Adds phrases for the sent messages, such as "promises 1.r0", to the description of a diagram row.
  *
- * @param told The description so far, as a list of phrases.
- * @param isNews Whether `told` already reports something important. If true, we mention only the replies to clients,
- *   after `told`. If false, we mention all messages except routine ones, before `told`.
+ * @param told The phrases of the description so far.
+ * @param isNews Whether `told` already says something important.
+ *   - True: add only replies to clients, after `told`.
+ *   - False: add all messages except routine ones (such as heartbeats), before `told`.
  */
 function addSentMessages(
   messages: readonly MessageView[],

@@ -53,10 +53,7 @@ type NumberedItem = { readonly id: number; readonly event: number };
  */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/**
- * If the same log line occurs again within this time, the diagram leaves out the repeat, unless that would leave a row
- * without text.
- */
+/** The diagram hides a log line that repeats within this time. A row that has only repeated lines keeps them. */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -173,10 +170,10 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it.
+   * Finds an earlier row in which other nodes did the same thing, so that both rows can be merged.
    *
-   * Merging moves `row` up in the diagram. A node's action must stay below its possible causes: the node's earlier
-   * actions, and the messages that it received. So the search stops at the first row that has one of those.
+   * Merging moves `row` up, and an effect must never appear above its cause. So the search stops at any row in which
+   * the same node acted, or which sent a message that the node has already received.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -207,8 +204,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * One event can produce several items, such as log lines or messages. Old items are dropped one by one, so the oldest
- * event in `items` may be incomplete. Returns the first event that is certainly complete.
+ * Returns the first event whose items (log lines or messages) are certainly all still in `items`. The oldest event in
+ * the list may have lost some, because old items are dropped one by one.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;

@@ -17,15 +17,15 @@ export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<Node
   formatList([...nodes].sort((a, b) => a - b).map(label));
 
 /**
- * Returns a text such as "prepare message". The types "accepted" and "rejected" are put in quotes, so that they are not
- * misread as adjectives.
+ * Returns a text such as `prepare message` or `"rejected" message`. Without the quotes, "rejected" and "accepted" would
+ * read as adjectives.
  */
 export const messageNoun = (type: string): string =>
   type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;
 
 /**
- * Returns the value together with its original submitter, as in "Oppenheimer (Amy's value)". If `speaker` submitted the
- * value, returns just the value.
+ * Returns a text such as "Oppenheimer (Amy's value)", where Amy first submitted the value. Leaves out the parentheses
+ * if the submitter is `speaker`, or is unknown.
  */
 export function valueWithSubmitter(step: StepToExplain, value: string, speaker: NodeId): string {
   const owner = step.statusBefore.submitterByValue.get(value);
@@ -35,16 +35,16 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 }
 
 /**
- * Returns the start of a sentence about the chosen values: "A is", or "A and B are" if a broken run has chosen two. We
- * know these values from the votes of all acceptors; the nodes themselves may not know them yet.
+ * Returns "A is", where A is the chosen value. Returns "A and B are" if a broken run has chosen two values. The nodes
+ * themselves may not know yet that these values are chosen.
  */
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => valueWords(value)))} ` +
   (chosenProposals.length === 1 ? 'is' : 'are');
 
 /**
- * Returns the phrase for a node that has a decision: normally "knows what is chosen". If Paxos was broken and the
- * decision may be wrong, returns "believes that A is chosen".
+ * Returns "knows which value is chosen". If Paxos is broken and the node's decision may be wrong, returns "believes
+ * that A is chosen" instead.
  */
 export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId): string {
   const held = statusBefore.clusterView.nodes.get(node)?.decidedProposal?.value;

@@ -168,8 +168,8 @@ export function explainAccepted(
 }
 
 /**
- * Tells the user that a value is already chosen, although the node that counts the votes does not know this yet.
- * Returns an empty string if no value is chosen.
+ * Returns a sentence saying that a value is already chosen, but that this node does not know yet. Returns an empty
+ * string if no value is chosen.
  */
 function explainUnlearnedChoice(
   { statusBefore, record, label, ballotText }: StepToExplain,
@@ -207,11 +207,13 @@ export function explainRejected(
   return [`${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`];
 }
 
-/** Explains the tie-break between two ballots of the same round, after a space. Empty if there is no tie. */
+/**
+ * Explains which of two ballots with the same round wins. The text starts with a space. It is empty if there is no tie.
+ */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
   const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
-  // A label such as "p1" shows the node's number. A name such as "Amy" does not.
+  // The higher node id wins a tie. We can give that reason only if the label shows the id: "p1" does, "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
   const reason = isNumbered ? `${winner} has the higher number` : `${winner} always ranks above ${loser}`;
   return ` Both ballots are in round ${higher.round}, and ${winner} wins the tie because ${reason}.`;

@@ -1,6 +1,8 @@
 /**
- * The state of all ballots: the replies that each proposer has counted, the votes for each proposal, and the chosen
- * values. This state is computed from the trace of all nodes, for the current decree.
+ * Tracks the ballots of the current decree (Paxos instance), using the trace of all nodes:
+ * - the replies that each proposer has counted
+ * - the votes for each proposal
+ * - the chosen values
  */
 import {
   type Ballot,
@@ -64,7 +66,7 @@ export class VotingStatus {
   readonly requestedValues = new Map<NodeId, string>();
   /** For each value, the client that submitted it first. */
   readonly submitterByValue = new Map<string, NodeId>();
-  /** The promises that acceptors made, but did not find on their disk when they restarted. */
+  /** For each acceptor that lost a promise in a restart, the ballot that it had promised. */
   readonly forgottenPromises = new Map<NodeId, Ballot>();
   readonly #votesByBallot = new Map<string, ProposalVotes>();
   /** The votes that each node has received, by node and ballot. */
@@ -163,8 +165,8 @@ export class VotingStatus {
   }
 
   /**
-   * Detects new ballots and votes from the messages that a node sends. Normally the node's disk writes show both, but a
-   * deliberately broken node may skip those writes.
+   * Detects new ballots and votes in the messages that a node sends. We normally detect them in its disk writes, but a
+   * deliberately broken node may skip those.
    */
   #foldSend(node: NodeId, message: Message): void {
     // A deliberately broken acceptor may send a vote without persisting it, so sending counts as voting too.

@@ -123,8 +123,7 @@ export function noSuchNodeText(word: string, names: NamedNodes): string {
   const present = nodeRoles.filter((role) => names.some((name) => name.roles.includes(role)));
   const plurals = present.map((role) => `${role}s`);
   const known = [...names.map(({ label }) => label), ...plurals];
-  // A word such as "a9" is probably meant as a node label. For such a word, the error lists the existing labels instead
-  // of asking "did you mean ...?".
+  // For a word that looks like a node label, such as "a9", list the valid names instead of asking "did you mean ...?".
   const hint = /^[a-z]?\d+$/.test(word) ? '' : didYouMean(word, [...plurals, 'all']);
   return `There is no node ${word}${hint === '' ? `. Valid names: ${nodeRangesText(known)}.` : hint}`;
 }
@@ -190,7 +189,7 @@ export function linksText(where: AffectedLinks, names: NamedNodes): string {
   return `${end(where.from)} -> ${end(where.to)}`;
 }
 
-/** Returns the labels of the nodes, or a role such as "acceptors" if they are exactly the nodes with that role. */
+/** Returns the nodes' labels, such as "a3 a4". If the nodes are all the nodes of a role, returns e.g. "acceptors". */
 export function nodesText(nodes: readonly NodeId[], names: NamedNodes): string {
   const role = nodeRoles.find((known) => {
     const seats = names.filter((name) => name.roles.includes(known)).map(({ node }) => node);
@@ -223,8 +222,8 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Formats a network delay as two strings: the delay that the user typed, such as "300 ms", and a note such as
- * " (6 s in slow motion)". At full pace, the note is empty.
+ * Formats a network delay as two strings, such as "300 ms" and " (6 s in slow motion)". The second string is empty when
+ * the run is at full speed.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {

@@ -69,7 +69,7 @@ export function hasNoEffect(harm: FaultEffect): boolean {
 
 type Link = Pick<FaultRule, 'from' | 'to'>;
 
-/** Adds the fault to the rules. The new fault replaces a fault of the same kind on the same links. */
+/** Adds the fault to the rules. On the same links and message types, a loss replaces an older loss, and so on. */
 export function withFault(rules: readonly FaultRule[], fault: LinkFault): readonly FaultRule[] {
   const links = linksOf(fault.affectedLinks);
   const others = removeEffects(
@@ -84,8 +84,8 @@ export function withFault(rules: readonly FaultRule[], fault: LinkFault): readon
 }
 
 /**
- * Removes exactly this fault from the rules. If another user has meanwhile changed the fault, say from 20% to 30% loss,
- * the changed fault stays.
+ * Removes the fault from the rules, but only if it still matches exactly. For example, removing a 20% loss does nothing
+ * if another user has changed it to 30%.
  */
 export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): readonly FaultRule[] {
   const links = linksOf(fault.affectedLinks);
@@ -153,7 +153,7 @@ const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<F
 };
 
 /**
- * Removes each fault effect (such as message loss) for which `goes` is true. Drops a rule that loses all its effects.
+ * Removes the effects (loss, delay and so on) that match the predicate `goes`. A rule left without effects is dropped.
  */
 function removeEffects(
   rules: readonly FaultRule[],
@@ -181,9 +181,7 @@ function linksOf(where: AffectedLinks): readonly Link[] {
   return (where.from ?? [null]).flatMap((from) => to.map((end) => ({ from, to: end })));
 }
 
-/**
- * Describes links as briefly as possible: as all links, as the links of some nodes, or as the links between two groups.
- */
+/** Groups single links into a few sets, such as "all links", "all links of a3", or "from p0 and p1 to a3 and a4". */
 function groupLinks(links: readonly Link[]): readonly AffectedLinks[] {
   const places: AffectedLinks[] = [];
   if (links.some(({ from, to }) => from === null && to === null)) places.push({ type: 'links', from: null, to: null });

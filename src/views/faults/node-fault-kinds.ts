@@ -34,8 +34,8 @@ import {
 import { formatOrdinal } from '../words/words.js';
 
 /**
- * Parses the arguments of a fault command. `example` returns valid arguments to suggest in an error message, such as
- * "a3 before-persist accept". Only the parser for `crash` uses `example`.
+ * Parses the arguments of a fault command. The parser for `crash` calls `example` to get valid arguments for its error
+ * messages, such as "a3 before-persist accept". The other parsers ignore `example`.
  */
 type FaultParser<Value> = (
   words: readonly string[],
@@ -52,14 +52,13 @@ export type FaultTarget = {
   readonly isFaultActive: boolean;
 };
 
-/** Labels and commands from which the faults panel builds its examples. */
+/** A node label and command arguments that are valid in this cluster. The faults panel uses them in its examples. */
 export type NodeFaultExample = {
   readonly nodeLabel: string;
   /** Example arguments for the command `crash` that are valid in this cluster. */
   readonly crashArguments: string;
   /**
-   * Example arguments for a `crash` command that strikes in the middle of a disk write. The example node is never a
-   * client, since clients do not write to disk.
+   * Example arguments for a crash in the middle of a disk write. They never name a client, since clients have no disk.
    */
   readonly tornWriteArguments: string;
 };
@@ -105,7 +104,7 @@ type FaultState<Name extends NodeFaultName> = {
   readonly verb: string;
   /** Completes the sentence "The node has ...", as in "a lying disk". */
   readonly has: string;
-  /** The consequence of this state, in words. */
+  /** What happens as a result, such as "a crash erases data that the disk reported as saved". */
   readonly effect: string;
 };
 
@@ -202,7 +201,8 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       ],
     ],
   },
-  // Lying is a property of the disk, not of the process, so it can be turned on or off while the node is down.
+  // The disk reports writes as saved without saving them. This fault can also be turned on or off while the node is
+  // down.
   'disk-lies': onOffFault({
     on: {
       fault: { type: 'disk-lies', lies: true },
@@ -226,7 +226,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
   }),
 };
 
-// Faults as people type them.
+// Parsing and formatting of the commands for node faults.
 
 const kinds = nodeFaultNames.map((name) => nodeFaultKinds[name]);
 
@@ -249,7 +249,7 @@ export const nodeFaultCommandText = <Name extends NodeFaultName>(
   return `${verb} ${commandArguments(fault, nodesText([fault.node], names))}`;
 };
 
-// The faults that a node has.
+// Functions that track a node's active faults.
 
 export const inactiveFaultOf = (name: NodeFaultName): NodeFault => nodeFaultKinds[name].inactiveFault;
 export const isActiveFault = (fault: NodeFault): boolean => !hasState(fault, inactiveFaultOf(fault.type));
@@ -292,7 +292,7 @@ export const nodeFaultScenarioText = (event: NodeFaultEvent): string => scenario
 
 export const nodeTableTextOf = (name: NodeFaultName): string => nodeFaultKinds[name].nodeTableText;
 
-/** The lines that the faults panel offers for each kind of node fault. */
+/** The menu entries of the faults panel, one list for each kind of node fault. */
 export const nodeFaultPanelLines: readonly (readonly PanelLine[])[] = kinds.map(({ panelLines }) => panelLines);
 
 // Planned crashes.

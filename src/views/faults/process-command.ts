@@ -1,6 +1,6 @@
 /**
- * The grammar of the commands that kill, stop, restart, wipe, pause and resume a node. The `:` prompt, scenarios and
- * hunt schedules share it. Each of them looks up the node, and carries out the action in its own way.
+ * Parses the commands that kill, stop, restart, wipe, pause and resume a node. They occur at the `:` prompt, in
+ * scenarios, and in the fault schedules of `hunt`. The caller looks up the node and carries out the action.
  */
 import { requestRejected } from '../../schema/session.js';
 import { didYouMean } from '../words/nearest.js';
@@ -26,14 +26,14 @@ const forms: readonly (readonly [verb: string, option: string, action: ProcessAc
 export const processVerbs: readonly string[] = [...new Set(forms.map(([verb]) => verb))];
 
 /**
- * Parses a command that controls a node's process, such as "kill a2" or "restart a2 wiped". Returns null if the words
- * are another kind of command. A planned crash, such as "crash a2 torn accept", is another kind.
+ * Parses a command that controls a node's process, such as "kill a2" or "restart a2 wiped". Returns null for any other
+ * command, including a planned crash such as "crash a2 torn accept".
  *
- * Words after the option ("wiped") are ignored, for compatibility with version 0.1.0. Error messages are sentence
- * fragments, without a capital letter or a full stop.
+ * Words after the third are ignored, for compatibility with version 0.1.0. Error messages have no leading capital and
+ * no full stop.
  *
- * @param actions The actions that the caller supports. A command for any other action gets an error.
- * @param limit The reason to give in that error.
+ * @param actions The actions that the caller supports.
+ * @param limit Why other actions are not supported. This text goes into the error message.
  */
 export function parseProcessCommand<Action extends ProcessAction>(
   [verb, name, option = '', ...more]: readonly string[],

@@ -226,8 +226,8 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
 /**
- * A request such as 'start' is refused if the process is in certain states. This table lists those states for each
- * request, with the reason. The user sees the reason after the node's label: "a3 is not running".
+ * For each request, the process phases in which it is refused, and the reason. The user sees the node's label and then
+ * the reason, as in "a3 is not running".
  */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {

@@ -54,19 +54,19 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // Usually the `election-silence` timer only sets itself again, which needs no sentence. If the step does more,
-      // the node has restarted the election.
+      // Usually this timer is just set again, which needs no sentence. Any other visible effect means that the node has
+      // restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
     case 'propose': {
-      // If the step submits the value, the next sentence names the proposer.
+      // Do not name the proposer twice: the sentence for a 'submit' effect already names it.
       const proposer = hasEffect({ effects }, 'submit') ? null : input.proposer;
       const where = proposer === null ? '' : `, and picks ${label(proposer)} as its proposer`;
       return info(`wants ${valueWords(input.value)} to be chosen${where}`);
     }
     case 'act':
-      // Only a user's own program gets an 'act' input, and hosted-sentences.ts describes those steps.
+      // 'act' occurs only for users' own programs. See hosted-sentences.ts.
       return null;
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
@@ -176,8 +176,8 @@ function receivedDecisionText(
 }
 
 /**
- * Describes the answer to a late submission: the client already knew the decision when it submitted its value. Example:
- * "7 was not chosen: 5 was already decided in ballot 1.p0".
+ * Describes the reply to a client that submitted a value although it already knew the decision. Example: "learns that
+ * its value 7 was not chosen: 5 was already decided in ballot 1.p0".
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -224,8 +224,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
-    // The proposer uses its own value. That is correct only if no promise reported an accepted value. A deliberately
-    // broken proposer may ignore an accepted value, so check the promises.
+    // The proposer uses its own value. If a promise reported an accepted value, the proposer is (deliberately) broken,
+    // and the sentence must say so.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${valueWords(value)}`;
     if (reporter === undefined || !report)
@@ -300,7 +300,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
-      // Only the step that wins the election sends the roles for the first time. Any later send is a resend.
+      // A node assigns the roles in the step in which it wins the election. Any later 'role' message is a resend.
       return hasEffect(record, 'elected')
         ? info(`assigns roles to ${manyNodes(to, label)}`)
         : repeatedMessageSentence(to, message, context);
@@ -372,9 +372,8 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this `promise` or `accepted`. Two things must hold:
- * - The step does not write the promise or vote to disk. A correct node writes it when it first sends the message.
- * - `voteTracker`, if there is one, has seen the message before. We need this because a broken node may skip the write.
+ * Whether the node is resending this `promise` or `accepted`. A correct node writes to disk only before the first send,
+ * so a send without a write suggests a resend. But a broken node may skip the write, so we also ask `voteTracker`.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

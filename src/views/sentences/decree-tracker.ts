@@ -53,8 +53,8 @@ export class VoteTracker {
   }
 
   /**
-   * Remembers the promises and votes that the step sends. Call this after the event log has described the step.
-   * Otherwise a new message could be described as resent.
+   * Remembers the promises and votes that the step sends. Call this after the event log has described the step, or the
+   * log could mistake a first send for a resend.
    */
   recordSentVotes({ node, effects }: StepRecord): void {
     for (const effect of effects) {

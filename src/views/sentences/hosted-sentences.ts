@@ -35,7 +35,7 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
     case 'respond':
       return debug(`gets ${hostedMessageWords(effect.result)}`);
     default:
-      return null; // The sentence about the sent message already describes the request.
+      return null; // For example, a client's 'invoke' is already described by its 'send'.
   }
 }
 

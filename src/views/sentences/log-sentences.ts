@@ -34,17 +34,17 @@ export type LogSentenceContext = {
 };
 
 /**
- * Whether the input is a prepare message. A replica that starts to follow a node because of a prepare is following a
- * candidate: that node has not won phase 1 yet, so we must not call it the leader.
+ * Whether the input is a prepare message. Its sender has not won phase 1 yet, so the event log must not call the sender
+ * "the leader".
  */
 export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Makes a sentence from `text`. The sentence has the level info the first time, and the level debug when it repeats.
+ * Returns `text` at level info the first time, and at level debug when it repeats.
  *
- * @param key Identifies the subject, such as "node 3 waits". Only sentences with the same key count as repeats.
- * @param detail The part that may change, such as whom the node waits for. After a change, the level is info again.
+ * @param key Identifies repeats, for example "node 3 waits".
+ * @param detail For example, the nodes that node 3 waits for. If `detail` changes, the level is info again.
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
@@ -203,8 +203,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
-      // A proposer's probe also asks whether the acceptors have a leader. A learner needs no leader, so its probe does
-      // not ask.
+      // Only proposers (labels "p0", "p1", ...) ask about a leader. Learners do not need one.
       const leader = label(node).startsWith('p') ? ', and whether there is already a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(
@@ -223,7 +222,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   }
 }
 
-// Sentences about proposals. An ordinary proposal gets level debug, since its decision is reported anyway.
+// Sentences about proposals. Ordinary proposals are logged at level debug, since their decision gets its own line.
 
 type ProposeEffect = Extract<Effect, { type: 'propose' }>;
 
@@ -325,8 +324,8 @@ function valuesText(group: readonly DecideEffect[], context: LogSentenceContext)
 }
 
 /**
- * Describes the operations of a slot, each with its client. If `decidedSlot` is given, also says which operations were
- * already decided in an earlier slot.
+ * Describes a slot's operations, as in '"get x" (from c3)'. For a decided slot, pass its number as `decidedSlot`:
+ * duplicates are then marked, as in '"get x" (already decided in slot 4)'.
  */
 function slotValueText(
   value: string,
@@ -411,8 +410,8 @@ const snapshotText = ({
 // Sentences for traces that record only protocol events and counters, instead of every step of a node.
 
 /**
- * Describes protocol events. Proposed, accepted and applied slots become debug lines: they are frequent, and say little
- * because the events omit the values.
+ * Describes protocol events. Events about proposing, accepting or applying a slot get level debug, because they are
+ * frequent and do not contain the slot's value.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

@@ -106,7 +106,7 @@ export class LogTracker {
     return this.userOperations.get(`${node} ${sequence}`) ?? null;
   }
 
-  /** Returns the earlier slot in which the command was already decided, or null. */
+  /** Detects duplicate commands. Returns the slot below `slot` that already decided this command, or null. */
   earlierSlotOf(session: number, sequence: number, slot: number): number | null {
     const key = `${session} ${sequence}`;
     const known = this.slotsOfCommands.get(key);
@@ -115,7 +115,7 @@ export class LogTracker {
     return known !== undefined && known < slot ? known : null;
   }
 
-  /** Whether any slot above `slot` has a proposal. If so, an empty `slot` is a hole in the log, not the log's end. */
+  /** Whether a higher slot has a proposal. If so, a no-op in `slot` fills a hole in the log. */
   hasProposalAbove(slot: Slot): boolean {
     return slot < this.highestProposedSlot;
   }

@@ -136,13 +136,13 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   );
 }
 
-// Describes how a process exited.
+// The state and the text for a process that has exited.
 
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 
 /**
- * Returns the state of a node whose process has exited. Unexpected exits and planned crashes both give 'crashed'.
- * `announced` says whether the supervisor was stopping or killing the process, and is null if neither.
+ * Returns 'crashed', 'killed' or 'stopped' for a process that has exited. Planned crashes and unexpected exits both
+ * count as 'crashed'. `announced` is 'stop' or 'kill' if the supervisor was shutting the process down.
  */
 export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | null): ProcessState {
   if (exit.crashPoint !== null || !exit.expected) return 'crashed';

@@ -139,7 +139,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
-/** Explains a decided slot that has to wait, since slots are executed in order. */
+/** Explains why a decided slot cannot be executed yet: the decision of an earlier slot is missing. */
 function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Sentence | null {
   const applied = new Set(record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : [])));
   const waiting = record.effects.flatMap((effect) =>
@@ -212,7 +212,7 @@ function clientReplySentence(
   const quote = operation.includes('"') ? "'" : '"';
   const quoted = `${quote}${operationText(operation)}${quote}`;
   const after = `after ${(record.atMs - atMs).toFixed(1)} ms`;
-  // A chat history, or an answer of the user's own app, can look like a failure without being one.
+  // Do not look for error messages in a chat history, or in the answers of a custom app. These can contain any text.
   const { app } = logTracker.settings;
   const isFreeText =
     app === 'custom' ? !operation.startsWith('members ') : app === 'chat' && operation.startsWith('history');

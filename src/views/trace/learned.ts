@@ -8,7 +8,10 @@ import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema
 import { update } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
 
-/** The first disagreement between learners: `node` printed `value` where `expectedValue` had been printed before. */
+/**
+ * The first disagreement between learners: on the same line, `node` printed `value` and an earlier report had
+ * `expectedValue`.
+ */
 export type OrderViolation = {
   readonly node: NodeId;
   /** The index of the line. The first one is 0. */
@@ -23,7 +26,7 @@ export type ValueCount = { readonly count: number; readonly firstValue: string |
 export type LearnedValuesView = {
   /** Number of submitted values. A value counts as often as it was submitted. */
   readonly submittedCount: number;
-  /** Number of planned values not submitted yet, including those of clients that start later. */
+  /** Number of values that clients have yet to submit, including clients that have not started. */
   readonly unsubmittedCount: number;
   /** The highest number of lines that any one learner has printed. */
   readonly orderedLineCount: number;
@@ -31,19 +34,19 @@ export type LearnedValuesView = {
   linesLearnedBy(node: NodeId): number;
   readonly orderViolation: OrderViolation | null;
   /**
-   * Values that a learner printed without a matching submission. This may be temporary, since the submission's record
-   * can come later in the trace.
+   * Values that a learner printed, but that no client has submitted so far. The submission may still appear later in
+   * the trace.
    */
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */
   readonly unlearnedValues: ValueCount;
   /** Whether the trace contains the lines that learners print. True only at the trace level `steps`. */
   readonly hasLearnedLines: boolean;
-  /** Number of values that were acknowledged to live clients. */
+  /** Number of acknowledged submissions, not counting those of clients that are gone. */
   readonly acknowledgedCount: number;
   /** Whether the trace begins in the middle of a learner's output. If so, we count only the output in the trace. */
   readonly isHistoryPartial: boolean;
-  /** Number of values that were not acknowledged when their client ended. These values may be lost. */
+  /** Number of submissions that were still unacknowledged when their client exited. Their values may be lost. */
   readonly abandonedSubmissions: number;
 };
 
@@ -54,12 +57,12 @@ export class LearnedValuesFold implements LearnedValuesView {
   abandonedSubmissions = 0;
   orderViolation: OrderViolation | null = null;
   isHistoryPartial = false;
-  /** The index of the first output line that the trace contains; null until a line is reported. */
+  /** The line number at which the learners' output begins in this trace. Null until a learner has printed a line. */
   private first: number | null = null;
   private order = new CopyOnWriteLines();
   private learned = new Map<NodeId, number>();
   private clients = new Map<NodeId, ClientProgress>();
-  /** For each value, how often it was submitted minus how often it was printed. Entries of 0 are removed. */
+  /** For each value: times submitted minus times printed. A value is removed when the result is 0. */
   private unlearnedByValue = new Map<string, number>();
   private missing = 0;
   private unproposed = 0;
@@ -69,9 +72,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Normally, when a client exits, its unacknowledged values no longer have to be learned. But a student's client may
-     * exit on its own right after sending its last value. Pass true for such clients: their values must then still be
-     * learned after such an exit.
+     * Whether clients may exit by themselves right after sending their last value, as students' clients do. If true,
+     * the values of such a client must still be learned. If false, any exit excuses the client's unacknowledged values.
      */
     private readonly mayEnd = false,
   ) {
@@ -192,9 +194,8 @@ export class LearnedValuesFold implements LearnedValuesView {
     this.first ??= this.isHistoryPartial ? from : 0;
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
-      if (line < 0) continue; // A restarted learner reprints output from before the trace began.
-      // `order` holds the lines that the learners have printed so far, and cannot have gaps. This line would leave a
-      // gap, because the trace lacks the lines before it. So ignore this line and the rest of `lines`.
+      if (line < 0) continue; // A restarted learner prints old lines again, even those from before the trace began.
+      // Stop if the trace has missed some lines. `order`, the list of all printed lines, cannot have gaps.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

@@ -14,7 +14,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
   readonly firstIdByStep: Map<number, number>;
-  /** The newest step whose messages were dropped from the list. */
+  /** The messages of this step and of all earlier steps have been dropped from the message list. */
   lastDroppedStep: number;
 };
 
@@ -25,7 +25,7 @@ export class MessageIndex<Message extends IndexedMessage> {
 
   /** Indexes the messages. The list may grow at its end; call `add` for each new message. */
   constructor(
-    /** The messages. Their ids increase by one for each message. */
+    /** The messages must have consecutive ids. */
     private readonly messages: readonly Message[],
   ) {
     for (const message of messages) this.add(message);
@@ -34,10 +34,10 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Store the id of each step's first message. If the trace contains the same step twice, the later copy wins.
+    // Store the id of the step's first message. If the trace contains the step twice, the second occurrence wins.
     //
-    // `key.part` numbers the messages of a step from 0. If part 0 has id 50, then part 3 has id 53, or less if the list
-    // omits messages that the node sent to itself. So a part 3 with an id above 53 belongs to a second copy.
+    // We detect a second occurrence by its ids. `key.part` numbers a step's messages from 0. If part 0 has id 50, then
+    // part 3 has at most id 53. A higher id means that the step has occurred again.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -45,9 +45,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // The step's messages begin at index `start`, so we expect the wanted message at `start + key.part`. But the list
-    // omits messages that a node sends to itself. The wanted message may thus have a lower index, so we search
-    // backwards.
+    // The message is normally at index `start + key.part`. It can be at a lower index, because the list omits messages
+    // that a node sends to itself. So search backwards from there.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;
@@ -93,8 +92,8 @@ export type HeldMessageCopy = {
 };
 
 /**
- * Maximum number of held messages to track, counting each copy. A real cluster holds far fewer. The limit keeps stale
- * entries from piling up if the trace misses their release.
+ * Maximum number of held message copies to track. Real runs stay far below this limit. It only prevents a leak if the
+ * trace fails to report releases.
  */
 const heldCopiesMax = 20_000;
 

@@ -61,7 +61,7 @@ export type MessageView = {
 
 export type MessagesView = {
   readonly messagesMax: number;
-  /** The messages in the order in which their sends were reported. The list may exceed `messagesMax` by a quarter. */
+  /** The messages, in the order in which the trace reports them as sent. Up to 1.25 * `messagesMax` are kept. */
   readonly messages: readonly MessageView[];
   /** Number of older messages that were dropped. */
   readonly dropped: number;
@@ -174,14 +174,13 @@ class MessageFold implements MessagesView {
     const { node, message: key, fate } = record;
     const sent = this.#messageIndex.find(key);
     if (fate === 'held' && sent !== undefined) this.held.attachMessage(node, key, sent.message);
-    // A duplicated message has several copies. While one copy is still held at the receiver, losing another copy does
-    // not make the message lost.
+    // The network may have duplicated the message. If another copy is still held at the receiver, it is not lost yet.
     if (fate === 'lost' && this.held.hasCopy(node, key)) return;
     this.#recordOutcome(key, deliveryFaultOutcome(record));
   }
 
   #send({ key, to, message }: SentCopy, sentAtMs: number): void {
-    if (to === key.from) return; // Messages to the node itself are not sent over the network.
+    if (to === key.from) return; // A node's message to itself never goes over the network.
     const sent: TrackedMessage = {
       id: this.nextId++,
       event: this.event,
@@ -265,8 +264,7 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. Once one copy has arrived or been lost, ignore whether the other copy arrives,
-  // is lost, is delayed or is held.
+  // If the network duplicates a message, the first copy that arrives or is lost decides the message's state.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   // A duplicated message stays 'duplicated' after delivery, so that the user still sees the fault.
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
@@ -300,7 +298,7 @@ function answeredBallot(message: Message): Ballot | null {
 // Finds messages of a replicated log that came too late to matter: replies to an old ballot, and duplicate replies to a
 // client.
 
-/** The latest ballot at which a replica was a candidate or leader. */
+/** A replica's latest own ballot, as candidate or leader. `isOver` means that the ballot was preempted. */
 type LeaderBallot = { readonly ballot: Ballot; readonly isOver: boolean };
 
 class LateLogMessages {
@@ -311,10 +309,7 @@ class LateLogMessages {
     return forkInto(new LateLogMessages(), this);
   }
 
-  /**
-   * Tracks each node's own ballot. Call this after you have checked whether the step's message came too late, since
-   * that check needs the old ballot.
-   */
+  /** Tracks each node's own ballot. Call `lateMessageReason` first, since it needs the ballot from before the step. */
   fold({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'scout') this.own.set(node, { ballot: effect.ballot, isOver: false });

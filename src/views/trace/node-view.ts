@@ -26,11 +26,11 @@ export type NodeView = {
   readonly label: string;
   readonly roles: readonly Role[];
   /**
-   * Whether the node has learned its role since its last boot. The election winner announces the roles. A node of a
-   * replicated log has its role from the start.
+   * Whether the node knows its role. In single-decree Paxos, a node must learn its role from the election winner after
+   * each boot. In a replicated log, roles are fixed from the start.
    */
   readonly hasAssignedRole: boolean;
-  /** The candidate in the last election token that this node sent; null if it has sent none since it started. */
+  /** In the token-ring election, the candidate that this node last passed on. Null if none since the node started. */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -38,7 +38,7 @@ export type NodeView = {
   /** Number of starts so far. */
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
-  /** The proposer's ballot in the current decree (Paxos instance). The next three fields also refer to that decree. */
+  /** The proposer's ballot. This field and the next four refer to the current decree (Paxos instance). */
   readonly ballot: Ballot | null;
   /** 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another ballot was decided), or empty. */
   readonly ballotPhase: string;
@@ -46,8 +46,8 @@ export type NodeView = {
   readonly acceptedProposal: Proposal | null;
   readonly decidedProposal: Proposal | null;
   /**
-   * Number of messages that the node sent to other nodes, counted once for each receiver. `receivedMessages` counts the
-   * messages from other nodes.
+   * Number of messages sent. A message to three nodes counts as 3. A node's messages to itself count neither here nor
+   * in `receivedMessages`.
    */
   readonly sentMessages: number;
   readonly receivedMessages: number;
@@ -63,21 +63,21 @@ export type NodeView = {
   readonly exitReason: string | null;
   /** The node's currently active faults. */
   readonly nodeFaults: NodeFaults;
-  /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
+  /** Whether the node may neither vote nor propose, because it has lost its disk. */
   readonly mustAbstain: boolean;
   /**
-   * The node's state in a replicated log or an atomic broadcast; null for clients and in other protocols. For a node
-   * with this state, `NodeView.ballot` is the ballot at which the node leads, campaigns or follows.
+   * The node's state in a replicated log or an atomic broadcast. Null for clients, and in other protocols. If this
+   * field is set, `ballot` above is the node's own ballot or that of the leader it follows.
    */
   readonly replica: ReplicaView | null;
-  /** The state of a client of a replicated log; null for all other nodes. */
+  /** The client's state. Null for other roles, and in single-decree Paxos. */
   readonly client: LogClientView | null;
   /**
    * The state of a hosted program (a user's own node implementation), or of a client that has sent a request to such a
    * program. Null for all other nodes.
    */
   readonly hostedNode: HostedNodeView | null;
-  /** Timers that the node has set. waits.ts decides which timers matter. */
+  /** The node's pending timers that get a countdown on the screen (see waits.ts). */
   readonly waits: readonly Wait[];
 };
 
@@ -87,7 +87,7 @@ export type Wait = {
   /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
   readonly words: string;
   readonly setAtMs: number;
-  /** The upper bound of the timer's random delay, before any slow-motion factor is applied. */
+  /** The longest time until the timer fires (delays are random). Slow motion is not included. */
   readonly maxMs: number;
 };
 
@@ -156,7 +156,7 @@ export type ReplicaView = {
   readonly lastAppliedSlot: Slot | null;
   /** The acceptor has all decisions below this slot. Set only for acceptors of an atomic broadcast. */
   readonly decidedBelow: Slot | null;
-  /** The acceptor has accepted nothing at or above this slot. Set only for acceptors of an atomic broadcast. */
+  /** All slots that the acceptor has accepted are below this one. Set only for acceptors of an atomic broadcast. */
   readonly endSlot: Slot | null;
   /** The number of the latest configuration that the replica knows. */
   readonly configurationNumber: number | null;
@@ -164,7 +164,7 @@ export type ReplicaView = {
   readonly snapshotSlot: Slot | null;
   /** Whether the replica fetches missing slots from other replicas. */
   readonly isCatchingUp: boolean;
-  /** Nodes that must answer before the log can begin, or before this replica can join. */
+  /** The nodes whose answer this replica is waiting for, in order to start a new cluster or to join one. */
   readonly nodesBlockingStart: readonly NodeId[];
   /** The id of the replica's disk; null until it is reported. */
   readonly diskId: string | null;
@@ -220,8 +220,8 @@ export const emptyClientView: LogClientView = {
 };
 
 /**
- * Returns the configuration for the next slot to be decided. If all known configurations begin later, returns the
- * oldest of them. The result is null if none is known.
+ * Returns the membership configuration that applies to the slot after `lastDecidedSlot`. Falls back to the oldest known
+ * configuration, or to null if none is known.
  */
 export function currentConfiguration({ lastDecidedSlot, configurations }: LogClusterView): MemberConfiguration | null {
   const next = lastDecidedSlot === null ? 0 : lastDecidedSlot + 1;

@@ -14,8 +14,9 @@ import { askedProgram } from './step.js';
 import { forkInto } from './fork.js';
 
 /**
- * The JSON field names that each workload uses for its values. In a request that adds a value, the value is in the
- * field named by `added`. In the reply to a read, all values are in the field named by `read`.
+ * The JSON fields that hold the values of each workload.
+ * - `added`: the field of a request that holds the value to add.
+ * - `read`: the field of a read's reply that holds all values.
  */
 const valueFields: {
   readonly [Name in HostedSettings['workload']]?: { readonly added: string; readonly read: string };
@@ -56,8 +57,7 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The last time at which some node was seen to lack the value. It starts as `acknowledgedAtMs`. Each later read that
-   * misses the value moves it forward to the start of that read.
+   * The start time of the last read that did not return the value. Initially `acknowledgedAtMs`.
    *
    * We report `lackedAtMs - acknowledgedAtMs` as the time that the value took to reach all nodes.
    */
@@ -66,8 +66,8 @@ type SpreadingValue = {
 };
 
 /**
- * Whether the record shows an injected fault: a network fault, a pause or a restart. Kills are left out, because every
- * run ends by killing all programs. A kill in the middle of a run is detected by the restart that follows.
+ * Whether the record shows an injected fault: a network fault, a pause or a restart. A kill does not count, because all
+ * programs are killed at the end of every run. If a program is killed earlier, its restart counts.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||
@@ -75,14 +75,14 @@ export const isFault = (record: TraceRecord): boolean =>
     (record.event.type === 'paused' || (record.event.type === 'spawned' && record.subjectIncarnation > 1)));
 
 export class RunCostFold {
-  /** Whether any fault was injected. Passing a fault-free run says little about a program. */
+  /** Whether any fault was injected. A program that passes a run without faults has proved little. */
   hadFaults = false;
   private settings: HostedSettings | null = null;
   /** The nodes and services that receive requests. */
   private servers: ReadonlySet<NodeId> = new Set();
   private messageCount = 0;
   private requestCount = 0;
-  /** Whether the workload's closing reads (`"final":true`) have begun. Later traffic is left out of the cost. */
+  /** A workload ends with reads marked `"final":true`. Once these begin, we set this flag and stop measuring. */
   private isOver = false;
   private answerTimes = new TimeSamples();
   private spreadTimes = new TimeSamples();

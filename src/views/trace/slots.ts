@@ -17,8 +17,8 @@ export type SlotProposal = {
   readonly value: string | null;
   readonly digest: number;
   /**
-   * The earlier ballot whose accepted value the leader had to propose again. Null if the leader was free to choose the
-   * value, or if the ballot is unknown.
+   * If the leader adopted the value in phase 1, the ballot in which the value had been accepted. Null if the leader
+   * chose the value freely, or if that ballot is unknown.
    */
   readonly adoptedFrom: Ballot | null;
   /** Acceptors that have persisted the proposal, in the order of their ids. */
@@ -38,7 +38,7 @@ export type SlotView = {
   } | null;
   /** Replicas that have executed the slot, in the order of their ids. */
   readonly appliedBy: readonly NodeId[];
-  /** Replicas with a snapshot whose last slot is this one. */
+  /** Replicas that have a snapshot of the log up to and including this slot. */
   readonly nodesWithSnapshot: readonly NodeId[];
   /** The configuration that takes effect at this slot; null if there is none. */
   readonly configuration: MemberConfiguration | null;
@@ -60,7 +60,7 @@ export type SlotsView = {
 export type UpdatableSlotsView = SlotsView & {
   readonly keptSlots: readonly SlotView[];
   fold(record: TraceRecord): void;
-  /** Returns an independent copy. Pass `views` to give the copy a different list of slots. */
+  /** Returns an independent copy. If `views` is given, the copy contains those slots instead of `keptSlots`. */
   fork(views?: readonly SlotView[]): UpdatableSlotsView;
 };
 
@@ -125,7 +125,7 @@ class SlotsFold implements UpdatableSlotsView {
       }
       case 'proposed':
       case 'accepted': {
-        if ('proposal' in event) break; // Votes in a single decree are not listed.
+        if ('proposal' in event) break; // Skip votes of single-decree Paxos.
         const { ballot, first } = event;
         const voter = event.type === 'accepted' ? node : null;
         for (const [index, each] of ('values' in event ? event.values : event.digests).entries()) {
@@ -190,24 +190,24 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // If the trace begins with a snapshot, start the view at the snapshot's last slot, `slot - 1`. The earlier slots
-    // are decided but missing from the trace, and would otherwise be shown as holes in the log.
+    // If the trace begins with a snapshot, hide the slots before the snapshot's last slot (`slot - 1`). The trace lacks
+    // their decisions, so they would look like holes in the log.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }
 
   #configure(configuration: MemberConfiguration, atMs: number): void {
-    if (configuration.number === 0) return; // Slots show only membership changes, not the initial configuration.
+    if (configuration.number === 0) return; // Configuration 0 is the initial one. We show only changes.
     this.#updateSlot(configuration.from, atMs, (view) => ({ ...view, configuration }));
   }
 
   #updateSlot(slot: number, atMs: number, change: (view: SlotView) => SlotView): void {
-    if (slot < this.first) return; // The slot was dropped before.
+    if (slot < this.first) return; // The slot is too old to be kept.
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // `last` is the highest slot with a proposal or a decision. A slot can have an entry here without either: a
-    // membership change creates an entry for the future slot in which it takes effect.
+    // Advance `last` only for a slot with a proposal or a decision. A future slot can have an entry without either, if
+    // a membership change takes effect there.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();
@@ -259,7 +259,7 @@ export const leaderOfBallot = (ballot: Ballot): NodeId => nodeOfMemberId(ballot.
 // Finds the client that sent a command, by the command's session number. A client chooses a new session number each
 // time it starts.
 
-/** Number of sessions that are remembered. The oldest are dropped, since clients may start again and again. */
+/** Maximum number of sessions to remember. Each client restart adds a session, so we drop the oldest. */
 const sessionsMax = 1_000;
 
 export class ClientSessions {

@@ -1,25 +1,23 @@
 /**
- * Reads the effects of a step as events, in the same terms for all protocols. Single decrees and logs encode a promise,
- * a vote or a decision in different disk records and effects. Sentences, diagrams and tables use the events, so that
- * only this file knows the encodings. The safety checkers read the effects themselves, to stay independent.
+ * Translates the effects of a step into events that are the same for all protocols, such as 'promised' or 'learned'.
+ * Each protocol has its own effects and disk records for these. The event log, the diagrams and the tables use the
+ * events, so they need not know the differences. The safety checkers do not use this file, to stay independent.
  */
 import { type Ballot, type Decree, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProtocolEvent, StepRecord } from '../../schema/trace.js';
 
-/** The subject of a vote or decision: one proposal of a single decree, or slots of a log. */
+/** What a vote or decision is about. Single-decree Paxos names a decree and a proposal. In a log, `decree` is null. */
 type DecreeOrSlots = { decree: Decree; proposal: Proposal } | { decree: null };
 
-/**
- * An event that a node writes to disk. In Multi-Paxos, a round or a promise covers all slots, so its `decree` is null.
- */
+/** A disk write of a node. `decree` is null for a round or a promise in Multi-Paxos, since these cover all slots. */
 export type DiskEvent = Readonly<
   | { type: 'began-round'; decree: Decree | null; round: number }
   | { type: 'promised'; decree: Decree | null; ballot: Ballot }
-  /** Votes for `values`, in consecutive slots from `first` on. A vote also promises its ballot. */
+  /** The node accepted `values[i]` for slot `first + i`. Accepting a ballot implies promising it. */
   | ({ type: 'accepted'; ballot: Ballot; first: Slot; values: readonly string[] } & DecreeOrSlots)
-  /** The disk holds one or more decisions. The highest is in the slot before `end`. */
+  /** The node saved one or more decisions. The highest is for slot `end - 1`. */
   | ({ type: 'saved-decisions'; end: Slot } & DecreeOrSlots)
   | { type: 'saved-members'; configurations: readonly MemberConfiguration[] }
   /** The disk holds a snapshot of the slots below `end`. */
@@ -30,7 +28,7 @@ export type DiskEvent = Readonly<
 
 export type StepEvent =
   | DiskEvent
-  /** The node won a ring election, or completed phase 1 for a log. */
+  /** The node won the token-ring election (`ballot` is null), or completed phase 1 in a replicated log. */
   | Readonly<{ type: 'became-leader' } & ({ ballot: null; election: number } | { ballot: Ballot })>
   /**
    * The node knows that `proposal` is chosen.
@@ -64,7 +62,7 @@ export function readEffect(effect: Effect): StepEvent {
 export const hasEvent = ({ effects }: Pick<StepRecord, 'effects'>, type: StepEvent['type']): boolean =>
   effects.some((effect) => readEffect(effect).type === type);
 
-/** Returns the events of the records on a disk, oldest first. A checkpoint is replaced by the events in it. */
+/** Converts disk records to events, oldest first. A checkpoint is expanded into the records that it contains. */
 export const readDisk = (records: readonly PersistRecord[]): readonly DiskEvent[] =>
   records.flatMap((record) => (record.type === 'checkpoint' ? readDisk(record.records) : readRecord(record)));
 
@@ -101,16 +99,16 @@ function readRecord(record: PersistRecord): DiskEvent {
 }
 
 /**
- * An event at any trace level. At the level `decisions`, a node does not report its steps, but only short summaries
- * (`ProtocolEvent`). Those add two kinds of event:
- * - `booted`, which summarises what the node found on its disk at startup.
- * - Proposals and votes that carry digests instead of full values.
+ * An event from a trace of any level of detail. At the level `decisions`, nodes report short summaries instead of
+ * steps. The summaries can yield two events that are not a `StepEvent`:
+ * - `booted`: what the node found on its disk at startup.
+ * - A proposal or vote with digests in place of the values.
  */
 export type ReportedEvent = StepEvent | Extract<ProtocolEvent, { type: 'booted' } | { digests: unknown }>;
 
 /**
- * Converts a summary from the trace level `decisions` to the event format that `readEffect` produces for full steps. A
- * view can then handle both trace levels with the same code.
+ * At the trace level `decisions`, nodes report summaries instead of full steps. This function converts a summary to the
+ * same kind of event that `readEffect` returns, so that views can treat both alike.
  */
 export function readFact(fact: ProtocolEvent): ReportedEvent {
   switch (fact.type) {

@@ -55,8 +55,8 @@ export const messageKeyText = ({ from, incarnation, step, part }: MessageKey): s
   `${from} ${incarnation} ${step} ${part}`;
 
 /**
- * Clears `cause`, the link from a step that receives a message to the step that sent the message. Use this when the
- * sender's record might be missing, so that the link does not dangle.
+ * Clears `cause`, which points from a received message to the step that sent it. Use this if the sending step may be
+ * missing from the records.
  */
 export const withoutCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null ? { ...record, cause: null } : record;

@@ -32,11 +32,11 @@ export type TrafficView = {
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
-  /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
+  /** Returns the message count and response times. Null unless the nodes are users' own programs. */
   cost(): RunCost | null;
   /**
-   * While this is false, we show the warning "no faults or delays so far". The warning is only for runs of users' own
-   * programs, so the field starts as true in all other runs.
+   * Whether any fault was injected. Always true unless the nodes are users' own programs, because only those runs get
+   * the warning that no faults have occurred.
    */
   readonly hadFaults: boolean;
 };
@@ -81,7 +81,7 @@ class TrafficFold implements UpdatableTrafficView {
   private readonly seconds = new Map<number, MutableSecond>();
   /** Start times of pending operations, by client and sequence number. */
   private readonly open = new Map<NodeId, Map<number, number>>();
-  /** The latest operation counts of each client. Clients report counts if the trace level is not `steps`. */
+  /** Each client's latest operation counts. Clients report counts only if the trace does not record every step. */
   private readonly totals = new Map<NodeId, ClientTotals>();
   private topSlot = -1;
   private newest = 0;
@@ -223,8 +223,7 @@ class TrafficFold implements UpdatableTrafficView {
       slots += each.decidedSlots;
       if (each.latencies !== null) all.merge(each.latencies);
     }
-    // The current second is incomplete, so the counts are divided by the elapsed time, not by a whole number of
-    // seconds.
+    // Divide by the time that has really passed, since the current second is not over yet.
     const spanMs = Math.max(250, atMs - from * 1_000);
     return {
       operationsPerSecond: (answered * 1_000) / spanMs,

@@ -15,8 +15,7 @@ import { readEffect, type StepEvent } from './step-events.js';
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
 /**
- * Reports that `count` consecutive decrees (slots) each got a chosen value. `decree`, `proposal` and `voters` describe
- * the first of these decrees.
+ * Values were chosen in `count` consecutive decrees or slots. `decree`, `proposal` and `voters` describe the first one.
  */
 export type ChosenValue = {
   readonly type: 'chosen';
@@ -51,7 +50,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If `kept` is given, the copy starts from that earlier `savedState` instead. */
+  /** Returns an independent copy. To restore an earlier state in the copy, pass its `savedState` as `kept`. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 
@@ -62,8 +61,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of decrees or slots that we track. This includes those whose value is already chosen: we keep them so
- * that later votes do not announce the same choice again.
+ * Maximum number of decrees or slots to track. We also track those that are already chosen, so that a late vote does
+ * not report the choice a second time.
  */
 const trackedDecreesMax = 5_000;
 
@@ -103,7 +102,7 @@ export class TurningPointFold implements TurningPoints {
     else if (record.kind === 'run') this.#startRun(record.preset.configuration);
     else if (record.kind === 'step') {
       const { node, input, effects, atMs } = record;
-      // A node that acts is running, even if its start is missing in the trace.
+      // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
       if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
@@ -154,7 +153,7 @@ export class TurningPointFold implements TurningPoints {
     for (const deed of chosen) this.#add(deed, atMs);
   }
 
-  /** Returns the size of the slot's quorum, or null if the node is not among the members that vote on the slot. */
+  /** Returns the phase-2 quorum size for the slot. Returns null if `node` is not a member in that slot. */
   #quorumForMember(node: NodeId, slot: number): number | null {
     const configuration = this.configurations.findLast(({ from }) => from <= slot);
     const isMember = configuration?.members.some((each) => each.node === node && each.disk === this.disks.get(node));
@@ -195,7 +194,7 @@ export class TurningPointFold implements TurningPoints {
 const copyVotes = (ballots: ReadonlyMap<string, ProposalVoters>): Map<string, ProposalVoters> =>
   new Map([...ballots].map(([key, { proposal, voters }]) => [key, { proposal, voters: [...voters] }]));
 
-/** Returns the state of the node after an event of its process, or null if the event does not change it. */
+/** Returns the node's state after a process event, or null if the state stays the same. */
 function presenceAfter(event: ProcessEvent['type']): 'here' | 'gone' | 'paused' | null {
   switch (event) {
     case 'spawned':

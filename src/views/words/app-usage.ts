@@ -4,7 +4,10 @@ import { parseMembershipChange, withNodeNumbers } from '../../paxos/log/membersh
 
 type CommandUsage = { readonly syntax: string; readonly description: string };
 
-/** Arguments are in capitals. For KEY and ACCOUNT, the completion offers names that the user has typed before. */
+/**
+ * The commands of each app. Words in capitals are placeholders. KEY and ACCOUNT are auto-completed from names that the
+ * user has typed before.
+ */
 export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] } = {
   kv: [
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },

@@ -15,7 +15,7 @@ type HostedMessageParts = {
 };
 
 const typeLengthMax = 40;
-/** Maximum length of the text that describes a message's fields. No screen shows more of one message. */
+/** A message's fields are cut to this length. No screen needs more. */
 const fieldsLengthMax = 300;
 /**
  * Maximum length of a message's label in a diagram, about two lines. The user can press Enter to see the full message.
@@ -45,7 +45,7 @@ export function hostedMessageParts(body: string): HostedMessageParts {
   const name = typeFieldNames.find((each) => typeof fields[each] === 'string');
   const others = Object.entries(fields).filter(([each]) => each !== name);
   const type = name === undefined ? '' : String(fields[name]).slice(0, typeLengthMax);
-  // A field named after the message type shows only its value: {"type": "echo", "echo": "hi"} becomes echo "hi".
+  // Omit a field's name if it equals the message type: {"type": "echo", "echo": "hi"} becomes `echo "hi"`.
   const rest = others.map(([each, content]) =>
     each === type ? stringifyExactJson(content) : `${each} ${stringifyExactJson(content)}`,
   );

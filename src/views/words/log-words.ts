@@ -41,8 +41,8 @@ export const resultWords = (result: string): string =>
   result.startsWith('not done: ') ? result : shortOperation(result);
 
 /**
- * Formats the result that a client gets. If the result is an error for which `plainResult` has a clearer wording,
- * returns that wording without shortening it.
+ * Formats the result of a client's operation. Errors that `plainResult` rewords are shown in full. All other results go
+ * through `resultWords`.
  */
 function receivedResultWords(result: string): string {
   const plain = /^not (?:done|understood): /.test(result) ? plainResult(result) : result;
@@ -198,8 +198,8 @@ export function formatSlots(slots: readonly number[]): string {
 export const formatDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
 
 /**
- * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences".
- * A lane, a list of operations that run one after another, is called a "sequence" on the screen.
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences". A "sequence"
+ * is a list of operations that run one after another. The code calls it a lane.
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {
@@ -211,7 +211,10 @@ export function workloadWords(workload: Workload): string {
   return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent}% reads`;
 }
 
-/** Maps member ids to node ids, without duplicates. A node that is added again gets a new member id: 3, 103, 203. */
+/**
+ * Converts member ids to node ids, and removes duplicates. A node gets a new member id each time it rejoins: node 3 has
+ * the member ids 3, 103, 203 and so on.
+ */
 export const nodesOfMemberIds = (seats: readonly NodeId[]): readonly NodeId[] => [
   ...new Set(seats.map(nodeOfMemberId)),
 ];

@@ -121,14 +121,14 @@ export function messageWords(message: Message, ballotText: BallotFormatter): str
 }
 
 /**
- * Ballot and value of a message about slots, for the columns of the messages pane. A text is empty if the message has
- * no such part.
+ * Returns the texts for the ballot and value columns of the messages pane, for a message about slots. A text is empty
+ * if the message has no ballot or no value.
  */
 export function slotMessageParts(
   message: SlotMessage,
   ballotText: BallotFormatter,
 ): { readonly ballot: string; readonly value: string } {
-  // Hide the ballot of a pre-vote reply. What matters there is whether the sender still hears a leader.
+  // Omit the ballot of a pre-vote reply. The reader only needs to know whether the sender still has a leader.
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
   return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
 }
@@ -250,7 +250,10 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `the sender runs another version of paxos-tui${detail}; start all nodes with the same version`;
 }
 
-/** Like `datagramRefusalWords`, but for the screen. Scenario files store the other wording as expected output. */
+/**
+ * Says on the screen why a datagram was refused. `datagramRefusalWords` must keep its older wording, because scenario
+ * files contain it as expected output.
+ */
 export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
   record.reason === 'not for this disk'
     ? 'the message is addressed to a different node (a node that gets a new disk counts as a different node)'

@@ -3,7 +3,7 @@
 /** Returns the candidate that needs the fewest edits, or null if none is similar. */
 function nearestName(name: string, candidates: readonly string[]): string | null {
   let best: string | null = null;
-  // For a short name we allow only one edit. Two edits would be enough to turn "name" into "pace".
+  // Allow only one edit in a short word. With two edits, even "name" would count as a typo for "pace".
   let fewest = (name.length <= 4 ? 1 : Math.floor(name.length / 2)) + 1;
   for (const candidate of candidates) {
     const edits = editDistance(name.toLowerCase(), candidate.toLowerCase());

@@ -27,7 +27,7 @@ function ballotProgressText(
   }
 }
 
-/** Describes the effect of a timer when it fires. */
+/** Says what a timer will do: for `words` = "back-off 1.p0", returns "will try a ballot above 1.p0". */
 export function timerActionText(words: string): string {
   const [type = '', ...rest] = words.split(' ');
   const [ballot = '', repeating = ''] = rest;

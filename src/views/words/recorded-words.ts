@@ -7,7 +7,7 @@
  * - Reasons for ignoring a message must match the recording during a replay.
  */
 
-/** A regular expression that matches a whole string, and the text to show instead. Rewording must be idempotent. */
+/** A pattern for a whole string, and its replacement. Rewording the result a second time must not change it. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -15,7 +15,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
   return rewording === undefined ? text : text.replace(...rewording);
 }
 
-// Results of operations, starting with the errors of the `members` command.
+// Clearer wording for the results of operations. The first table covers the errors of the `members` command.
 
 const membershipProblems: readonly Rewording[] = [
   [
@@ -92,14 +92,13 @@ export function failureReason(result: string): string | null {
   return /^(?:no: |not done: |(?=not understood))(.*)$/s.exec(plain)?.[1] ?? null;
 }
 
-// Reasons for ignoring a message.
+// Clearer wording for the reasons why a node ignores a message.
 
 const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
 
 /**
- * Take care when you edit the displayed texts below: users' scenario files contain them as expected output. Those
- * scenarios keep passing only if each text keeps its node names, numbers and quotations. See
- * src/sim/scenario/released-wording.ts.
+ * When you edit a replacement text below, keep its node names, numbers and quotations. Users' scenario files contain
+ * these texts as expected output, and would fail otherwise. See src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

@@ -12,7 +12,7 @@ export type SearchedText = {
 export type SearchResult<Item> = {
   /** The best match comes first. */
   readonly items: readonly Item[];
-  /** Whether the best match is a good one: it contains most of the query. Rare words weigh more than frequent ones. */
+  /** Whether the best match covers enough of the query (`fittingShareMin`). Rare words count more than common ones. */
   readonly fits: boolean;
 };
 
@@ -58,8 +58,8 @@ export function searchByWords<Item extends object>(
 }
 
 /**
- * An item is a match only if it contains at least this share of the query. The share is measured by weight, and rare
- * words weigh more (see `createWeights`). So a filler word like "what" is not enough for a match.
+ * A match must cover at least this fraction of the query. Rare words count more (see `createWeights`), so a filler word
+ * like "what" is not enough.
  */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;

@@ -6,10 +6,10 @@ import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(proposal.ballot)} = ${proposal.value}`;
 
-/** Quotes a value that could be read as a word of the sentence, such as "right". Leaves 55, x and Alien unquoted. */
+/** Quotes a value that looks like an ordinary lower-case word, such as "right". Leaves 55, x and Alien unquoted. */
 export const valueWords = (value: string): string => (/^[a-z]{2,}$/.test(value) ? `"${value}"` : value);
 
-/** Quotes a value unless it is a number. Without quotes, "decided right" would read as "decided correctly". */
+/** Quotes a value unless it is a number, so that the value is not mistaken for a word of the sentence around it. */
 export const quotedUnlessNumber = (value: string): string =>
   /^\d+$/.test(value) ? value : value.includes('"') ? `'${value}'` : `"${value}"`;
 
@@ -54,8 +54,8 @@ export const formatCount = (count: number, noun: string): string =>
   `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 /**
- * Says why a leader delays a membership change: the nodes in `silent` do not answer, so the change would leave no
- * working quorum. The caller adds the leader's name.
+ * Says why a leader delays a membership change. The nodes in `silent` are not answering, and without them the new
+ * members would lack a quorum. The caller adds the leader's name.
  */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
@@ -70,8 +70,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} caught up with the log`;
-  // A node can be in both `leaving` and `lacking`: it is being removed, and added again with a new disk. Its old disk
-  // is gone, so it makes no sense to ask the user to keep that node running.
+  // A node that rejoins with a new disk is in both lists. Its old disk is already gone, so do not ask the user to keep
+  // that node running.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
