@@ -37,8 +37,10 @@ export type RelayHandlers = {
 };
 
 /**
- * Shell script that sets up a new network namespace, with multicast routed over loopback. It also assigns this
- * machine's IP addresses to loopback, since some programs use the address that the host name resolves to.
+ * Shell script that sets up a new network namespace, with multicast routed over loopback.
+ *
+ * Some programs resolve the host name and use the resulting IP address. To keep them working, the script also adds this
+ * machine's IP addresses to the loopback interface.
  */
 const networkSetupScript =
   'addresses=$1; shift; { ip link set lo up && ip link set lo multicast on && ' +
@@ -63,9 +65,8 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Shell command that starts the relay. The relay needs sockets with SO_REUSEPORT, and older versions of Node.js cannot
- * set that option. So if Perl is installed, `perlSocketScript` opens the sockets first. Without Perl, the relay may be
- * unable to share a port with a user's program.
+ * Shell command that starts the relay: through `perlSocketScript` if Perl is installed, or else directly. Without Perl,
+ * the relay's sockets may lack SO_REUSEPORT, and so fail to share a port with a user's program.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

@@ -97,7 +97,9 @@ class CourseSession {
   #plannedKills: readonly PlannedKill[];
   /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
-  /** The roles for which we have already noted that a node receives its own multicasts. */
+  /**
+   * We tell the user once per role that a node multicasts to its own group. This set holds the roles already reported.
+   */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
   /**
    * The warning we gave about a learner that receives messages but prints nothing, or null. We keep the warning so that
@@ -228,8 +230,8 @@ class CourseSession {
   }
 
   /**
-   * Returns a program's working folder. Normally all programs share one. If they read their configuration from a fixed
-   * relative path, each gets its own folder, since their configurations differ.
+   * Returns a program's working folder. Normally all programs share one folder. But some submissions read their config
+   * file from a fixed relative path. Each program needs a different config file, and then gets its own folder.
    */
   #folderOf(name: string): string {
     const shared = join(this.#run.folder.path, 'programs');
@@ -274,9 +276,8 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // PAXOS_RUN is for the case that the tested program is our own Paxos implementation. That program normally
-      // derives its cluster id from the multicast addresses. Here each node gets different addresses, so the nodes need
-      // PAXOS_RUN to agree on one id.
+      // Needed only when the tested program is paxos-tui's own Paxos. Without PAXOS_RUN, each node would derive the
+      // cluster id from its multicast addresses. We give each node different addresses, so the ids would not match.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -362,8 +363,8 @@ class CourseSession {
   }
 
   /**
-   * Starts the learner that joins late: after the first client has started, and before the second. Pauses for one
-   * second before and after, as the course's test harness does.
+   * Waits one second, starts the late learner, and waits another second, as the course's test harness does. This
+   * happens between the starts of the first and the second client.
    */
   async #startLateLearner(): Promise<void> {
     await this.#run.sleepLoadAdjusted(1_000);
@@ -457,7 +458,7 @@ class CourseSession {
   /** Waits until everything is learned or the time is over. Returns the reason why the run ends. */
   async #waitForEnd(limitMs: number): Promise<string> {
     const { extendsTimeLimit } = this.plan;
-    // When we grade a submission, time counts more slowly while the machine is busy. Otherwise we use real time.
+    // Grading uses a clock that slows down on a busy machine, so that the programs get extra time.
     const clock = (): number => (extendsTimeLimit ? this.#run.loadAdjustedTimeMs() : this.#run.nowMs());
     let untilMs = clock() + limitMs;
     let learned = 0;
@@ -482,8 +483,8 @@ class CourseSession {
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // A learner may have printed a wrong line in place of a submitted value, and we would wait for that value in vain.
-    // So we also stop waiting once every learner has printed as many lines as there are submitted values.
+    // Also stop if 100 values were submitted, say, and every learner has printed 100 lines. Some lines may be wrong,
+    // but the missing values are unlikely to come.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
@@ -583,11 +584,11 @@ const externalTrafficText =
   'To run anyway, add --may-leave';
 
 /**
- * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some
- * programs receive every datagram sent to their port, whatever the address.
+ * Gives each node its own multicast address and its own ports. The ports must differ too, because some programs receive
+ * every datagram sent to their port, whatever the address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
-  // Concurrent runs may share the host's network. Derive the ports from the seed, so that they rarely collide.
+  // Several runs may use this host's network at once. Picking the ports by seed makes collisions rare.
   const run = seed % 50;
   const first = 10_000 + run * 400 + node * 4;
   const ports = { clients: first, proposers: first + 1, acceptors: first + 2, learners: first + 3 };

@@ -1,4 +1,4 @@
-/** The faults of a network: rules by link and message type, partitions, and the seed of all random decisions. */
+/** Settings for injecting network faults: fault rules (loss, delay and so on), partitions, and the random seed. */
 import type { NodeId } from '../paxos/ballot.js';
 import type { PaxosMessageType } from '../paxos/message.js';
 

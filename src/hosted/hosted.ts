@@ -7,7 +7,7 @@
  * options accept are in src/schema/hosted-settings.ts.
  */
 
-// Runs programs: `host` and `grade`.
+// For the commands `host` and `grade`, which run the user's programs.
 export { type BusyTime, measureOtherLoad } from './programs/machine-load.js';
 export { parseWithdrawnWarning } from './programs/hosted-run.js';
 export { programFileProblem, startCommandOf } from './programs/program-file.js';
@@ -15,11 +15,11 @@ export type { HostedCluster } from './session/hosted-cluster.js';
 export { hostPrograms } from './session/hosted-session.js';
 export type { HostedRunPlan } from './session/plan.js';
 
-// Searches for a schedule that breaks a program: `hunt`.
+// For the command `hunt`, which searches for a sequence of events that makes the user's programs fail.
 export { type FailedSchedule, Hunt, type PlayedSchedule } from './hunt/hunt.js';
 export { type ReadSchedule, readSchedule, scheduleJson, scheduleText } from './hunt/schedule-file.js';
 
-// The parts from which src/course builds its own session, for programs that exchange datagrams.
+// For src/course, which runs programs that exchange UDP datagrams instead of JSON lines.
 export { HostedNetwork } from './clients/network.js';
 export {
   createProgramNode,

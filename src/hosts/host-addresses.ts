@@ -1,7 +1,8 @@
 /**
- * Resolves the replicas' host names to addresses. This host's own name needs special care: many systems map it to a
- * loopback address (`127.0.1.1 alice` in /etc/hosts), which other hosts cannot reach. We replace such an address with
- * the source address of our outgoing datagrams.
+ * Resolves the replicas' host names to addresses.
+ *
+ * Many systems map their own name to loopback (`127.0.1.1 alice` in /etc/hosts). Other hosts cannot reach that address,
+ * so we use the address of our outgoing network interface instead.
  */
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -14,7 +15,7 @@ import { localAddresses } from '../schema/system/local-addresses.js';
 export type HostPort = { readonly host: string; readonly port: number };
 
 export type HostAddresses = {
-  /** The replicas in the order of their ids, for `openSealedSocket`. */
+  /** The host and port of each replica, ordered by replica id. */
   readonly hosts: readonly HostPort[];
   /** The address of each replica. It is null if the name cannot be resolved yet. */
   readonly addresses: readonly (string | null)[];
@@ -58,11 +59,11 @@ const ethernetMtu = 1_500;
 const udpHeaderBytes = 28;
 
 /**
- * Returns a function that gives the maximum datagram size for a destination address.
+ * Returns a function that maps a destination address to the largest datagram size that avoids IP fragmentation. Some
+ * networks drop fragments.
  *
- * Some networks drop IP fragments, so a datagram to another host must fit the MTU. We use one MTU for all other hosts:
- * the smallest among our outgoing network interfaces, and at most `ethernetMtu`. `outgoingAddresses` holds the local IP
- * addresses of those interfaces.
+ * `outgoingAddresses` are the IP addresses of our outgoing network interfaces. For every remote host we use the
+ * smallest MTU of these interfaces, capped at `ethernetMtu`.
  */
 export function createPathMtuLookup(outgoingAddresses: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...outgoingAddresses.map(interfaceMtu)) - udpHeaderBytes;
@@ -101,7 +102,7 @@ function localAddressTowards(address: string): Promise<string> {
       socket.close();
       resolve(own);
     };
-    socket.once('error', () => settle(anyAddress)); // There is no route now.
+    socket.once('error', () => settle(anyAddress)); // There is currently no route to `address`.
     socket.connect(9, address, () => settle(socket.address().address));
   });
 }

@@ -1,9 +1,12 @@
 /**
- * Lets a cluster run on several hosts, whose datagrams are authenticated with a shared key. src/by-hand uses this
- * feature when `replica`, `client` or `attach` is given `--key`. The command `key` writes the key.
+ * Lets a cluster run on several hosts. Datagrams are authenticated with a shared key. The user creates the key with the
+ * command `key`, and passes it as `--key` to `replica`, `client` or `attach` (see src/by-hand).
  *
- * Read node-socket.ts (a node's socket) first, then sealed-socket.ts and message-authentication.ts (its datagrams),
- * then host-addresses.ts (host names). remote-dashboards.ts lets the nodes find a dashboard on another host.
+ * Suggested reading order:
+ * 1. node-socket.ts: opens a node's socket.
+ * 2. sealed-socket.ts and message-authentication.ts: send and authenticate datagrams.
+ * 3. host-addresses.ts: resolves host names.
+ * 4. remote-dashboards.ts: lets the nodes find a dashboard on another host.
  */
 export { readKeyFile, writeKeyFile } from './key-file.js';
 export { openHostSocket } from './node-socket.js';

@@ -15,17 +15,16 @@
  *         1  number of parts
  *      rest  content
  *
- * Forgery: reusing a key and nonce would let an attacker forge tags. So each process has its own ChaCha20 key, the HMAC
- * of its incarnation id under the cluster's key. The nonce is the datagram number, and even a resent message gets a new
- * number. The numbers last for years; after that, sending throws. The tag is not truncated, so the chance of guessing
- * it is below 2^-90 for a 64 KB datagram.
+ * Forgery: using a key twice with the same nonce would let an attacker forge tags. So each process has its own key,
+ * HMAC(cluster key, incarnation id). The nonce is the datagram number, which never repeats, even for a resent message.
+ * If the numbers run out, after years, sending throws. The chance of guessing a tag is below 2^-90 for 64 KB of data.
  *
  * Replay: a receiver accepts a datagram only if it carries the receiver's current incarnation id. The receiver also
  * accepts each datagram number only once per sender incarnation.
  *
- * First contact: a sender must first ask for the receiver's incarnation id. The request is a datagram in which that id
- * and the number of parts are zero. A receiver remembers a sender only after a correct tag, so that strangers cannot
- * fill its memory.
+ * Handshake: a sender first asks for the receiver's incarnation id. In this request, the fields "receiver's incarnation
+ * id" and "number of parts" are zero. A receiver stores nothing about a sender until it has seen a correct tag, so that
+ * strangers cannot fill its memory.
  */
 import { createCipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -42,8 +41,8 @@ const partIndexOffset = recipientOffset + incarnationIdBytes;
 export const headerBytes = partIndexOffset + 2;
 
 /**
- * The map of known senders is keyed by this many leading bytes of the sender's incarnation id (the random id that a
- * process picks at startup). Collisions are very unlikely.
+ * Each process picks a random incarnation id at startup. We look up a sender by the first 6 bytes of its id, which are
+ * very unlikely to collide.
  */
 const incarnationPrefixBytes = 6;
 
@@ -78,10 +77,8 @@ type SenderState = {
 
 type VerifiedDatagram = {
   /**
-   * The random id that the sending process picked at startup.
-   *
-   * We cache the ids of recent senders, and reuse one Buffer object for each id. So `===` can compare two ids, as long
-   * as the sender stays in the cache.
+   * The random id that the sending process picked at startup. You can compare these ids with `===`: we return the same
+   * Buffer for a sender as long as that sender is in our cache of recent senders.
    */
   readonly incarnationId: Buffer;
   /**
@@ -200,10 +197,10 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Recognizes a datagram that asks for our incarnation id. Returns the requester's own id, or null for other datagrams.
+ * If the datagram is a handshake request, returns its sender's incarnation id. Otherwise returns null.
  *
- * We do not check the tag, because even a node with the wrong key should get an answer. That node will fail to verify
- * the answer, and can then warn its user that the keys differ.
+ * We skip authentication here, so that a node with the wrong key gets an answer too. That node will fail to verify our
+ * answer, and can warn its user that the keys differ.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =
@@ -214,8 +211,8 @@ export function requesterIncarnationId(bytes: Buffer): Buffer | null {
 }
 
 /**
- * Computes a datagram's authentication tag. The input is the part of `datagram` that follows the tag field, with the
- * buffers in `further` appended.
+ * Computes the authentication tag over everything after the tag field: the rest of `datagram`, then the buffers in
+ * `further`.
  */
 function datagramMac(key: Uint8Array, datagram: Buffer, ...further: readonly Uint8Array[]): Uint8Array {
   datagram.copy(

@@ -81,11 +81,11 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
         `so use --id ${fitting} instead of --id ${own}`;
 }
 
-// Duplicate-id check: detects two processes that run the same replica on different hosts. Each message to the replica
-// would reach only one of the two. (On one host, the second process simply fails to bind the port.)
+// Duplicate-id check. If two hosts ran the same replica, each message would reach only one of them.
 //
-// Suppose that the configuration file puts replica 1 on host A, and the user starts replica 1 on host B. The process on
-// host B then asks host A: "are you running replica 1?" If host A answers, the process on host B is a duplicate.
+// Example: the config file puts replica 1 on host A, but the user starts replica 1 on host B. B asks A: "are you
+// running replica 1?" If A answers, B is a duplicate. On a single host no check is needed, because the second process
+// fails to bind the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {
@@ -103,8 +103,7 @@ class DuplicateIdCheck {
   #found: (isThere: boolean) => void = () => {};
 
   constructor(cluster: string, replica: number) {
-    // With port forwarding, the address that we query may lead back to this process. The random id in `process` lets us
-    // ignore our own query.
+    // With port forwarding, we may receive our own query. We recognize it by the random id in `process`.
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 

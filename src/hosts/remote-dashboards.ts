@@ -100,8 +100,8 @@ async function announceDashboard(options: DashboardAnnouncement): Promise<{ clos
 }
 
 /**
- * Interval between our requests for a dashboard's announcement. We must keep asking, since a replica forwards
- * announcements only to processes that have asked recently.
+ * How often we ask the replicas whether the cluster has a dashboard. Asking once is not enough: the first request only
+ * starts the handshake, and later ones may be lost.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
@@ -172,8 +172,7 @@ export class RemoteDashboards {
     if (known !== null && known.url !== discoveryRecord.url) return;
     this.#discoveryRecord = discoveryRecord;
     this.#heardAtMs = performance.now();
-    // Forwards only notices that came directly from the dashboard. A replica adds `address` when it forwards a notice,
-    // so a notice with an address has been forwarded already.
+    // Never forward a notice twice. `address` is set only if a replica has already forwarded the notice.
     if (notice.address !== undefined) return;
     const { socket, senderIndex } = forwarding;
     const further = encodeNotice({ ...notice, address });

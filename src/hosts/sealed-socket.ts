@@ -65,13 +65,16 @@ export type SealedSocket = UdpSocket & {
 };
 
 const payloadBytesOf = (datagramBytes: number): number => datagramBytes - headerBytes;
-/** A `partCount` with this value marks a notice: a datagram by which nodes and dashboards find each other. */
+/**
+ * Nodes and dashboards find each other with special datagrams, called notices. A notice has this value in the header
+ * field `partCount`.
+ */
 const noticePartCount = 255;
 
 /**
- * Size limits of the two queues that we keep for each peer. A full queue drops its oldest datagram.
- * - `waitingDatagramsMax` limits outgoing datagrams, held until the handshake gives us the peer's incarnation id.
- * - `partialDatagramsMax` limits incoming datagrams that still lack some of their parts.
+ * Limits per peer. When a limit is exceeded, the oldest datagram is dropped.
+ * - `waitingDatagramsMax`: outgoing datagrams that wait for the handshake to finish.
+ * - `partialDatagramsMax`: incoming datagrams that still lack some of their parts.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -100,8 +103,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // When `peers` is full, a new sender replaces an earlier one. `turn` picks the entry to replace, round-robin.
-  // `received` counts incoming datagrams.
+  // `turn`: round-robin counter that picks which entry of a full `peers` list a new sender replaces.
+  // `received`: number of datagrams received so far.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -194,10 +197,10 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The peer uses a different cluster key. We still answer a handshake request. The peer will fail to authenticate
-      // our answer, and so can report the key mismatch too. Answering is safe:
-      // - The answer is not larger than the request, so it cannot amplify an attack.
-      // - The answer asks for nothing, so the two nodes cannot keep answering each other.
+      // The peer has a different cluster key. We answer its handshake request anyway, so that the peer sees the
+      // mismatch too and can report it. This is safe:
+      // - The answer is no larger than the request, so it cannot amplify an attack.
+      // - The peer does not reply to the answer, so there is no endless exchange.
       const asker = requesterIncarnationId(bytes);
       if (asker !== null) greet({ ...newPeer(sender.address, sender.port), incarnationId: asker });
       return;
@@ -206,8 +209,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The datagram is not addressed to our current incarnation id (a random id, new at each start), so we drop it. We
-      // reply with a greeting, addressed to the sender's id (`theirs`). The sender learns our id from the greeting.
+      // The sender does not know our current incarnation id (a random id, new at each start). Drop the datagram, and
+      // send a greeting that tells the sender our id.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

@@ -196,8 +196,8 @@ class PendingRequests {
   }
 }
 
-// Finds the answers to the library user's requests. Each request is handed to a client node, which sends it to the
-// cluster. We then read the answer from that node's trace records.
+// Matches answers to requests. The library does not talk to the replicas itself: it gives each request to a client
+// node. The answer later appears in that node's trace records.
 
 type AnswerListener = {
   /** `result` is the command's result in a replicated log, and the decided value in single-decree Paxos. */
@@ -213,7 +213,7 @@ type Request = { readonly client: NodeId; readonly operation: string; readonly r
 class AnswerFinder {
   /** Requests that the cluster's client nodes have queued but not yet started, oldest first. */
   #waiting: readonly Request[] = [];
-  /** This program's requests that are in progress at a client node. The key is "client session sequence". */
+  /** Our requests that a client node has started but not finished. The key is `${client} ${session} ${sequence}`. */
   readonly #started = new Map<string, Request & { readonly requestId: string }>();
   readonly #decisions = new Map<Decree, string>();
   readonly #requestsByDecree = new Map<Decree, string[]>();
@@ -264,9 +264,8 @@ class AnswerFinder {
   }
 
   /**
-   * The client node has begun an operation (an `invoke` effect). Finds the matching request, and moves it from
-   * `#waiting` to `#started`. We match by text, which the client node may have reworded: "hello" may become "say
-   * hello", and "add r3" may become "add 3".
+   * Called when a client node starts an operation. Moves the matching request from `#waiting` to `#started`. We match
+   * by text, and allow for the node's rewording: "hello" may become "say hello", and "add r3" may become "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

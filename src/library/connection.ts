@@ -1,6 +1,7 @@
 /**
- * Connects the library user's program to a cluster. If paxos-tui started the cluster, requests go through the cluster's
- * existing client nodes. If the nodes were started by hand, the program runs a client node of its own.
+ * Connects a program that imports paxos-tui to a cluster. There are two cases:
+ * - paxos-tui started the cluster: we send requests through one of the cluster's client nodes.
+ * - The user started the nodes by hand: we run our own client node.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -85,8 +86,8 @@ function describeCluster(config: string, presetsFolder: string): Preset {
   }
 }
 
-// Connections to a cluster that paxos-tui started. We attach to the cluster's hub (its control server) as a second
-// dashboard would, and send our requests there.
+// Connecting to a cluster that paxos-tui started. Such a cluster has a control server, the hub. We connect to the hub
+// as a dashboard does, and send it our requests.
 
 type RunningCluster = { readonly url: string; readonly preset: Preset };
 
@@ -130,7 +131,8 @@ async function attachToOnly(
   const attached = await attachSession(only.url);
   if (!attached.ok) throw new PaxosError(attached.reason, false);
   const { session } = attached;
-  // The cluster refuses requests until all nodes are ready. The first step record shows that they are.
+  // Wait for the first 'step' record in the trace. It shows that all nodes are ready; earlier requests would be
+  // refused.
   const started = new Promise<void>((resolve) => {
     session.subscribe((records) => {
       for (const record of records) onRecord(record);

@@ -66,7 +66,7 @@ export class RunPage {
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));
     elementById('why').addEventListener('toggle', () => this.#describeMoment());
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
-    const { hash } = location; // The URL's hash is read now, since showing the first row overwrites it.
+    const { hash } = location; // Save the URL's hash before `#show` overwrites it.
     this.#show(this.#recorded, this.#firstInterestingRow());
     // Replaying the run for the what-if feature can be slow, so it is deferred until the recording is on screen.
     setTimeout(async () => {
@@ -127,10 +127,7 @@ export class RunPage {
     );
   }
 
-  /**
-   * Returns the first row with a client's request. The page opens at this row, since the election before it interests
-   * few readers.
-   */
+  /** Returns the row of the first client request. The page opens there, to skip the initial leader election. */
   #firstInterestingRow(): number {
     const request = this.#recorded.arrows.find(({ view }) => messagePhase(view.message.type) === 'request');
     return request?.sentRow ?? 0;

@@ -24,8 +24,7 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * For each row of the diagram, the highest event number in that row or any row above it. Selecting a row shows the
-   * state of the nodes after this event.
+   * Selecting row i shows the nodes' state after event `rowEvents[i]`. That is the highest event number in rows 0 to i.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];

@@ -18,7 +18,10 @@ type Change = { readonly event: number; readonly request: SessionRequest };
 export type WhatIf = {
   /** The latest event at which the user can branch off with a change. */
   readonly lastEvent: number;
-  /** Simulates the run with these changes, in order. A change that the dashboard would refuse is refused here, too. */
+  /**
+   * Simulates the run again with these changes, in order. Fails if a change is not allowed, by the same rules as in the
+   * dashboard.
+   */
   branch(changes: readonly Change[]): Promise<Branch>;
 };
 
@@ -38,8 +41,8 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // We cannot be sure at which speed the run was simulated: version 0.1.0 of `sim` ran at `preset.headlessPace`, but
-  // recorded `preset.pace`. So we replay at both speeds, and keep the one that reproduces more of the recording.
+  // The recorded speed may be wrong: `sim` in version 0.1.0 recorded `preset.pace` but ran at `preset.headlessPace`. So
+  // we try both speeds, and keep the one that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
@@ -50,8 +53,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The user may branch at the recording's final `end` record, which our replay does not produce. We then branch
-      // one record earlier.
+      // A replay never produces the recording's final `end` record. A change made at that record moves one record
+      // earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },
@@ -70,7 +73,7 @@ function simulate({ preset }: RunStartRecord, pace: Pace) {
 
 function countEqualRecords(run: RunStartRecord, pace: Pace, recorded: readonly TraceRecord[]): number {
   const { session, records } = simulate(run, pace);
-  let equalCount = 1; // Skips the first record: it contains the pace (speed) setting, which this replay overrides.
+  let equalCount = 1; // Skip record 0. It holds the speed setting, which may differ in this replay.
   do {
     for (; equalCount < records.length; equalCount++) {
       if (!isDeepEqual(records[equalCount], recorded[equalCount])) return equalCount;
@@ -134,7 +137,10 @@ export const changeOf = ({ event, verb, node }: NamedChange): Change => ({
   request: requestsByVerb[verb](node),
 });
 
-/** The part of the page's URL after "#". `event` is the event to show; null means right after the last of `changes`. */
+/**
+ * The parsed URL fragment (after "#"). The page applies `changes` and then shows event number `event`. If `event` is
+ * null, it shows the moment after the last change.
+ */
 type PageAddress = { readonly changes: readonly NamedChange[]; readonly event: number | null };
 
 export function formatAddress({ changes, event }: PageAddress, configuration: ClusterLayout): string {

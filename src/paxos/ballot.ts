@@ -10,8 +10,8 @@ export const nodeIdLimit = 0x20_0000;
 export type Decree = number & { readonly __brand: 'Decree' };
 
 /**
- * Position in a replicated log (Raft: log index), from 0. Each slot is decided by an instance of Paxos of its own, so a
- * slot is a decree.
+ * Position in a replicated log (Raft: log index), from 0. Each slot has its own Paxos instance, so `Slot` and `Decree`
+ * are the same type.
  */
 export type Slot = Decree;
 
@@ -49,5 +49,5 @@ export type BallotFormatter = (ballot: Ballot) => string;
 /** Casts a number to `NodeId` without validating it. Use only for validated numbers, or for literals in tests. */
 export const nodeId = (id: number): NodeId => id as NodeId;
 
-/** Marks a number as a decree's number. */
+/** Casts a number to `Decree` without validating it. */
 export const decreeNumber = (decree: number): Decree => decree as Decree;

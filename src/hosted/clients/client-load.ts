@@ -21,13 +21,13 @@ type ClientLoadOptions = {
 };
 
 /**
- * At the end of a run, we read from all nodes until their answers match. We give up if the answers differ and none has
- * changed for this long.
+ * At the end of a run, we keep reading from all nodes until they agree. We give up once every node has repeated its own
+ * answer for this long.
  */
 const stableReadsDurationMs = 10_000;
 /** Once the faults have ended, the clients wait this long for the nodes to answer again. */
 const recoveryTimeoutMs = 30_000;
-/** Overall time limit for the reads at the end of a run, in case the nodes' answers keep changing. */
+/** We also give up on the final reads after this total time, even if the answers are still changing. */
 const unstableReadsTimeoutMs = 60_000;
 const finalReadIntervalMs = 500;
 
@@ -103,7 +103,7 @@ export class ClientLoad {
     const answers: MessageBody[] = [];
     await Promise.all(
       clients.map(async (client, index) => {
-        // There may be fewer clients than programs, so a client may ask several.
+        // With 2 clients and 5 programs, client 0 asks programs 0, 2 and 4.
         for (let place = index; place < programs.length; place += clients.length)
           answers[place] = await client.sendRequest(request, isFinal, programs[place]);
       }),
@@ -144,8 +144,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends the workload's last requests, to find out whether data was lost. We ask only the nodes in `able`, since the
-   * others would refuse or stay silent.
+   * Sends the workload's final requests, which check for lost data. They go only to the nodes that have recovered from
+   * the faults (`able`).
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;
@@ -191,8 +191,8 @@ export class ClientLoad {
 }
 
 /**
- * Whether the node has served the request, as opposed to refusing it. A read that returns error 20 ("key does not
- * exist") counts as served. If the node has lost the key, that is a finding, and retrying would not undo it.
+ * Whether the node executed the request instead of refusing it. Error 20 ("key does not exist") is a valid result of a
+ * read. It may reveal lost data, so it is no reason to retry.
  */
 const isServed = (request: MessageBody, answer: MessageBody): boolean =>
   answer.type !== 'error' || (request.type === 'read' && answer.code === 20);

@@ -27,9 +27,9 @@ type PendingRequest = {
   readonly target: NetworkParticipant;
   readonly timer: NodeJS.Timeout | undefined;
   readonly onAnswer: (answer: MessageBody) => void;
-  /** The program's total of sent and received messages before this request. */
+  /** How many messages the target program had sent and received when we sent this request. */
   readonly messageCountAtSend: number;
-  /** Whether the program answered the previous, timed-out request while this request was pending. */
+  /** Set if a late answer to the previous request arrives while we wait for this request's answer. */
   isOneRequestBehind: boolean;
 };
 
@@ -51,8 +51,8 @@ export const isSyntheticAnswer = (answer: MessageBody): boolean =>
 
 type TimeoutOptions = {
   /**
-   * Called when a request times out. `isBehind` means that the program seems to lag by one request: it answered request
-   * n only after we sent request n + 1.
+   * Called when a request times out. `isBehind` is true if the program answered request n only after we had sent
+   * request n + 1.
    */
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */
@@ -77,10 +77,9 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * Helps to detect a common bug: the program prints each answer only when its next input arrives. With that bug,
-   * request 7 times out, and its answer arrives after we send request 8.
+   * The id of the last request that timed out. It is 0 if the program had other traffic while that request was pending.
    *
-   * After a timeout that looks like this bug, the field holds the request's id (here 7). Otherwise it is 0.
+   * We use the id to detect a common bug: a program prints its answer to request 7 only when request 8 arrives.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -195,8 +194,8 @@ export class HostedClient {
   #handleTimeout({ onTimeout, messageCountOf }: TimeoutOptions): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // A common bug is that the program prints each answer only when its next input arrives. We suspect this bug only if
-    // the program has been idle since our request: it has received nothing else, and has sent nothing.
+    // Has the program received only our request, and sent nothing since? Then it may have a common bug: printing each
+    // answer only when the next input arrives.
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);

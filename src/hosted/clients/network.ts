@@ -76,8 +76,7 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
       settings,
       paces.full,
       copy,
-      // Bursts of message loss are computed from `faultSettings`. Client messages have separate fault settings, so the
-      // bursts do not apply to them.
+      // Messages to or from a client use `#clientFaults`, and are exempt from bursts of loss.
       settings === this.faultSettings ? bursts : undefined,
     );
     const fate = deliveryFaultOf(delaysMs, paces.full);

@@ -22,9 +22,12 @@ import type { Service } from './services.js';
 type OutputOptions = {
   /** All programs, clients and services, by name. */
   readonly participants: ReadonlyMap<string, NetworkParticipant>;
-  /** Returns the text that the trace shows for the line, or null to leave the line out. */
+  /**
+   * Called for an output line that is not a valid message. Returns the text to record in the trace, or null to record
+   * nothing.
+   */
   readonly onInvalidLine: (text: string, problem: string) => string | null;
-  /** Receives the answers to `sendFromHost`. */
+  /** Called for a message that a program addresses to paxos-tui itself, such as the answer to `init`. */
   readonly onHostMessage: (body: MessageBody) => void;
   readonly onUnknownReceiver?: (name: string) => void;
 };

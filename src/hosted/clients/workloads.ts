@@ -82,7 +82,7 @@ const activeKeyCount = 3;
 const operationsPerKey = 60;
 /** At the end of the run, this many of the newest keys are read again. */
 const finalReadKeysMax = 10;
-/** About one operation in this many reads an old key, to detect nodes that have lost old data. */
+/** On average, every 12th operation reads an old key, to detect nodes that have lost old data. */
 const operationsPerOldKeyRead = 12;
 
 function createRegisterWorkload(random: Random): HostedWorkload {
@@ -172,8 +172,8 @@ const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
 /**
- * The number of retired keys that `readAll` reads in addition to the keys in use. A key is retired, and replaced by a
- * new key, after `writesPerKeyMax` writes.
+ * After `writesPerKeyMax` writes, a key is retired and a new key takes its place. The final read covers the newest
+ * `keyCount + replacedKeysMax` keys, so it also checks some retired keys.
  */
 const replacedKeysMax = 10;
 

@@ -121,6 +121,6 @@ function parseBody(text: string): MessageBody | null {
     const value: unknown = JSON.parse(text);
     return typeof value === 'object' && value !== null && 'type' in value ? { ...value } : null;
   } catch {
-    return null; // The caller reports the expected syntax.
+    return null; // Invalid JSON. The user gets a syntax error later.
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Chooses the next schedule (sequence of commands) to test, as a coverage-guided fuzzer does. Half of the schedules are
- * completely random. The others replay a prefix of an earlier schedule, and then continue at random. The prefix is cut
- * at a random point, at or before the last command that found new coverage.
+ * completely random. The other half start with a prefix of an earlier schedule that found new coverage, and then
+ * continue at random.
  */
 import { hashNumbers, seededRandom } from '../../faults/random.js';
 import type { HostedRunPlan } from '../session/plan.js';
@@ -17,26 +17,22 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A new schedule may reuse a prefix of an earlier one, but not of a very recent one. With a distance of 16, schedule 20
- * may build only on schedules up to number 4.
- *
- * Schedules 5 to 19 may still be running in parallel, and finish in any order. If schedule 20 depended on them, the
- * same seed would not always give the same search.
+ * Schedule n may reuse a prefix only from schedules up to n - 16. Newer schedules may still be running in parallel.
+ * Using their results would make the search depend on timing, and not only on the seed.
  */
 export const scheduleDistance = 16;
 
 /**
- * Maximum number of client requests in a schedule. A few requests are enough to expose a bug in consensus on one value.
- * Bugs in logs and transactions take many more requests.
+ * Maximum number of client requests in a schedule. A bug in single-value consensus shows after a few requests. Bugs in
+ * logs and transactions need many more.
  */
 const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
 
 export class Explorer {
   readonly #options: ExplorerOptions;
   /**
-   * All behaviours seen so far. The search uses this set to tell whether a schedule found something new. A behaviour is
-   * two consecutive events at one node, with the node's reaction to each. For example, the node gets a prepare and then
-   * an accept. Numbers and string values are blanked out (see `behaviourOf`).
+   * The fuzzer's coverage so far. Each entry ("behaviour") describes two consecutive events at one node and the node's
+   * reactions. Example: "got prepare, sent promise; got accept, sent accepted". Numbers and string values are left out.
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -50,8 +46,8 @@ export class Explorer {
   }
 
   /**
-   * Plans one schedule, given its number. The plan may build on schedules that are at least `scheduleDistance` older,
-   * so pass all their results to `learn` first.
+   * Returns the plan for schedule number `schedule`. First call `learn` for every schedule up to number `schedule -
+   * scheduleDistance`, because the plan may reuse their commands.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -68,8 +64,8 @@ export class Explorer {
   }
 
   /**
-   * Adds a finished schedule to the coverage (`#behaviours`). If the schedule showed new behaviours, we save its
-   * commands up to the last new behaviour. Later schedules can begin with these commands.
+   * Updates the coverage after a schedule has finished. If, say, command 12 was the last to add coverage, we save
+   * commands 1 to 12 as a starting point for later schedules.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

@@ -48,8 +48,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Safety factor for the time that we wait for a program to send a message on a timer. For example, if the longest pause
- * in the trial run was 100 ms, the search waits up to 400 ms. `patienceMs` caps the wait.
+ * Before the search, we measure how long the programs' timers take. If the slowest took 100 ms, the search waits up to
+ * 4 * 100 ms for a timer, but never longer than `patienceMs`.
  */
 const patiencePauses = 4;
 /**
@@ -121,7 +121,7 @@ export class Hunt {
         observeAnswer(request, answer, client);
       };
       const played: PlayedCommand[] = [];
-      // Plays several short random schedules in a row, without restarting the cluster.
+      // All rounds run on the same cluster, with no restart in between.
       for (let round = 0; round < habitRounds; round++) played.push(...(await playRandomSchedule(cluster, plan, true)));
       return resultOf(cluster, played);
     });
@@ -181,10 +181,10 @@ export class Hunt {
   }
 
   /**
-   * Plays the commands. Skips an impossible command, such as the delivery of a message that was never sent.
+   * Plays the commands, skipping impossible ones, such as delivering a message that was never sent. Stops at the first
+   * failed check.
    *
-   * Then delivers the remaining messages, oldest first, until `stepsMax` commands have been played in total. Stops as
-   * soon as the programs fail a check.
+   * If fewer than `stepsMax` commands were played, fills up to that number by delivering messages, oldest first.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
@@ -239,7 +239,7 @@ export class Hunt {
   }
 
   #keepIfShortest(failed: FailedSchedule): void {
-    // `close` kills the programs, so any later failure is our own doing and must not be reported.
+    // Ignore failures after `close`: we caused them ourselves by killing the programs.
     if (!this.#isClosed && failed.played.length < (this.shortest?.played.length ?? Number.POSITIVE_INFINITY))
       this.shortest = failed;
   }

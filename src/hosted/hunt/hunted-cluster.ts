@@ -46,7 +46,9 @@ export type HuntedProgram = {
   readonly environmentMarker: string;
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
-  /** An idle program may send a message on its own, after a pause. This is the longest such pause so far, or 0. */
+  /**
+   * The longest time that an idle program has taken to send a message on a timer. It is 0 until we see such a message.
+   */
   longestPauseMs: number;
 };
 
@@ -87,8 +89,8 @@ export class HuntedCluster {
   failure: Failure | null = null;
   runCount = 0;
   /**
-   * New answers to client requests. `playRandomSchedule` empties this list and passes the answers to the workload,
-   * whose later requests depend on them.
+   * Answers that the clients have received. `playRandomSchedule` takes them out of this list and gives them to the
+   * request generator, which bases later requests on them.
    */
   answered: { readonly client: number; readonly request: MessageBody; readonly answer: MessageBody }[] = [];
   readonly #program: HuntedProgram;
@@ -173,12 +175,12 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs one command of a schedule. Returns the command as performed and a description of what happened next, or
-   * null if the command is impossible.
+   * Performs one command of a schedule. Returns the command as performed, and the programs' reactions. Returns null if
+   * the command is impossible.
    *
-   * A command names a message by sender, receiver and content (`words`), such as "write key 3, value 4". When a
-   * schedule is played again, the content may differ: the programs may draw random numbers, or earlier commands may
-   * have been removed. If no message matches exactly, we take the oldest one with the same sender, receiver and type.
+   * In a replay, a message's content may change: a command names "prepare ballot 3", but the program sent "prepare
+   * ballot 4". This happens if the programs use random numbers, or if we removed earlier commands. We then use the
+   * oldest message with the same sender, receiver and type.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;
@@ -354,8 +356,8 @@ export class HuntedCluster {
   async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
     const node = this.nodes.find(({ name }) => name === to);
-    // A service must treat each request as coming from the node that sent it, because saved schedules rely on that to
-    // replay correctly. So we overwrite `src`, which may name a client if the node forwarded the client's request.
+    // When a node forwards a client's request, `src` may still name the client. We set `src` to the node, because saved
+    // schedules replay correctly only if the service sees the node as the sender.
     if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
     else if (node?.program != null) {
       deliverToProgram(this.#reporter, envelope, node.program);
@@ -364,8 +366,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Creates a client whose requests are delivered immediately, without waiting for a command of the schedule. The first
-   * node is only a placeholder target, since each `ask` command chooses its own node.
+   * Creates a client. Its requests arrive at once, without a `deliver` command. Its default target, `nodes[0]`, is
+   * never used, because each `ask` command names a node.
    */
   #createClient(participant: NetworkParticipant): HostedClient {
     return new HostedClient(participant, this.nodes[0] as HuntedNode, {

@@ -25,8 +25,8 @@ export type SchedulePlan = {
 };
 
 /**
- * A client request or a node restart, planned for the time `due`. The function `command` builds the command at that
- * time, or returns null if no client is free to send the request.
+ * A client request or node restart to perform at time `due`. `command()` returns null if all clients are busy and so
+ * cannot send the request.
  */
 type PlannedCommand = { readonly due: number; readonly command: () => HuntCommand | null };
 
@@ -74,8 +74,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Some links are fast and others are slow. Each link gets a random number, its spread, for the whole schedule. On a
-   * link with spread n, a message is delayed by 2^(n-1) to 2^n commands. For example, spread 3 means 4 to 8 commands.
+   * Makes some links fast and others slow. Each link gets a random exponent n (its "spread"), and delays every message
+   * by 2^(n-1) to 2^n. Time is counted in commands: with n = 3, a message is due 4 to 8 commands later.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -111,9 +111,8 @@ export async function playRandomSchedule(
    */
   const sparesBusyNodes = !isLucky(4);
   /**
-   * Called right after a node has sent a message. Sometimes kills the node, to expose a program that forgets what it
-   * has just promised or accepted. Also plans the node's restart, and new client requests to replace those lost in the
-   * kill.
+   * Sometimes kills a node right after it has sent a message. This exposes a program that forgets what it has just
+   * promised or accepted. After a kill, we plan a restart, and one new client request for each request that was lost.
    */
   const killAfterSending = async (node: string, now: number): Promise<void> => {
     const lostRequests = cluster.clients.filter(({ pendingTarget }) => pendingTarget?.name === node).length;

@@ -1,19 +1,19 @@
 /**
- * Detects when a program is silent, meaning that it has finished processing the message that we sent.
+ * Detects when a program has finished processing the message that we sent. We then call the program "silent".
  *
- * On Linux we look at the states of the program's threads, including those of child processes. Writing a message to the
- * program's standard input wakes the reading thread before the write returns. So once all threads are asleep again, the
- * program has handled the message. This test adds no fixed wait, and misses only answers sent on a timer.
+ * On Linux we watch the threads of the program and of its child processes. Our write to standard input wakes one of the
+ * threads before the write returns. So when all threads are asleep again, the message has been handled. This needs no
+ * fixed wait, but misses an answer that is sent later by a timer.
  *
- * A program that polls for input hardly ever sleeps, so it gets a fixed time for each message.
+ * A program that busy-polls for input hardly ever sleeps, so we give it a fixed time for each message.
  *
- * On other systems we cannot see thread states. There, we measure the longest time that the program has needed to
- * answer, and wait until it has printed nothing for twice as long.
+ * On other systems we cannot see threads. If the slowest answer so far took 5 ms, we wait until the program has printed
+ * nothing for twice as long, 10 ms.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 
-/** We poll this many times without a pause to see whether the program is silent, and then once per millisecond. */
+/** The first few checks for whether a program is idle run back to back. Later checks are 1 ms apart. */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /** If a program's threads are not all asleep this long after a message, we assume that it busy-polls for input. */
@@ -44,8 +44,8 @@ export class SilenceDetector {
     for (let looks = 0; !hasExited(); looks++) {
       await (looks < quickLooksMax ? nextTurn() : delay(1));
       if (!this.#isSilent(sinceMs)) continue;
-      // The program's threads are asleep, but its output may still be unread, or a full pipe may be blocking its write.
-      // So we read the pipe for two more event loop iterations, and keep waiting if more output arrives.
+      // The program looks idle, but it may just be blocked on a full pipe, or we may not have read its output yet. So
+      // we let the event loop run twice more. If output arrives, we keep waiting.
       const readUntilMs = this.#lastOutputMs;
       await nextTurn();
       await nextTurn();
@@ -117,7 +117,7 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    // One of the program's processes has just exited. Its exit may wake another one, so we count the program as busy.
+    // One of the program's processes has just exited. That may wake another of them, so report "not asleep".
     return false;
   }
 }

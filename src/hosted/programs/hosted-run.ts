@@ -32,9 +32,8 @@ const slowStartPollsMax = 60;
 const progressTicksMin = 5;
 
 /**
- * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, the program may be slow rather than stuck,
- * so we keep waiting while `processorTicks` grows. The ticks count the time that the program spends running or waiting
- * for a CPU.
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, the program may just be slow. We then wait
+ * longer, as long as the program keeps running or queuing for a CPU (`processorTicks` grows).
  */
 export async function waitForStart<Answer>(
   limitMs: number,
@@ -134,8 +133,8 @@ export class HostedRun {
   }
 
   /**
-   * If all CPUs are busy, warns that this may be why a request got no answer. Warns at most once per run. Appends
-   * `advice` if the hosted programs themselves cause the load.
+   * Call this when a request got no answer. If all CPUs are busy, it warns the user, at most once per run. If the
+   * user's own programs cause the load, `advice` is added to the warning.
    */
   noteProcessorShortage(advice: string): void {
     const { shortage } = this.#load;

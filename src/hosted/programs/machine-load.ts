@@ -1,6 +1,6 @@
 /**
- * Measures the share of CPU time that other software takes away from the user's programs. Timeouts for the programs use
- * the load-adjusted clock, which runs slower than real time by that share.
+ * Keeps a busy machine from causing false timeouts in the user's programs. The timeouts use a "load-adjusted" clock. If
+ * other software takes 30% of the CPU time away from the programs, this clock runs 30% slower than real time.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -38,10 +38,7 @@ export class MachineLoad {
   #busy: BusyTime = { busyMs: 0, passedMs: 0 };
   #shortage: 'ours' | 'theirs' | null = null;
 
-  /**
-   * `read` returns null if the system does not report processor times. We then assume that no other software uses the
-   * CPU.
-   */
+  /** `read` returns the machine's CPU times. If it returns null, we assume that no other software uses the CPU. */
   constructor(read: () => ProcessorTimes | null, nowMs: () => number) {
     this.#read = read;
     this.#nowMs = nowMs;
@@ -87,17 +84,17 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Estimates how much CPU time other software took away from the programs under test, as a share from 0 to 1.
+ * Estimates the share of CPU time, from 0 to 1, that other software took away from the programs under test.
  *
- * If CPUs were idle, the programs could have had more time, so the other software did less harm. We therefore subtract
- * the idle time. For example, if other software used 60% and 10% was idle, the result is 0.5.
+ * The result is the other software's share minus the idle share, because the programs were free to use idle time.
+ * Example: 60% for other software and 10% idle gives 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // `ownProcessesMs` can decrease. When a process exits, its CPU time drops out of the sum unless its parent calls
-  // wait().
+  // The difference can be negative: `ownProcessesMs` loses the CPU time of an exited process if its parent does not
+  // call wait().
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }
@@ -158,8 +155,8 @@ function readSystemProcessorTimes(): ProcessorTimes {
 /**
  * Returns this process and all its descendants.
  *
- * If a parent exits, its children can no longer be found by their parent id. They keep their Unix session id, though.
- * So `sessions` remembers those ids from one call to the next.
+ * An orphan gets a new parent but keeps its Unix session id. To find orphans, each call stores the descendants' session
+ * ids in `sessions` for the next call.
  */
 function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>): readonly ProcessEntry[] {
   const self = entries.find(({ pid }) => pid === process.pid);
@@ -176,8 +173,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // Remember the Unix sessions of our descendants: any process in these sessions will count as ours. Leave out the
-  // session of paxos-tui itself, which also contains unrelated programs started from the same terminal.
+  // The next call counts every process in these Unix sessions as our descendant. So skip paxos-tui's own session, which
+  // includes unrelated programs from the same terminal.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

@@ -88,8 +88,8 @@ const windowsLineEndsText =
   'the file has Windows line endings, which break its #! line: save the file with Unix line endings (LF)';
 
 /**
- * Checks a script's `#!` line for Windows line endings and for a missing interpreter. Returns the problem, worded to
- * follow the file name in an error message, or null if there is no problem.
+ * Checks a script's `#!` line for Windows line endings and for a missing interpreter. Returns null if the line is fine.
+ * Otherwise returns an error text, which the caller prints after the file name.
  */
 export function firstLineProblem(file: string): string | null {
   const line = readFirstLine(file);

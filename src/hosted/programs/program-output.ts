@@ -18,7 +18,10 @@ const lineLengthMax = 2_000;
 const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
-/** Programs often print hints after an error message. `lastErrorLine` looks back over about this many lines. */
+/**
+ * An error line still counts as the cause of a crash if about this many lines follow it, since programs often print
+ * hints after an error.
+ */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;
 

@@ -104,7 +104,7 @@ export class Program {
     const child = startProcess(options, { [flushVariable]: undefined, ...options.environment, [name]: value });
     this.#child = child;
     this.pid = child.pid ?? 0;
-    child.stdin.on('error', () => {}); // Ignored: the program has exited, and `exited` reports that.
+    child.stdin.on('error', () => {}); // Writes fail once the program exits. `exited` reports the exit.
     // If we stopped or killed the program, its last line of output may be cut off.
     const isLastLineWhole = (): boolean => this.requestedEnd === null;
     const { encoding = 'utf8', onLineTooLong, onOutput } = options;
@@ -124,7 +124,7 @@ export class Program {
    */
   write(line: string): boolean {
     const { stdin } = this.#child;
-    if (stdin === null || !stdin.writable) return true; // The program is exiting, so the line is lost.
+    if (stdin === null || !stdin.writable) return true; // The program is exiting: drop the line silently.
     if (this.unreadBytes + this.#unsent.length > unreadInputBytesMax) return false;
     if (this.#unsent === '') setImmediate(() => this.#send());
     this.#unsent += line;
@@ -273,7 +273,7 @@ function processesWithMarker(mark: string): readonly { readonly pid: number; rea
   });
 }
 
-/** Returns the ids of the process and its descendants. Only Linux lists descendants. */
+/** Returns `pid` and the ids of all its descendants. On systems other than Linux, returns only `pid`. */
 function processTreeOf(pid: number): readonly number[] {
   try {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').trim();
@@ -305,11 +305,9 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Passes complete lines to `take`, without their newlines. Returns a function that gives the text received since the
- * last newline.
- * - A line that is too long is dropped and reported to `onTooLong`. If there is no `onTooLong`, the beginning of the
- *   line is passed on instead.
- * - When the stream ends, text after the last newline counts as a line if `isLastLineWhole` returns true.
+ * Splits a stream into lines, and passes them to `take` without newlines. Returns a getter for the unfinished line.
+ * - A line that is too long is dropped, and `onTooLong` is called. Without `onTooLong`, the line is truncated instead.
+ * - If the stream ends without a newline, the last line is passed on only if `isLastLineWhole` returns true.
  */
 function readLines(
   stream: Readable,
@@ -360,6 +358,6 @@ function readLines(
   stream.on('end', () => {
     if (isLastLineWhole()) end();
   });
-  stream.on('error', () => {}); // The stream ends with the process, so its errors are ignored.
+  stream.on('error', () => {}); // Ignore read errors: the process's exit is reported separately.
   return () => Buffer.concat(rest).toString(encoding);
 }

@@ -31,7 +31,7 @@ export const messageInput = (from: NetworkParticipant, bodyText: string): Input 
   message: { type: 'json', body: bodyText },
 });
 
-/** Returns the id of a message. `part` counts the messages that the participant sent in the step. */
+/** Returns the id of a message. `part` is 0 for the first message sent in a step, 1 for the second, and so on. */
 export const messageKeyOf = ({ node, incarnation }: NetworkParticipant, step: number, part: number): MessageKey => ({
   from: node,
   incarnation,

@@ -24,9 +24,8 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * Limits for detecting a program that floods the network. For example, in a second with 20 client requests, a program
- * may send 500 + 20 * 10 messages per peer. Both limits are generous: some programs send many heartbeats, and a leader
- * sends each peer several messages per request.
+ * Flood limit for a program, per peer and second: 500 messages, plus 10 for each client request. This is generous, to
+ * allow for frequent heartbeats and for a leader that sends several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

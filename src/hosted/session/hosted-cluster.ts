@@ -1,6 +1,6 @@
 /**
- * The `Session` for a run of hosted programs (the user's programs under test). It starts the programs and handles the
- * user's requests, such as kill or partition. All kinds of hosted programs share this code.
+ * Controls a run of the user's own programs ("hosted programs"). Starts the programs, and carries out commands such as
+ * kill or partition. Both JSON-line programs and course submissions use this implementation of `Session`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
@@ -42,9 +42,7 @@ type HostedClusterOptions<Node extends ProgramNode> = {
   start(): Promise<StartFailure | null>;
   restart(node: Node, wipe: boolean): Promise<SessionAnswer> | SessionAnswer;
   propose(value: string, client: NodeId | null): Promise<SessionAnswer> | SessionAnswer;
-  /**
-   * The error for a request to change the client load during the run. It names the command-line option to use instead.
-   */
+  /** The error to show if the user tries to change the client load mid-run. It points to an option such as `--rate`. */
   readonly loadRefusalReason: string;
 };
 
@@ -75,7 +73,7 @@ async function startRun<Node extends ProgramNode>({
   if (run.isClosed) return { ok: false, reason: 'the run was stopped during startup', problem: 'ended' };
   if (failure === null) return { ok: true };
   run.endReason = failure.reason;
-  void run.close().catch(() => {}); // The caller also closes the run, and gets the same error.
+  void run.close().catch(() => {}); // Our caller calls `close` too, and will see any error then.
   return { ok: false, ...failure };
 }
 
@@ -123,8 +121,8 @@ function handleRequest<Node extends ProgramNode>(
 }
 
 /**
- * Returns the error text when a request such as `restart` names a node without a process. Clients and services have no
- * process, since they run inside paxos-tui.
+ * Returns the error for an attempt to kill or restart something that has no process: an unknown node, or a client or
+ * service that runs inside paxos-tui.
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)

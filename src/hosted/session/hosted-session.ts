@@ -318,8 +318,8 @@ class HostedSession {
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
     // A client request is undeliverable until the program's current process has answered `init`.
     if (!isRunning || (client !== undefined && !isUp)) {
-      // We cannot deliver this request. But the network may have duplicated it, and the program may have received the
-      // first copy. The client then cannot assume that the request had no effect.
+      // The network may have duplicated this request. If an earlier copy reached the program, the request may have
+      // taken effect, although this copy is undeliverable.
       const wasDelivered = this.#deliveredRequests.has(envelope);
       // Tell the client asynchronously, since we may still be inside the client's `sendRequest` call.
       setImmediate(() => client?.handleUndeliverable(envelope.body, wasDelivered));

@@ -48,7 +48,7 @@ export function createNemesis(names: readonly NemesisName[], nodes: readonly Nod
       if (healingRequests.length > 0) return heal();
       const name = names[random.between(0, names.length - 1)];
       const shuffled = shuffle(nodes, random);
-      // Hit a random number of nodes, from one to all but one. That may be a minority or a majority.
+      // Pick between 1 and n - 1 of the n nodes, so the fault may affect a minority or a majority.
       const some = shuffled.slice(0, random.between(1, Math.max(1, nodes.length - 1)));
       if (name === undefined || (name === 'partition' && nodes.length < 2)) return [];
       if (name === 'partition') {

@@ -1,7 +1,8 @@
 /**
- * A substitute for UDP sockets, for nodes that run in a test harness such as Maelstrom. Each datagram is tunnelled
- * unchanged inside one of the harness's JSON messages, so it goes through the same checks as on a real network. The
- * JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
+ * Replaces UDP sockets when the nodes run in a test harness such as Maelstrom, which carries only JSON messages.
+ *
+ * We wrap each datagram unchanged in a JSON message, so the receiver runs the same checks as on a real network. The
+ * wrapper copies the `type` of the protocol message, for display in a dashboard.
  */
 import { decodeHeader } from '../../schema/wire/datagram.js';
 import { createSocketDrain, type UdpSocket } from './udp.js';

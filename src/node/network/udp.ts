@@ -30,7 +30,7 @@ import type { Scheduler } from '../process/scheduler.js';
 
 export type ReceivedDatagram = {
   readonly bytes: Uint8Array;
-  /** The sender's address. Reading its fields takes as long as decoding the datagram, so read them only if needed. */
+  /** The sender's address. Read its fields only if needed: that costs as much time as decoding the whole datagram. */
   readonly sender: { readonly address: string; readonly port: number };
   /**
    * If the cluster spans several hosts: the sender's index in the socket's address list. Pass it to `send` to reply.
@@ -48,8 +48,8 @@ export type UdpSocket = {
   /** Passes every datagram to `onDatagram`. Call it once. Datagrams that arrive before the call are dropped. */
   listen(onDatagram: (datagram: ReceivedDatagram) => void): void;
   /**
-   * Sends a datagram without retrying; the protocol's timers resend lost messages. In a cluster on several hosts,
-   * `port` is not a UDP port but an index into the socket's list of addresses.
+   * Sends a datagram once; resending is up to the protocol. In a cluster on several hosts, pass the receiver's index in
+   * the socket's address list as `port`.
    */
   send(bytes: Uint8Array, port: number): void;
   /** Sends a datagram to a whole group. Only the sockets of an atomic broadcast have this function. */
@@ -202,9 +202,8 @@ function raiseBufferSize(set: (bytes: number) => void, get: () => number): numbe
   return get();
 }
 
-// The receiver. It injects network faults on a datagram's way to the node runner. There are three stages: check the
-// header, decide at random whether to lose or delay the message, and decode the message. Errors are reported, never
-// thrown.
+// The receiver, which also injects network faults. For each datagram, it checks the header, may drop or delay the
+// datagram at random, and then decodes the message for the node. It reports errors and never throws.
 
 type ReceiverIdentity = {
   readonly node: NodeId;
@@ -231,7 +230,7 @@ export type DatagramReceiver = {
   start(): void;
   /** Delivers or drops one copy of a message that a fault rule is holding back. Does nothing if no copy is held. */
   release(key: MessageKey, how: ReleaseAction): void;
-  /** Stops receiving, and reports the refusals that have only been counted. */
+  /** Stops receiving. Reports any refused datagrams that are not in the trace yet. */
   close(): void;
 };
 
@@ -304,8 +303,8 @@ export function createDatagramReceiver(options: {
       if (delayMs === 0) deliver(admitted, key);
       else
         scheduler.hold(
-          // Recomputes the delay if the user changes the speed (`pace`) while the message waits. The random numbers are
-          // the same as for `delaysMs`, so a change of speed cannot cause the message to be dropped.
+          // Called again if the user changes the speed (`pace`) while the message waits. Each call draws the same
+          // random numbers, so only the delay changes, never the decision to deliver.
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
           () => deliver(admitted, key),
         );

@@ -5,8 +5,8 @@
 import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
 
 /**
- * Creates a folder, but deliberately not its parents. One parent is the run's folder, which may be removed while this
- * worker is still starting. Creating the parents would bring the run's folder back, and nothing would remove it again.
+ * Creates a folder, and fails if its parent is missing. That is deliberate: the run's folder may be deleted while this
+ * worker is still starting. A recursive mkdir would create the run's folder again, and nobody would clean it up.
  */
 export function makeFolder(path: string): void {
   try {
@@ -40,8 +40,8 @@ export function randomBytes(count: number): Buffer {
 const stderrFileDescriptor = 2;
 
 /**
- * Writes a sentence to stderr synchronously, so that it is complete before the process exits. `process.stderr` would
- * load Node's streams first, and may write later.
+ * Writes a line to stderr synchronously, so that it is not lost if the process exits next. We avoid `process.stderr`,
+ * which has to load Node's stream module and may write asynchronously.
  */
 export function writeStderr(sentence: string): void {
   try {

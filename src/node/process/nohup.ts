@@ -1,9 +1,9 @@
 /**
- * Decides whether the program should ignore SIGHUP. `nohup` starts a program with SIGHUP ignored, but Node.js resets
- * all signals at startup. So we guess whether we run under `nohup`, and ignore SIGHUP ourselves in three cases:
+ * Makes `nohup` work. `nohup` sets SIGHUP to "ignore", but Node.js undoes that at startup. So we ignore SIGHUP
+ * ourselves if we see one of these signs of `nohup`:
  * - PAXOS_TUI_NOHUP is 1. The start scripts in course/ set this variable when they run under `nohup`.
  * - The variable `$_` names `nohup`. Most shells set `$_`, but `sh` and `env` do not.
- * - The program has no terminal. This catches uses of `nohup` that neither variable shows.
+ * - The program has no terminal.
  */
 import { isatty } from 'node:tty';
 

@@ -23,8 +23,8 @@ export type Scheduler = {
   /** Delays a datagram by `delayAt(pace)`, which is computed again whenever the pace (the speed setting) changes. */
   hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
   /**
-   * Stretches or shrinks the remaining waits in proportion to the new pace (the speed setting). If a datagram has no
-   * delay at the new pace, it is delivered at once.
+   * Changes the speed. A wait that is half over stays half over, but its length now follows the new speed. A datagram
+   * whose delay becomes 0 is delivered at once.
    */
   setPace(pace: Pace): void;
   readonly pace: Pace;
@@ -89,13 +89,11 @@ export function createScheduler(options: {
   };
 
   /**
-   * Prevents false timeouts in slow motion, where we hold each incoming message for up to `baseDelayMaxMs`. For
-   * example:
-   * 1. The process stalls. Meanwhile a reply arrives, and then the timer that waits for this reply expires.
-   * 2. The process resumes and reads the reply, which slow motion now holds back.
-   * 3. The overdue timer would fire first, although the reply arrived in time.
-   *
-   * So we postpone each overdue timer by `baseDelayMaxMs`. No timer is postponed twice.
+   * Postpones each overdue timer, once, by `baseDelayMaxMs`: the longest time that slow motion delays a message.
+   * Without this, a stall could cause a false timeout:
+   * 1. The process stalls. A reply arrives in time, but is not read. Then the reply's timeout expires.
+   * 2. The process resumes and reads the reply, but slow motion delays its delivery.
+   * 3. The overdue timeout fires before the reply is delivered.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

@@ -1,10 +1,10 @@
 /**
- * The file format of a node's write-ahead log (its "disk"): a header that identifies the node, and then batches of
- * records. Each batch has a number, a length, a checksum and the checksum of the previous batch.
+ * The file format of a node's write-ahead log (its "disk"). A header identifies the node. Batches of records follow.
+ * Each batch has a number, a length, its own checksum and the checksum of the previous batch.
  *
- * An incomplete last batch is a torn write, and is cut off at recovery. Damage to a batch that was already synced is
- * corruption, and the disk is refused. To tell the two apart, a separate file (the sync marker) records how many
- * batches were synced.
+ * A separate file, the sync marker, records how many batches were synced. Recovery uses it to judge a damaged batch:
+ * - If the batch was synced, the disk is corrupt, and we refuse it.
+ * - If it is the last batch and was not synced, a crash tore the write, and we cut the batch off.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PersistRecord } from '../../paxos/effect.js';
@@ -33,10 +33,10 @@ export type DiskLogTail = {
 };
 
 /**
- * Records how many batches of the write-ahead log were synced (`batchCount`), so that recovery can notice missing ones.
+ * Records how many batches of the write-ahead log were synced, so that recovery can notice missing ones.
  *
- * `firstChecksum` identifies the log file whose batches were counted. Each checkpoint starts a new file, and after a
- * crash at that point the marker may still describe the old file.
+ * Each checkpoint starts a new log file, and a crash can leave the old file's marker behind. `firstChecksum` tells
+ * which file the marker belongs to.
  */
 export type SyncMarker = Pick<DiskIdentity, 'diskId'> & Pick<DiskLogTail, 'batchCount' | 'firstChecksum'>;
 
@@ -109,8 +109,8 @@ const logTailAfterBatch = (at: DiskLogTail, offset: number, checksum: number): D
 });
 
 /**
- * Parses the file of a write-ahead log. The caller must cut off any bytes after the returned `logTail.offset`: they are
- * a torn write. `syncMarker` says how many batches were synced, or is null, as for a disk from version 0.1.0.
+ * Parses a write-ahead log. Any bytes after the returned `logTail.offset` are a torn write, and the caller must cut
+ * them off. Pass null as `syncMarker` if there is none, as on a disk from version 0.1.0.
  */
 export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDiskResult {
   if (!bytes.subarray(0, diskMagic.length).equals(diskMagic.subarray(0, bytes.length))) {
@@ -173,10 +173,10 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
 
 /** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
-  // Batches are missing in two cases:
-  // - The log is empty. We write a marker only after syncing a batch, and we never empty the log afterwards.
-  // - The log has fewer batches than the marker says. This counts only if the marker describes the same log file (same
-  //   `firstChecksum`). After a crash during a checkpoint, the marker may still describe the previous file.
+  // An empty log has always lost batches, because a marker exists only after a batch was synced.
+  //
+  // For other logs, compare the counts only if the marker belongs to this log file (same `firstChecksum`). A crash
+  // during a checkpoint can leave the previous file's marker behind.
   end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
 /**
@@ -190,12 +190,12 @@ function readBatch(bytes: Buffer, at: DiskLogTail): DiskLogTail | null {
 }
 
 /**
- * Decides whether the unreadable batch at `at` is corrupt, or may just be half-written because of a crash. Returns the
- * evidence for corruption, or null if there is none.
+ * The batch at `at` is unreadable. Returns a sentence that proves corruption, or null if a crash may have torn the
+ * write.
  *
- * A crash cannot damage a batch that was already synced. Either of these facts proves that the batch was synced:
- * - Another batch follows. We write a batch only after syncing the previous one.
- * - The batch holds a checkpoint. We sync a checkpoint before it replaces the log.
+ * A crash can tear only a batch that is not synced yet. We know that the batch was synced if:
+ * - another batch follows, because we write a batch only after syncing the previous one; or
+ * - it holds a checkpoint, because we sync a checkpoint before it replaces the log.
  */
 function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const broken = parseBatchAt(bytes, at.offset);

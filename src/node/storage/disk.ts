@@ -51,9 +51,9 @@ const diskFileName = 'paxos.log';
 const syncMarkerFileName = 'paxos.mark';
 
 /**
- * A sync on the main thread saves a thread switch, but the node cannot read its socket meanwhile. So we use the main
- * thread only if the batch has at most `bytesMax` bytes and the previous sync took at most `syncMaxMs`. A small batch
- * suggests that the node has little else to do.
+ * Limits for syncing on the main thread. That saves a thread switch, but blocks the node from reading its socket. So we
+ * do it only if the disk is fast (the last sync took at most `syncMaxMs`) and the load is light (the batch has at most
+ * `bytesMax` bytes).
  */
 const blockingSyncLimits = { bytesMax: 2_048, syncMaxMs: 1 };
 
@@ -120,11 +120,10 @@ function reopenDisk(path: string, options: DiskOptions): Storage {
       `${path}: the last write was incomplete and has been removed (${tornBytes} bytes at offset ${logTail.offset})`,
     );
   }
-  // The previous process may have died before its last batch was durable, so we write and sync that batch again. A sync
-  // alone is not enough: after a failed sync, the kernel marks the pages as clean, and later syncs skip them.
+  // The previous process may have died before its last batch was durable, so we write that batch again and sync it. Why
+  // write again? If the previous sync failed, the kernel has marked the pages clean, and a new sync would skip them.
   //
-  // The process may also have died right after renaming a checkpoint over the log. Syncing the folder makes that rename
-  // durable.
+  // We also sync the folder, in case the process died right after renaming a checkpoint over the log.
   writeAll(fileDescriptor, bytes.subarray(lastBatchOffset, logTail.offset), lastBatchOffset);
   fdatasyncSync(fileDescriptor);
   if (logTail.batchCount > 0)

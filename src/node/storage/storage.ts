@@ -22,8 +22,8 @@ export type Storage = {
 };
 
 /**
- * Creates storage in memory. A restart loses the node's Paxos promises, so each start gets a new disk id. Other nodes
- * can then tell the new process from the previous one.
+ * Creates in-memory storage. Each start gets a new disk id, which tells the other nodes that this node has forgotten
+ * its Paxos promises.
  */
 export function createMemoryStorage(): Storage {
   return {
@@ -47,8 +47,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   /** True while the records from `unwritten` are being written to the real disk. */
   let isCatchingUp = false;
   /**
-   * An `append` call that has to wait because `isCatchingUp` is true. At most one call can be waiting, since the node
-   * lets each `append` finish before it starts the next.
+   * An `append` call that is deferred until `isCatchingUp` is false. There is at most one, because the node never
+   * overlaps `append` calls.
    */
   let waiting: (() => void) | null = null;
 
@@ -69,8 +69,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isCatchingUp) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // The simulated fault is on, so we report success without writing. We keep the records in `unwritten`, and write
-      // them when the fault ends. A checkpoint replaces all earlier records, so `unwritten` stays short.
+      // Report success without writing. Keep the records in `unwritten` until the disk stops lying. A checkpoint makes
+      // all earlier records obsolete, so we can drop those.
       unwritten = writing.replacesAllRecords ? [...records] : [...unwritten, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -81,9 +81,9 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // We simulate a crash in mid-write by writing half a batch to the real disk. We must skip that in two cases:
-      // - This disk is only pretending to write (`lies`), so nothing may reach the real disk.
-      // - Another write to the real disk is in progress (`isCatchingUp`). Both writes would go to the same file offset.
+      // Write half a batch to the real disk, except in two cases:
+      // - `lies`: we are only pretending to write, so nothing may reach the real disk.
+      // - `isCatchingUp`: another write is in progress at the same file offset.
       if (!lies && !isCatchingUp) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // Normally we report our active configuration, if we have one. But if the probe asked us to persist a configuration,
-  // we report the one that we persisted last, so that the proposer can see whether its request succeeded.
+  // If the probe asked us to persist a configuration, reply with the last one that we persisted. The proposer can then
+  // see whether we agreed. For any other probe, reply with our active configuration, if we have one.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -45,8 +45,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status message. Persists `decidedBelow` first, since we must still know these decisions after a crash: a
- * new leader skips phase 1 for slots that enough acceptors report as decided.
+ * Creates a status message, which includes `decidedBelow`. We persist that value first: a new leader may skip phase 1
+ * for slots that acceptors report as decided, so we must not forget these decisions in a crash.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,
@@ -104,8 +104,9 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // An acceptor normally learns from the leader's heartbeats which slots are decided. If it is stuck or has no leader,
-  // it asks the other acceptors for the decisions. Catching up now leaves the next leader fewer slots to propose again.
+  // Ask the other acceptors for decisions in two cases:
+  // - We are behind the leader, and have made no progress since our last report.
+  // - We have no leader. Catching up now means that the next leader has fewer slots to propose again.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

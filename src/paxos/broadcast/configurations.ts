@@ -35,7 +35,10 @@ export const mayBeMember = (node: NodeId, acceptorsMax: number): boolean =>
 export const isMember = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk === disk);
 
-/** Whether votes from this node and disk count. Only members vote, except with the bug `wiped-member-votes`. */
+/**
+ * Whether this acceptor's votes count. It must be a member, with the listed disk id. The deliberate bug
+ * `wiped-member-votes` skips the check of the disk id.
+ */
 export const mayVote = (configuration: Configuration, node: NodeId, disk: string, bugs: Bugs): boolean =>
   isMember(configuration, node, disk) || (bugs.has('wiped-member-votes') && hasOtherDisk(configuration, node, disk));
 
@@ -56,13 +59,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
 
 /**
  * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
- * disks begins a new run.
+ * disks begins a new run. We return true in two cases:
+ * - No node has one disk id in `one` and another in `other`.
+ * - A quorum of members has the same disk ids in both. Two runs never share a quorum.
  *
- * If no node has different disk ids in the two configurations, we return true.
- *
- * If a node does, the runs may still be the same. For example, the node was listed in a configuration that never became
- * active, and then joined with a new disk. So we count the members that have the same disk id in both configurations. A
- * quorum of them proves that the run is the same, because two runs never share a quorum.
+ * The second case is needed because a node's disk id can change within a run. For example, the node was listed in a
+ * configuration that never became active, and later joined with a new disk.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -57,16 +57,15 @@ export function handleAcceptorStatus(
   raiseHighestRound(proposer, from, disk, status.promised);
   const answeredProbe = probeOfNonce(proposer, status.nonce);
   const before = proposer.reports.get(from);
-  // Ignores a sender that has a member's node id but a different disk id. Its status would overwrite the real member's
-  // status.
+  // Ignore a sender that uses a member's node id with another disk id. It must not overwrite the real member's status.
   if (
     proposer.configuration !== null &&
     hasOtherDisk(proposer.configuration, from, disk) &&
     !isFromMember(proposer, from, disk)
   )
     return;
-  // A status that answers none of our probes could be very old, and the sender may have a new disk by now. So we ignore
-  // the status unless we already have a report from the same disk.
+  // If a status is not a reply to one of our probes, it may be very old, and name a disk that the sender no longer has.
+  // Use such a status only if its disk id matches the sender's previous report.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -75,20 +74,20 @@ export function handleAcceptorStatus(
     );
   proposer.reports.set(from, mergeAcceptorStatus(before?.disk === disk ? before : null, disk, status, answeredProbe));
   tryActivateConfiguration(proposer, effects);
-  // The sender may not be a member yet. We then propose to add it, so that its votes can count towards a quorum.
+  // If the sender is not a member yet, propose to add it, so that its votes can count towards a quorum.
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // The acceptor has not heard that the configuration is active, so the leader tells it with an extra probe. Answers to
-  // our own probes (`answeredProbe` is 0 or more) trigger no extra probe.
+  // If the acceptor does not know yet that the configuration is active, the leader tells it with an extra probe. Only
+  // an unsolicited status (`answeredProbe < 0`) triggers this, never a reply to a probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Check-quorum: a leader steps down unless it hears from a quorum. This function counts an acceptor as heard if the
- * acceptor's status shows that it follows the leader's ballot. Votes alone would not do: an idle leader gets none.
+ * Bookkeeping for check-quorum, which makes a leader step down unless it hears from a quorum. Counts the acceptor if
+ * its status shows that it follows our ballot. We count statuses because an idle leader gets no votes.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -128,8 +127,10 @@ function mergeAcceptorStatus(
 }
 
 /**
- * Advances the two-step activation of a configuration. Step 1: a quorum persists the configuration. Step 2: a quorum
- * persists it again, now marked as active. After step 2, the proposer starts to use the configuration.
+ * Moves a proposed configuration on to its next stage, if enough acceptors have replied. The stages are:
+ * 1. A quorum persists the configuration.
+ * 2. A quorum persists it again, now marked as active.
+ * 3. The proposer starts to use it.
  */
 function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
   const { proposedConfiguration, reports, quorum, probeCount, bugs } = proposer;
@@ -167,7 +168,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // If another proposer formed the first configuration, we back off to let that proposer run phase 1 first.
+    // If our first configuration came from another proposer, back off, so that the other proposer can run phase 1.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -237,8 +238,8 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
 
 // The functions below choose the next configuration. They try to make every running acceptor a member.
 //
-// An acceptor that comes back with a new disk has forgotten its promises, and must not vote. If that acceptor is a
-// member, the next configuration keeps listing its old disk id. Votes from the new disk then do not count.
+// One exception: a member that comes back with a new disk has forgotten its promises, and must not vote. We keep
+// listing its old disk id, so its votes do not count.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -250,8 +251,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // A new configuration needs a higher number than the ones that the acceptors have persisted, or they will refuse it.
-  // So we first collect the persisted configurations from recent reports, and go on only if a quorum has reported.
+  // An acceptor refuses a new configuration unless its number is higher than the one on the acceptor's disk. To pick a
+  // high enough number, we need recent reports from a quorum.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -260,18 +261,16 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // `base` is the latest active configuration. We keep it if it already has all the members that we want, and no
-  // acceptor has reported a higher number. An acceptor that has persisted a higher number would refuse `base`.
+  // Keep the latest active configuration (`base`) if it has all the members that we want. But if an acceptor has
+  // persisted a higher number, it would refuse `base`, and we need a new configuration.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may have persisted a proposed configuration that is not active yet. Instead of competing with that
-  // proposal, we help to complete it if both conditions hold:
-  // - The proposal has all the members that we want.
-  // - The proposal can still reach a quorum, counting the acceptors that have already persisted it.
+  // Another proposal may be under way: persisted by some acceptors, but not active yet. We help to finish it instead of
+  // competing with it, provided that it has all the members that we want and can still reach a quorum.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -293,9 +292,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 /**
  * Returns the latest active configuration of this proposer's cluster.
  *
- * Acceptors with empty disks can form a new cluster, so the answers may come from several clusters. A proposer that has
- * no configuration yet must choose one of the clusters. It chooses the cluster from which the most members have
- * answered.
+ * The answers may come from several clusters, because acceptors with empty disks can form a new one. A proposer without
+ * a configuration picks the cluster that has the most members among the answers.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -318,8 +316,8 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration from disks written by version 0.1.0, which did not record which one was active. We
- * look at the acceptors that have promised or accepted something, and pick their most common configuration.
+ * Version 0.1.0 did not store which configuration was active, so for its disks we guess. We pick the most common
+ * configuration among the acceptors that have promised or accepted something.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -328,8 +326,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
   const countPersisted = (configuration: Configuration): number =>
     persisted.filter((other) => isSameConfiguration(other, configuration)).length;
   const [mostPersisted] = persisted.sort((one, other) => countPersisted(other) - countPersisted(one));
-  // The guess may be wrong, so it must not be used as it is. The number -1 makes it look outdated. `nextConfiguration`
-  // then proposes a new configuration that includes the guessed members.
+  // The guess may be wrong, so we use only its members. The number -1 forces `nextConfiguration` to propose them again
+  // as a new configuration.
   return mostPersisted === undefined ? null : { ...mostPersisted, number: -1 };
 }
 
