@@ -54,7 +54,7 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
       case 'next-decree':
-        return requestRejected('cannot start a new slot by hand; send a request with "paxos-tui client"');
+        return requestRejected('cannot start a new slot by hand; send a request from a client instead');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

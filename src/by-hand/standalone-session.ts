@@ -130,7 +130,7 @@ class StandaloneClusterSession implements StandaloneSession {
     if (file === null) return findRunningHub(cluster);
     this.#discoveryFile = file;
     this.teardown.add(() => {
-      journal.add({ kind: 'end', reason: 'the recording ended when the dashboard was closed; the nodes keep running' });
+      journal.add({ kind: 'end', reason: 'the dashboard was closed; the nodes keep running' });
       this.#nodes.close();
       file.remove();
     });
@@ -177,7 +177,7 @@ class StandaloneClusterSession implements StandaloneSession {
 
   async close(): Promise<void> {
     this.#isOver = true;
-    await this.#run.close(() => 'the recording ended when the dashboard was closed; the nodes keep running');
+    await this.#run.close(() => 'the dashboard was closed; the nodes keep running');
   }
 
   /**

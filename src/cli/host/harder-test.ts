@@ -49,7 +49,7 @@ export function harderTestLines(
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
     `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
     ...(faults.includes('kill')
-      ? ['that test kills and restarts nodes, so your program must save its state on disk']
+      ? ['that test kills and restarts nodes, so your program must save on disk any state that it needs']
       : []),
   ];
 }

@@ -234,8 +234,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   'raises-mark-at-restart': describeLogBug(
     'progress',
     'A new leader proposes nothing for slots that were decided and then deleted from a log. Bug: a restarted ' +
-      'replica reports a slot as deleted too early, when no other replica knows the decision. If that replica ' +
-      'crashes, the leader waits forever.',
+      'replica reports a slot as deleted too early, when no other replica knows the decision. If the restarted ' +
+      'replica crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',

@@ -136,7 +136,11 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^ballot (\S+)$/, (node) => `${node} begins a new ballot.`],
   [/^election$/, () => 'The nodes elect a leader.'],
   [/^open-decree (\S+)$/, (decree) => `A new instance of Paxos (decree ${decree}) starts, to choose one more value.`],
-  [/^found (\S+) with (.+)$/, (node, others) => `${node} sets up the cluster with the acceptors ${others}.`],
+  [
+    /^found (\S+) with (.+)$/,
+    (node, others) =>
+      `${node} sets up the cluster with the ${others.includes(',') ? 'acceptors' : 'acceptor'} ${others}.`,
+  ],
   [/^start (\S+) again$/, (node) => `A second process starts with the same id as ${node}.`],
   [/^crash (\S+) .+$/, (node) => `${node} is set to crash later, when it receives or sends a certain message.`],
   [/^spare (\S+)$/, (node) => `The planned crash of ${node} is cancelled.`],
