@@ -22,7 +22,7 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
  * data leave the node before that data was produced.
  *
  * Merged messages stay within `wholeBytesMax`, so that IP does not fragment them. Losing one fragment would lose the
- * whole datagram.
+ * whole datagram. Client requests and replies are measured in characters, so non-ASCII ones can exceed the limit.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];

@@ -154,8 +154,9 @@ export type LogMessage =
 
 /**
  * An acceptor's `stateVersion` starts at a new multiple of this constant after each restart. A proposer combines the
- * parts of a long promise only if their `stateVersion` is equal, so it never mixes parts from before and after a
- * restart. The starting values repeat after 2,048 restarts.
+ * parts of a long promise only if their `stateVersion` is equal, so it does not mix parts from before and after a
+ * restart. There are two limits. The starting values repeat after 2,048 restarts. And an acceptor that raises its
+ * version this many times without a restart reaches the versions of its next start.
  */
 export const stateVersionsPerStart = 1 << 20;
 

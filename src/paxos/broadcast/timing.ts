@@ -64,7 +64,7 @@ export const ticksPerProbe = 8;
 /**
  * A learner's timeout, in ticks of its `learn` timer. It has two uses:
  * - No proposal or vote arrives for this long: the learner assumes that the leader is gone, and drops undecided slots.
- * - No acceptor is heard for this long: the learner looks for another cluster, unless it already has a decision.
+ * - The learner's own acceptors are silent for this long: it looks for another cluster, unless it has a decision.
  */
 export const silentTicksMax = 20;
 

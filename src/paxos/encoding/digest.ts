@@ -64,7 +64,11 @@ function propertiesOf(text: string): TextProperties {
 
 /**
  * Computes and caches the `TextProperties` of an ASCII text from its UTF-8 bytes. Returns null unless there is exactly
- * one byte per character. The counts differ if the text is not ASCII, or if the bytes were cut off.
+ * one byte per character. If the bytes hold the whole text, that proves that the text is ASCII.
+ *
+ * Cut-off bytes can pass the check by chance: `encodeBuffer` may cut a non-ASCII text of 65,532 to 65,535 characters to
+ * exactly that many bytes. The text then counts as ASCII, and its digest misses the part that was cut off. All nodes
+ * of this version compute that same digest. Batches and operations are too short to be affected; snapshots are not.
  */
 function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, end: number): CachedProperties | null {
   if (text.length !== end - start) return null;

@@ -509,10 +509,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
  * Lets a leader that stepped down for lack of replies resume with its old ballot, without a new phase 1.
  *
  * It may resume once a phase-2 quorum answers its pre-vote with "I hear no leader, and I have promised no higher
- * ballot". This proves that no newer leader existed when the pre-vote began. A newer leader needs promises from a
- * phase-1 quorum, which would include one of the members that answered.
+ * ballot". This proves that these members had elected no newer leader when the pre-vote began. A newer leader needs
+ * promises from a phase-1 quorum, which would include one of the members that answered.
  *
- * Another replica may still be elected afterwards. That is harmless, because acceptors then reject the old ballot.
+ * Another replica may still be elected afterwards, or by the members of a later configuration. That is harmless,
+ * because the acceptors that elected it reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

@@ -258,8 +258,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
 }
 
 /**
- * Asks for missing slots if nothing was applied since this timer last fired. Every other request goes to a replica
- * other than the leader, in case the leader is unreachable.
+ * Asks for missing slots if nothing was applied since this timer last fired. A follower asks the leader and another
+ * replica in turn, in case the leader is unreachable.
  *
  * A replica without a leader asks even if it seems up to date. It gets no heartbeats, so it would not notice that it
  * has missed decisions.

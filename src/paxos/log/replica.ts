@@ -399,7 +399,7 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // The accept includes slots that we have compacted. Its sender may have missed their decisions, so we send them.
+  // We cannot vote on slots that we have compacted. The sender may have missed their decisions, so we offer a snapshot.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }

@@ -59,7 +59,7 @@ function handlePrepare(acceptor: Acceptor, from: NodeId, decree: Decree, ballot:
   const order = memory.promised === null ? 1 : ballotComparator(ballot, memory.promised);
   if (order < 0 && !bugs.has('promises-any-ballot')) return sendRejection(from, decree, ballot, memory);
   const promise = send([from], { type: 'promise', decree, ballot, accepted: proposalForPromise(bugs, memory) });
-  if (order === 0) return [promise]; // A repeated prepare: send the same promise again.
+  if (order === 0) return [promise]; // A repeated prepare: the promise is already on disk.
   memory.promised = ballot;
   if (bugs.has('forgets-promise')) return [promise];
   return [persist({ type: 'promised', decree, ballot }), promise];

@@ -2,10 +2,11 @@
  * The ring election of Chang and Roberts (1979). Each candidate sends a token with its id around the ring. A node drops
  * tokens from candidates with a lower id. A candidate wins when its own token comes back.
  *
- * To tolerate crashes, a node resends each token until the next node acknowledges it. A node that never answers is
- * skipped. If nobody wins, a new election starts with a higher number.
+ * To tolerate crashes, a node resends each token until the next node acknowledges it. After `tokenSendsMax` attempts,
+ * it skips that node. If nobody wins, a new election starts with a higher number.
  *
- * Paxos does not rely on this election. The winner only announces the roles, which are fixed in the configuration.
+ * The safety of Paxos does not rely on this election. The winner only announces the roles, which are fixed in the
+ * configuration. But a node starts its own work on a decree only once it knows the election's result.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';

@@ -11,8 +11,11 @@
  * 2. It probes them again. If each gives the same answer with the same disk id, it creates the cluster.
  *
  * Why two rounds? The answers of one round describe different moments. But a disk that is empty in both rounds was also
- * empty in between, because a used disk never becomes empty again. So between the rounds, all disks were empty at once,
- * and no cluster existed. A `join` cannot replace an answer to a probe, because the `join` may be an old message.
+ * empty in between, because a used disk never becomes empty again. So between the rounds, the disks of all initial
+ * members were empty at once. A `join` cannot replace an answer to a probe, because the `join` may be an old message.
+ *
+ * The probes cannot rule out an older log that survives elsewhere: on a replica that joined later, or in a delayed
+ * `join-reply`. See "Log identity" below.
  *
  * A seed node that is the only initial member has nobody to probe. Replicas that joined later (`joiners` in the
  * settings) may still have the log. So the seed node sends them `join` twice, and creates the cluster only if none of
