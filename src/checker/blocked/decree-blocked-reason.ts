@@ -210,7 +210,7 @@ function noValueSentence(view: ClusterView): string | null {
   if (clients.every((node) => unavailableReason(node, false) !== null)) {
     return clients.length === 0
       ? 'there is no client to submit a value'
-      : `${obstacleWords.noValue}, because every client is unavailable (${unavailableNodesText(clients, false)})`;
+      : `${obstacleWords.noValue}, because ${unavailableNodesText(clients, false)}`;
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>

@@ -156,8 +156,8 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const needs = formatQuantity(this.#quorum, 'acceptor');
-      const never = `After the value was submitted, the cluster never had ${needs} running at once`;
+      const needs = formatQuantity(this.#quorum, 'running acceptor');
+      const never = `After the value was submitted, the cluster never had the ${needs} that a quorum needs`;
       const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

@@ -183,7 +183,7 @@ export class KafkaChecker implements WorkloadChecker {
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
     const what = `the value ${shortenedText(message)} at offset ${offset} of Kafka log "${key}"`;
-    const unsent = 'no client had added that value in this run';
+    const unsent = 'no client had added that value to that log in this run';
     const text = `${this.#label(operation.node)} reported ${what}. But ${unsent}`;
     this.#report('nothing-invented', text, key, operation, operation);
   }

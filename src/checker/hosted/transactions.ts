@@ -542,7 +542,7 @@ export class TransactionChecker implements WorkloadChecker {
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
     const what =
-      `transactions T1 and T2 read the list at key ${key.name}, and disagree on the order of its items. ` +
+      `transactions T1 and T2 read conflicting versions of the list at key ${key.name}. ` +
       `At position ${place + 1}, T1 found the value ${first?.element}, but T2 found the value ${elements[place]}`;
     // `isCommitted`: the reads disagree on the order of committed appends. Even `read-uncommitted` forbids that. Any
     // other difference involves an uncommitted append, which `read-uncommitted` allows clients to read.

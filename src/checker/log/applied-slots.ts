@@ -272,7 +272,7 @@ export class AppliedSlots {
     origin: EvidenceRecord,
   ): void {
     const label = this.violations.label(node);
-    const text = `${label} applied a value that conflicts with one applied earlier, in slot ${slot} or a lower slot`;
+    const text = `the log of ${label} conflicts with a log reported earlier. They differ in slot ${slot} or below`;
     const who =
       expectedOrigin === null || expectedOrigin.node === null
         ? 'other nodes'

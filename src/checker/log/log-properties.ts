@@ -90,7 +90,7 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `The last snapshot that it took or received covers only the slots below ${before.snapshotBelow}`;
+      const known = `But it never took or received a snapshot that covers slot ${before.snapshotBelow} or higher`;
       const text =
         `${label} skips slots when it restarts: it claims to have a snapshot of the slots below ` +
         `${held.snapshotBelow}. ${known}`;

@@ -103,7 +103,7 @@ export class Violations {
     if (lost === null) this.addNeverReportedEvent(property, text, first, second);
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
       const steps = `some steps of ${this.label(lost)} are missing from the recording`;
-      this.#unexplained.add(`${steps}, so the following may be a false alarm: ${text}`);
+      this.#unexplained.add(`${steps}. So the following may be a false alarm: ${text}`);
     }
   }
 
@@ -186,7 +186,7 @@ export function earlierRestartsText(label: string, incarnation: number): string 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
   `the first steps of ${violations.label(node)} were not recorded. ` +
-  'The checker can infer only part of them, from messages that other nodes received';
+  'The checker can infer only some of them, from messages that other nodes received';
 
 /** Tells the user that `waiting` events depend on earlier events that are missing from the recording. */
 export const missingCauseText = (waiting: number): string =>
