@@ -37,6 +37,10 @@ function missingProposedValue({ clients, expect }: Preset): MissingWorkload | nu
 function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | null {
   const isSubmitted = clients.some(({ values }) => values !== undefined && values.given.length + values.count > 0);
   if (isSubmitted || expect.outcome === 'undecided') return null;
+  if (clients.length === 0) {
+    const advice = "to add a client that submits 100 random values, use --set 'clients=[{values: 100}]'";
+    return { reason: 'has no clients', advice, suggestedOverride: null };
+  }
   const reason = needsTypingReason('values');
   return {
     reason,

@@ -144,14 +144,11 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}.`,
     `  The recording and the replay first differ at ${(atMs / 1000).toFixed(3)} s, in a step of ${node}:`,
-    ...recorded.map((line) => `    in the recording: ${withNamedTimer(line)}`),
-    ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${withNamedTimer(line)}`),
-    `  In the recording, this step is the line that contains "incarnation":${incarnation} and "sequence":${sequence}`,
+    ...recorded.map((line) => `    in the recording: ${line}`),
+    ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${line}`),
+    `  In the recording, the line for this step contains "incarnation":${incarnation} and "sequence":${sequence}`,
   ];
 }
-
-/** Turns "sets back-off 1.p0 to 10-20 ms" into 'sets the timer "back-off 1.p0" to 10-20 ms'. */
-const withNamedTimer = (effect: string): string => effect.replace(/^sets (.+)(?= to \S+ ms$)/, 'sets the timer "$1"');
 
 const coreMismatchText = 'Either the recording was edited, or the run is not reproducible';
 

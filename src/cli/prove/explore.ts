@@ -1,5 +1,4 @@
 /** paxos-tui explore: visits every reachable state within bounds, or finds a shortest run to a violation. */
-import { isLogBug } from '../../paxos/bugs.js';
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import type { PropertyName } from '../../checker/verdict/verdict.js';
@@ -39,8 +38,6 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
   const count = cores ?? availableParallelism();
   const interruption = watchForInterruption();
   reportBugs({ quirks });
-  const idle = subject.type === 'decree' ? quirks.find(isLogBug) : undefined;
-  if (idle !== undefined) printNotice(`the bug "${idle}" occurs only in a replicated log; add --log to explore one`);
   const coreUrl = new URL('./explore-core.cjs', import.meta.url);
   const progress = createExploreProgress(process.stderr, () => performance.now());
   const startMs = performance.now();

@@ -301,8 +301,8 @@ The size of the search:
   line, "depth" is the length of the runs that are being checked, in steps.
 
 General options that also apply:
-  --json  print the result as one JSON object. It gives the limits that you set,
-          the number of states visited, why the search ended, and any violation.
+  --json  print the result as one JSON object. It gives the bounds of the
+          search, why it ended, the number of states visited, and any violation.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each

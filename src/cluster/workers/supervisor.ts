@@ -230,8 +230,7 @@ export class Supervisor {
    */
   #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
     const [crash, ...others] = plannedCrashes;
-    if (crash === undefined || others.length > 0)
-      return stderrTail === '' ? 'a step that you or the preset chose' : stderrTail;
+    if (crash === undefined || others.length > 0) return stderrTail === '' ? 'unknown' : stderrTail;
     return `${crash.point} of ${crash.on} number ${crash.nth}`;
   }
 

@@ -220,16 +220,16 @@ function createDiskStorage(disk: {
           fail(toWorkerFailure(error, `${path}: the node could not flush write #${end.batchCount} to disk`));
           return;
         }
-        end = batch.end;
         syncMs = machineClockMs() - startedAtMs;
         // Writes the number of durable batches to the sync marker file. That file is not synced, so after a power
         // failure the number may be too low, but never too high.
         if (
           attempt('saved its data, but could not update the file that counts its writes', () =>
-            writeAll(syncMarkerDescriptor, encodeSyncMarker({ ...end, diskId: identity.diskId }), 0),
+            writeAll(syncMarkerDescriptor, encodeSyncMarker({ ...batch.end, diskId: identity.diskId }), 0),
           ) === null
         )
           return;
+        end = batch.end;
         isSyncing = false;
         durable({ records: records.length, durationUs: Math.round(syncMs * 1000) });
       };

@@ -407,7 +407,7 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   cut(gone);
   walk.stepDescriptions.push(
     `${processNamesOf([leader, ...late])} restart. For a while, ${leader.name} can reach only the acceptor ` +
-      `${behind.name}, which does not know that the cluster has added ${processNamesOf(late)}`,
+      `${behind.name}, which knows only the original list of acceptors`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
