@@ -495,7 +495,7 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const there = followNewestEvent(state, playView);
   return commandCount === 0
     ? transitionTo(
-        withFooterNotice(there, 'You are already at the selected row. To rewind, select an earlier move.', 'info'),
+        withFooterNotice(there, 'No move comes after the selected row. To rewind, select an earlier move.', 'info'),
       )
     : transitionTo(
         withFooterNotice(there, 'The moves after the selected row were undone. Press ctrl-r to redo them.', 'info'),

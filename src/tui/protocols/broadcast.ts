@@ -201,8 +201,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if an acceptor loses its data now, the acceptors without data will be enough for a quorum. That quorum could ' +
-      'overwrite a decision.',
+    'if one more acceptor loses its data, the acceptors without data will be enough for a quorum. That quorum ' +
+      'could overwrite a decision.',
   ),
 ];
 

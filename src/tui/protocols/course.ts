@@ -40,8 +40,8 @@ export const courseScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
     whyNoLoad:
-      'The load is fixed during this run. Run "paxos-tui host" again with --values (how many values the clients ' +
-      'submit) or --rate (how fast).',
+      'The load is fixed during this run. Run "paxos-tui host" again with --values (how many values each client ' +
+      'submits) or --rate (how fast).',
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
     whyNoPaceChange:

@@ -127,7 +127,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
       'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
-      'Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver messages ' +
+      'Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
       'until he has two promises. Which film must he propose?',
     explanation:
       'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
@@ -140,7 +140,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: splitVoteSetup },
     task:
       'A new game: Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Neither film has a majority. ' +
-      'Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver messages ' +
+      'Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
@@ -165,8 +165,8 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver his ' +
-      'accept messages. Is Alien still the only chosen film?',
+      'chosen. Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver ' +
+      'his accept messages. Is Alien still the only chosen film?',
     explanation:
       'Now two films are chosen, so the friends may go to different cinemas. Cal skipped phase 1, so nobody told ' +
       'him about Alien. That is why Paxos needs phase 1.',

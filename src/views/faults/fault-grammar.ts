@@ -168,7 +168,7 @@ export function unknownTypeText(word: string): string {
   const hint = didYouMean(word, messageTypes);
   const main = ['prepare', 'promise', 'accept', 'accepted', 'rejected'];
   const others = messageTypes.filter((type) => !main.includes(type));
-  const choices = `. The main types are ${main.join(', ')}. Other types: ${others.join(', ')}.`;
+  const choices = `. The main types of basic Paxos are ${main.join(', ')}. Other types: ${others.join(', ')}.`;
   return `There is no message type "${word}"${hint === '' ? choices : hint}`;
 }
 

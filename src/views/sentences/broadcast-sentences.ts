@@ -58,7 +58,7 @@ function inputSentence(
     return warning(`${starts} without its original disk: it may have forgotten promises, so its votes no longer count`);
   }
   const held = recoveredLogWords(readDisk(recovered), ballotText);
-  return info(held === '' ? starts : `${starts}, and finds ${held} on its disk`);
+  return info(held === '' ? starts : `${starts}. Its disk holds ${held}`);
 }
 
 function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentence | null {

@@ -129,10 +129,10 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
   const length =
     leaveRatio === 0 ? 'never ends' : `lasts for about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
-  const lost = lossRatio === 1 ? 'all' : `${formatRatio(lossRatio)} of the`;
+  const lost = lossRatio === 1 ? 'all' : formatRatio(lossRatio);
   return (
     `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of starting ` +
-    `a burst. A burst ${length}. During a burst, ${lost} messages are lost`
+    `a burst. A burst ${length}. During a burst, ${lost} of these messages are lost`
   );
 }
 
