@@ -33,8 +33,9 @@ function cachedPropertiesOf(text: string): CachedProperties {
   const known = cachedProperties[cacheIndexOf(text)];
   if (known !== undefined) return known;
   // We encode the text and hash the bytes. Hashing character by character is slow in V8 if the string is concatenated.
-  const { written } = encoder.encodeInto(text, encodeBuffer);
-  return cacheAsciiProperties(text, encodeBuffer, 0, written) ?? cacheProperties(text, propertiesOf(text));
+  const { read, written } = encoder.encodeInto(text, encodeBuffer);
+  const ascii = read === text.length ? cacheAsciiProperties(text, encodeBuffer, 0, written) : null;
+  return ascii ?? cacheProperties(text, propertiesOf(text));
 }
 
 type TextProperties = {
@@ -64,11 +65,7 @@ function propertiesOf(text: string): TextProperties {
 
 /**
  * Computes and caches the `TextProperties` of an ASCII text from its UTF-8 bytes. Returns null unless there is exactly
- * one byte per character. If the bytes hold the whole text, that proves that the text is ASCII.
- *
- * Cut-off bytes can pass the check by chance: `encodeBuffer` may cut a non-ASCII text of 65,532 to 65,535 characters to
- * exactly that many bytes. The text then counts as ASCII, and its digest misses the part that was cut off. All nodes
- * of this version compute that same digest. Batches and operations are too short to be affected; snapshots are not.
+ * one byte per character, which proves that the text is ASCII. The bytes must hold the whole text.
  */
 function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, end: number): CachedProperties | null {
   if (text.length !== end - start) return null;

@@ -45,6 +45,19 @@ describe.each([
     );
   });
 
+  // The encoder's buffer holds 65,535 bytes. It can cut such a text to exactly as many bytes as it has characters.
+  test.each([65_532, 65_533, 65_534, 65_535, 65_536])(
+    'is hashed whole if it has %i characters, not all ASCII',
+    (length) => {
+      for (const start of ['é', '€'.repeat(21_844), `x${'€'.repeat(21_844)}`, `${'é'.repeat(32_766)}😀`]) {
+        const long = start.padEnd(length, '€');
+        note(long);
+        expect(digestOfText(long)).toBe(plainDigest(long));
+        expect(utf8LengthBound(long)).toBe(3 * length);
+      }
+    },
+  );
+
   test.each(['\x00', '\t', '\n', '\x1f', ' ', '!', '"', '#', '@', '`', '~', '\x7f', '\x80', 'é', '€'])(
     'passes or fails isAsciiWithoutQuotes() depending only on the character %j',
     (character) => {
