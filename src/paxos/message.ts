@@ -155,10 +155,13 @@ export type LogMessage =
 /**
  * An acceptor's `stateVersion` starts at a new multiple of this constant after each restart. A proposer combines the
  * parts of a long promise only if their `stateVersion` is equal, so it does not mix parts from before and after a
- * restart. There are two limits. The starting values repeat after 2,048 restarts. And an acceptor that raises its
- * version this many times without a restart reaches the versions of its next start.
+ * restart. The starting values repeat after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
+
+/** Returns the next `stateVersion`. It wraps around, so that it never reaches the versions used after a restart. */
+export const nextStateVersion = (version: number): number =>
+  (version + 1) % stateVersionsPerStart === 0 ? version + 1 - stateVersionsPerStart : version + 1;
 
 // The messages below are used only by the atomic broadcast. The broadcast also uses some messages of the replicated
 // log: slot-prepare, slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions.

@@ -1,6 +1,7 @@
 /** An acceptor of a replicated log: its promises, its votes, its replies, and messages that it must never send. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
+import { nextStateVersion, stateVersionsPerStart } from '../../../src/paxos/message.js';
 import {
   ballot,
   diskOf,
@@ -49,6 +50,12 @@ describe('a promise', () => {
     expect(parts.map(({ part }) => part)).toEqual(parts.map((_, index) => index));
     expect(parts.map((part) => part.parts)).toEqual(parts.map(() => parts.length));
     expect(parts.flatMap(({ pvalues }) => pvalues.map((one) => one.proposal.value))).toEqual(values.slice(2));
+  });
+
+  test.each([0, 1, 2047])('never has a state version of the next process, after %i restarts', (restarts) => {
+    const first = restarts * stateVersionsPerStart;
+    const last = first + stateVersionsPerStart - 1;
+    expect([first, last - 1, last].map(nextStateVersion)).toEqual([first + 1, last, first]);
   });
 
   test.each([

@@ -7,7 +7,7 @@ import { maxSlot, type NodeId, type Slot, slotPlus, compareBallots, type Proposa
 import { type Effect, type LogRecord, persist, send, type NonCheckpointRecord } from '../../effect.js';
 import { stepDownIfSnapshotOverlaps } from '../election.js';
 import { configurationsFrom, dropOldConfigurations, type Membership } from '../membership/membership.js';
-import type { LogMessage } from '../../message.js';
+import { type LogMessage, nextStateVersion } from '../../message.js';
 import { type DurableSnapshots, ignoreMessage, type Replica, stopReplica, type Acceptor } from '../state.js';
 import { recordInitialConfiguration } from '../membership/bootstrap.js';
 import {
@@ -312,7 +312,7 @@ function compactLog(replica: Replica, effects: Effect[]): void {
   for (let slot = acceptor.compactedBelow; slot < newCompactedBelow; slot = slotPlus(slot, 1))
     acceptor.accepted.delete(slot);
   acceptor.compactedBelow = newCompactedBelow;
-  acceptor.stateVersion++;
+  acceptor.stateVersion = nextStateVersion(acceptor.stateVersion);
   dropDecisionsBelow(replica, newCompactedBelow);
   dropOldConfigurations(membership, newCompactedBelow);
   effects.push({ type: 'compacted', decree: newCompactedBelow });
