@@ -71,6 +71,15 @@ describe('presets of a log', () => {
     expect(report.repeated).toBe(Math.floor(seeds / repeatEvery));
   });
 
+  // In this run, the change of a killed client is adopted by a new leader just as the random faults end.
+  test('a permanent fault does not take away the quorum of a pending membership change', async () => {
+    const pending = inTurn([smallPresetOf(await presetNamed('proposer-0-fails-before'))]);
+    const options = { presetOf: pending, first: 23_225, last: 23_225, repeatEvery: 0, keepGoing: true, cores: 1 };
+    const one = await startSeedPool({ ...options, workerScriptUrl: coreUrl, onReport: () => {} }).done;
+    expect(failuresIn(one, pending, ' --small')).toEqual([]);
+    expect(one.seeds).toBe(1);
+  });
+
   test('small copies produce at least the minimum number of events and slots', () => {
     expect(report.fewestEvents).toBeGreaterThanOrEqual(eventsOfSeedMin);
     expect(report.events).toBeGreaterThanOrEqual(eventsMin);

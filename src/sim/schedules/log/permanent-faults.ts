@@ -33,7 +33,7 @@ type PermanentFault = (
  * answered and all nodes follow the same leader.
  */
 export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNodes, random) =>
-  canProposeOperations(logFaultContext, healthyNodes)
+  canInjectPermanentFault(logFaultContext, healthyNodes)
     ? pick(random, [
         muteReplica,
         keepFewestMembers,
@@ -44,9 +44,14 @@ export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNo
       ])(logFaultContext, healthyNodes, random)
     : null;
 
-const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): boolean =>
+/**
+ * A permanent fault needs a client that can send requests afterwards. The members must also be final: a pending
+ * membership change could turn the nodes that we spare into a minority.
+ */
+const canInjectPermanentFault = (logFaultContext: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): boolean =>
   logFaultContext.preset.configuration.clients.some((client) => healthyNodes.has(client)) &&
-  dataOperationsOf(logFaultContext).length > 0;
+  dataOperationsOf(logFaultContext).length > 0 &&
+  possibleConfigurations(logFaultContext).length === 0;
 
 /**
  * Tests that a leader does not rely on stale replies when it approves a membership change:
@@ -61,7 +66,7 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
   const leader = leaderOf(logFaultContext, healthyNodes);
   const [serving, ...others] = configurationsInUse(world, progress);
   if (
-    !canProposeOperations(logFaultContext, healthyNodes) ||
+    !canInjectPermanentFault(logFaultContext, healthyNodes) ||
     leader === null ||
     serving === undefined ||
     others.length > 0
