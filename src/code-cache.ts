@@ -52,8 +52,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after `cacheSaveDelayMs`. If the program exits sooner, we save at exit, but only if no cache
- * exists yet: saving takes 40 ms.
+ * Saves V8's code cache after `cacheSaveDelayMs`. Saving takes 40 ms, so a program that exits sooner saves only if
+ * there is no cache yet.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

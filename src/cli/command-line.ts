@@ -140,8 +140,8 @@ function usageErrorText(
 }
 
 /**
- * Pairs of pattern and replacement that reword the error messages of the `commander` library. The new messages name the
- * option and its value first, like all error messages of this program.
+ * Rewrites for the error messages of the `commander` library, as [pattern, replacement]. By our convention, an error
+ * about an option begins with the option and its value.
  */
 const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^option '(--[\w-]+)[^']*' argument '(.*)' is invalid\. /s, '$1 $2: '],
@@ -182,7 +182,7 @@ function createProgram(version: string): Command {
     )
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
-    .setOptionValueWithSource('set', [], 'default') // Unlike `.default([])`, not shown in --help.
+    .setOptionValueWithSource('set', [], 'default') // `.default([])` would show up in --help.
     .addOption(
       new Option(
         '--pace <pace>',

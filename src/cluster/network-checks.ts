@@ -45,12 +45,10 @@ export async function findFreePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-// Chooses multicast groups for a run. Concurrent runs rarely collide, since each has random addresses and picks free
-// ports. If they do collide, each run rejects the other's datagrams.
-
 /**
- * Returns the preset with an address and a port filled in for each multicast group that the preset leaves unspecified
- * (port 0).
+ * Gives each unassigned multicast group (port 0) a random address and a free port. Returns the updated preset.
+ *
+ * Concurrent runs rarely get the same group. If they do, each run rejects the other's datagrams.
  */
 export async function withMulticastGroups(preset: Preset, cluster: string): Promise<Preset> {
   const { multicast } = preset.configuration;

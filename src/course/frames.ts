@@ -19,8 +19,8 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the multicast address on which a program listens. The program also sends there to reach its own role, for
- * example from a proposer to all proposers. So the relay must listen on this address, too.
+ * Returns the multicast address on which a program listens. The relay listens there too, to catch messages within a
+ * role, such as from a proposer to all proposers.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -46,7 +46,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * The `roleIndex` of a unicast datagram. The relay delivers it to the source address of the receiver's latest datagram.
+ * A `roleIndex` that marks a datagram as unicast. The relay delivers it to the address that the receiver last sent
+ * from.
  */
 export const directDatagramRoleIndex = 255;
 

@@ -51,8 +51,8 @@ export type CoursePlan = {
   readonly nemesis: readonly NemesisName[];
   readonly nemesisIntervalMs: number;
   /**
-   * Whether to run the programs even if their datagrams would leave this machine (--may-leave). This matters only when
-   * we cannot isolate the programs in a network namespace.
+   * Whether the programs' datagrams may leave this machine (--may-leave). Irrelevant if we can isolate the programs in
+   * a network namespace.
    */
   readonly allowsExternalTraffic: boolean;
   /** The seed, an unsigned 32-bit number. */

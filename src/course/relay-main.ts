@@ -29,11 +29,10 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives the program's messages to its own role, for example from a proposer to all proposers. Null if one of the
-   * `inheritedSockets` receives them instead.
+   * Catches the program's messages to its own role, such as from a proposer to all proposers. Null if we use an
+   * inherited socket instead.
    *
-   * This socket uses the same port as the program, so we open it only after the program is listening. If we bound the
-   * port first, a program without port sharing would fail to bind.
+   * The socket shares the program's port. We let the program bind first, since it may not support port sharing.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -114,8 +113,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.on('message', (bytes, { address, port }) => {
     // Ignore datagrams that the relay itself has forwarded.
     if (proxyPorts.has(port)) return;
-    // Normally only `program` sends to this socket. But another program may have seen this address in a message, and
-    // replied to it. The source port then identifies that sender.
+    // The sender is normally `program`. But programs can learn each other's addresses from messages, so check the
+    // source port first.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -128,10 +127,7 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
 const nodeListeningOn = (port: number): NodeId | undefined =>
   [...programs.values()].find(({ ports, own }) => ports[own] === port)?.node;
 
-/**
- * Forwards a unicast reply that arrived at the `proxySocket` of `node`. We send only that node's datagrams from the
- * socket, so the reply is meant for `node`.
- */
+/** Forwards a unicast reply to `node`. Each node has its own `proxySocket`, so the socket identifies the addressee. */
 function forwardReply({ node }: RelayedProgram, bytes: Buffer, port: number): void {
   const from = nodeListeningOn(port) ?? lastSenderByPort.get(port);
   if (from !== undefined)
@@ -292,8 +288,7 @@ const pollProgramSockets = (): void => {
 pollProgramSockets();
 void isMulticastLocal().then((answer) => sendEvent({ type: 'ready', isLocal: answer }));
 
-// Reads the table of UDP sockets from /proc: each socket's port, inode, unread bytes and count of dropped datagrams.
-
+/** A row of the kernel's table of UDP sockets in /proc. */
 type UdpListener = {
   readonly port: number;
   readonly inode: string;
@@ -303,11 +298,10 @@ type UdpListener = {
 };
 
 /**
- * Options for sharing a port with a program's socket. Both sockets must set the same option, and a program may use
- * SO_REUSEADDR or SO_REUSEPORT. So we set both.
+ * Options for sharing a port with a program's socket. Our socket needs the same option as the program's, so we set both
+ * SO_REUSEADDR and SO_REUSEPORT.
  *
- * Node.js refuses `reusePort` on macOS, and lacks it before version 22.12. We therefore prefer `inheritedSockets`,
- * which a Perl script opens.
+ * This is only a fallback for `inheritedSockets`: Node.js supports `reusePort` only from 22.12, and not on macOS.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

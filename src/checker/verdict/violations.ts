@@ -80,8 +80,9 @@ export class Violations {
   }
 
   /**
-   * A killed node may not have reported its last steps. `lostBefore(record)` returns the node if one of those steps
-   * causally precedes `record`, and null otherwise. `followsLostStep` uses this function.
+   * Sets the lookup for lost steps: steps that a node took but never reported, because it was killed.
+   *
+   * If `origin` causally follows a lost step, `lostBefore` must return the killed node. Otherwise it must return null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -93,10 +94,9 @@ export class Violations {
   }
 
   /**
-   * Reports a missing event. Example: a value was applied, but the trace has no vote for the value.
+   * Reports that an event is missing from the trace, such as the vote for an applied value.
    *
-   * This is a violation, unless the event's record may have been lost, as when a process is killed. In that case the
-   * verdict is 'unknown'.
+   * Normally this is a violation. If the event's record may have been lost, the verdict is only 'unknown'.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -108,10 +108,9 @@ export class Violations {
   }
 
   /**
-   * Reports a violation: a required event never happened. The caller must first wait for all records that could show
-   * the event.
+   * Reports a violation: a required event never happened. Call this only after all relevant records have arrived.
    *
-   * Does nothing after a call to `addUnknownReason`, since the event's record may then be lost.
+   * The report is ignored if the verdict is already 'unknown', since the event's record may have been lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -188,7 +187,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
   `the first steps of ${violations.label(node)} were not recorded. ` +
   'The checker can infer only some of them, from messages that other nodes received';
 
-/** Tells the user that `waiting` events depend on earlier events that are missing from the recording. */
+/** Tells the user that the causes of some events are missing from the recording. `waiting` counts these events. */
 export const missingCauseText = (waiting: number): string =>
   'the recording is missing what happened just before ' +
   `${waiting === 1 ? 'one of its events' : `${waiting} of its events`}`;

@@ -14,8 +14,8 @@ export function exitOnFatalError(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     // Remember the first write error for `exitAfterFlush`. Node's stdout does not store it.
     stdoutError ??= error;
-    // Exit only if ours is the sole error listener. A running cluster adds its own listener, which stops the nodes
-    // before it exits.
+    // A running cluster adds a second error listener, in order to stop its nodes first. Leave the exit to that
+    // listener.
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
   });
   // Ignore errors on stderr, such as a closed pipe. The output that the user asked for goes to stdout and can still be
@@ -48,7 +48,7 @@ export function exitWithError(error: unknown): never {
 /**
  * Runs the exit listeners and exits with `code`.
  *
- * Node aborts during a normal exit if the terminal is closed or closing. In that case we kill ourselves with SIGHUP.
+ * If the terminal is closed or closing, a normal exit would crash Node.js. So we kill ourselves with SIGHUP instead.
  */
 export function exitProcess(code: number): never {
   process.once('exit', () => {
@@ -66,8 +66,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // If nobody reads our output pipe, the writes below never finish. Let the user exit with a signal such as ctrl-c. We
-  // can exit at once, since the cluster has already stopped.
+  // The writes below hang if nobody reads our output, so ctrl-c must still work. Exiting at once is safe: the cluster
+  // has already stopped.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }
@@ -75,7 +75,7 @@ export function exitAfterFlush(code: number): void {
     if (stdoutError === null) exitProcess(code);
     else exitOnOutputError(stdoutError, code);
   };
-  // `setImmediate` waits for write errors, which reach the listeners only after the current tick.
+  // A failed write is reported only after the current tick. `setImmediate` delays the exit until then.
   stdout.write('', () => stderr.write('', () => setImmediate(leave)));
 }
 

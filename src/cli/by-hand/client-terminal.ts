@@ -246,8 +246,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Do not poll while a request is pending. The request may be the user's own post, and we learn the post's number
-    // only from the answer. An earlier poll would show the post as another user's message.
+    // Wait until all requests are answered. If the user has just posted a message, only the answer tells us its number.
+    // Without the number, we would mistake the message for another user's.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

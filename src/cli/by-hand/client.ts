@@ -35,11 +35,12 @@ export async function runClient(options: RunOptions & ClientOptions, installatio
   }
 }
 
-// A client whose standard input is a pipe: each line is one operation, sent when the previous one is answered.
-
 type OperationOutcome = { readonly type: 'answered' | 'refused'; readonly text: string };
 
-/** Runs the client until its input ends. Resolves to the exit code. */
+/**
+ * Reads operations from a pipe, one per line, until the input ends. Waits for each answer before sending the next
+ * operation. Resolves to the exit code.
+ */
 async function runPipedClient(open: (listener: ClientListener) => Promise<StandaloneClient>): Promise<number> {
   let onOutcome: (outcome: OperationOutcome) => void = () => {};
   const client = await open({

@@ -91,9 +91,7 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
 
 type ReplicaFolders = { readonly diskFolder: string | null; readonly logFolder: string };
 
-/**
- * Returns the folders of a replica. By default, the disk is in the folder `disks`, next to the folder of the chat logs.
- */
+/** Returns where a replica stores its disk and its chat log. The defaults are `disks/replicaID` and `logs`. */
 function resolveFolders({ logDir = 'logs', storage }: ReplicaOptions, id: number): ReplicaFolders {
   const logFolder = path.resolve(logDir);
   if (storage === 'memory') return { diskFolder: null, logFolder };
@@ -219,8 +217,8 @@ export type ReplicaOutput = {
 const slotsPerHistoryHash = 2;
 
 /**
- * We warn that a peer may run an old version after it has ignored this many `bootstrap-probe` messages. Version 0.1.0
- * ignores them all. While the cluster is forming, we send one probe in reply to each `join`.
+ * While the cluster is forming, we reply to each `join` with a `bootstrap-probe`. Version 0.1.0 ignores probes. After
+ * this many joins from a peer that never answers, we warn that the peer may run an old version.
  */
 const unansweredJoinsMax = 5;
 
@@ -247,7 +245,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'Start all replicas with the same version',
     ];
   };
-  /** The ballot that this replica has promised to another replica in an election. Null once the election is won. */
+  /** The ballot of another replica that is trying to become leader. Null if we know of no such election. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -305,8 +303,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Announces the new leader once the ballot in `candidate` has won. A heartbeat or accept message with this ballot
-   * proves the win, since only a leader sends them.
+   * Announces that the candidate has become leader. We learn this from its first heartbeat or accept message, since
+   * only a leader sends those.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -344,8 +342,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 /**
  * Returns the line that lists the members.
  *
- * Set `isTold` if this replica read the list from its disk, or is not a voting member. Such a replica cannot know who
- * is running, so the line omits "all members are running".
+ * `isTold` leaves out the words "all members are running". Set it if this replica cannot know who is running: it has
+ * read the list from its disk, or it is not a voter.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'stores' : 'store'} the log`;
@@ -387,8 +385,7 @@ const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;
 
 /**
- * Merges consecutive no-op lines into one, such as "slots 4 to 9: no-op". A leader may fill many slots with no-ops so
- * that a membership change takes effect.
+ * Merges consecutive no-op lines into one, such as "slots 4 to 9: no-op". A membership change can cause many no-ops.
  */
 function mergeNoOpLines(lines: readonly string[]): string[] {
   const rows: string[] = [];

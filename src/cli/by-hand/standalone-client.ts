@@ -155,8 +155,8 @@ export type AnsweredRequest = {
 export type ClientListener = {
   onAnswered(answer: AnsweredRequest): void;
   /**
-   * Called when replica `from` times out and the client switches to replica `to`. Between two answers, it is called at
-   * most once for each `from`.
+   * Called when the client switches replicas after a timeout. Each silent replica is reported only once until the next
+   * answer arrives.
    */
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */
@@ -271,8 +271,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that tells generated load from the user's operations. While the load generator runs, every operation
- * counts as load unless the user typed it.
+ * Creates a filter that recognises the load generator's operations. While the generator runs, these are all operations
+ * that the user did not type.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

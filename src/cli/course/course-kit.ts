@@ -6,7 +6,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 
-/** Identifies a kit that we wrote earlier and may overwrite: the folder has `file`, which begins with `opening`. */
+/** We recognise a kit that we wrote earlier by the first words of one of its files. We may overwrite that kit. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */

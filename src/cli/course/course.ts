@@ -212,10 +212,9 @@ const noAnswerText = (role: string, request?: string): string =>
   'and that all processes use the same version of paxos-tui';
 
 /**
- * For each type of request: the replies that we expect, and the warning to print if none arrives.
+ * For each type of request: the replies that we expect, and the warning to print if no reply arrives.
  *
- * A peer drops our requests if it has a different version or different multicast groups. Only the peer's terminal shows
- * why, so without our warning this node would just hang.
+ * Without the warning, this node would hang silently if its peers use another version or other multicast groups.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },
@@ -334,8 +333,8 @@ function reportProblem(name: string, reason: string): number {
 }
 
 /**
- * Returns `{ code, end }`. `code` resolves to the exit code on SIGTERM, on SIGINT, or when `end` is called, even if the
- * node has not started yet.
+ * Returns `code`, a promise of the exit code. SIGTERM, SIGINT or a call to `end` resolves the promise. This works even
+ * before the node has started.
  */
 function watchForExit() {
   let end: (code: number) => void = () => {};

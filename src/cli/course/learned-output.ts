@@ -74,9 +74,10 @@ const newline = 0x0a;
 const quoteLengthMax = 40;
 
 /**
- * Opens a learner's --out file. After a restart, the learner learns all values again from the start. We compare them
- * with the file's bytes and append only what is missing, even half a line. On a mismatch, we call `fail` and stop
- * writing.
+ * Opens a learner's --out file.
+ *
+ * A restarted learner produces its whole output again. Bytes that are already in the file are only compared, and the
+ * rest is appended. If the comparison finds a difference, we call `fail` and stop writing.
  */
 export function openLearnedValuesFile(path: string, fail: (reason: string) => void): OpenValuesFileResult {
   let file: number;
@@ -136,8 +137,8 @@ function countLines(bytes: Buffer): number {
 }
 
 /**
- * Checks that the file, from offset `position`, matches the first `known` bytes of `learned`. Returns the first
- * differing line, or null on a match.
+ * Compares `learned` with the file's content at `position`. Only the first `known` bytes are compared. Returns the
+ * first line that differs, or null.
  */
 function findDifference(
   file: number,

@@ -24,8 +24,10 @@ export type DashboardTargetOpener = {
 };
 
 /**
- * Creates the object that opens the entries of the home screen. Command-line settings such as --set apply only to the
- * preset `named`, or to every preset if `named` is null.
+ * Creates the object that opens the entries of the home screen.
+ *
+ * `named` is the preset given on the command line. Options such as --set apply only to that preset. If no preset was
+ * given, they apply to all presets.
  */
 export function createTargetOpener(
   named: string | null,

@@ -33,7 +33,7 @@ export async function openDashboard(
 export const showHome = (search: string, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ search }, null, options, installation);
 
-/** Opens the target of a home screen entry. */
+/** Starts the dashboard directly on a playground, a lecture or the like, instead of on the home screen. */
 export const showTarget = (to: HomeTarget, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ to }, null, options, installation);
 

@@ -231,8 +231,8 @@ export async function loadAllEntries(
 }
 
 /**
- * Returns the home screen's entry for a glossary term. `shown` is the question that best explains the term, and the
- * entry opens it. Returns [] if `shown` is undefined.
+ * Returns the home screen's entry for a glossary term. The entry links to a question (`shown`) that illustrates the
+ * term. A term without a question gets no entry.
  */
 function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): readonly HomeEntry[] {
   if (shown === undefined) return [];

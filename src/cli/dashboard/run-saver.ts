@@ -163,8 +163,6 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   }
 }
 
-// Saves a run as a preset. Each fault that the user injected by hand becomes a scheduled fault in the preset.
-
 const playedTitleSuffix = ', as played';
 
 type PlayedRun = {
@@ -174,8 +172,8 @@ type PlayedRun = {
 };
 
 /**
- * Returns the text of a new preset: the preset that the run was opened from, plus the faults that the user caused by
- * hand. `changes` lists the settings that were overridden for this run; the new preset includes them.
+ * Converts a run to the text of a new preset. Starts from the run's original preset and applies the overrides in
+ * `changes`. Each fault that the user injected by hand becomes a scheduled fault.
  */
 async function presetWithManualFaults(
   { records, userRequests, openedTarget }: PlayedRun,
@@ -233,8 +231,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to the time used in a preset's `at` field. That time counts from when all nodes are
-   * ready, and undoes slow motion: 10 s in tenfold slow motion count as 1 s.
+   * Converts a record's timestamp to a value for a preset's `at` field. Time 0 is when all nodes were ready. Slow
+   * motion is factored out: 10 s at a tenth of the speed become 1 s.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

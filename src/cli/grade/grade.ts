@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // Discard a failure that deserves a retry if we cannot retry, because time is up or a signal has arrived. The failure
-  // may only mean that the machine was slow.
+  // Time is up or a signal has arrived, so no retry is possible. If slowness could explain the last failure, report no
+  // result instead.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -231,9 +231,6 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Retries a test that failed while other software kept the machine busy, since even a correct program can then time
-// out. We retry only failures that slowness can explain.
-
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */
   readonly runAttempt: (attempt: number) => Promise<MeasuredAttempt | null>;
@@ -246,13 +243,16 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * If other software loaded the machine for longer than this, the load may have caused a failure. We assume that a
- * shorter load triggers no timeouts in the nodes.
+ * We blame a failure on the machine only if other software kept it busy for longer than this. We assume that a shorter
+ * delay triggers no timeouts in the nodes.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;
 
-/** Retries a test until the result is final. Returns the last attempt, or null if no attempt ran. */
+/**
+ * Retries a test whose failure may be due to slowness: on a busy machine, even a correct program can time out. Returns
+ * the last attempt, or null if no attempt ran.
+ */
 export async function runWithRetries({
   runAttempt,
   isConclusiveCause,

@@ -27,8 +27,8 @@ const nodeTests = {
 
 const timeLimitMs = 15_000;
 /**
- * A correct program can fail in these ways if it is slow. `late` is a timeout. `nothing-lost` and `right-sum` check
- * each node's final state, and a slow node may not have caught up by then.
+ * Failures that even a correct program can show if it is slow: a timeout (`late`), or a wrong final state on a node
+ * that has not caught up yet.
  */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 

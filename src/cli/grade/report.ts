@@ -29,10 +29,7 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/**
- * Whether a busy machine is the only reason why tests did not pass. Also true if all tests passed, so callers must rule
- * that out first.
- */
+/** Whether every test either passed or ended as 'too busy'. Callers must handle "all tests passed" first. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

@@ -38,7 +38,7 @@ export type HuntCommandOptions = {
 /** Number of clients. Each sends one request at a time. */
 const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
-/** Shrinking a failing schedule gets the same time limit as the search, but at least this many seconds. */
+/** Minimum time limit for shrinking a failing schedule, in seconds. A longer --time-limit takes precedence. */
 const shorteningLimitMinS = 60;
 /** A search that finds no bug proves little if it tried fewer schedules than this. */
 const fewSchedules = 1_000;

@@ -95,8 +95,8 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // Let the checker finish before we close the cluster. Without --record, closing deletes the recording unless a
-  // violation has already been found.
+  // Let the checker finish before we close the cluster. Closing may delete the recording, and we want to keep the
+  // recording if the checker finds a violation.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;

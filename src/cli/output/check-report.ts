@@ -77,8 +77,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // The state of every property that is absent from `verdict.violations`. That list is capped, but it always keeps each
-  // property's first violation. So an absent property had no violation.
+  // The state of the properties with no listed violation. We can trust the list: although it is capped, it keeps the
+  // first violation of every property.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

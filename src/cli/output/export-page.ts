@@ -26,7 +26,7 @@ export function pageText(data: PageData, records: readonly TraceRecord[], { page
 export const pageOutputProblem = (out: string | undefined): string | null =>
   out === undefined && process.stdout.isTTY ? '--as html needs an output file: add --out FILE' : null;
 
-/** If the run is too large for a page, `fittingPart` holds options that select less, such as "--to 900ms". */
+/** The page, or an error if the run is too large. `fittingPart` suggests a shorter time range, such as "--to 900ms". */
 type PageResult =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly reason: string; readonly isTooLarge: true; readonly fittingPart: string };
@@ -38,8 +38,7 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // Suggest a `--to` time that fills 98% of the limit. The margin is needed because records are only roughly sorted
-    // by time.
+    // Suggest where to cut the run. Stay 2% below the record limit, since records are only roughly sorted by time.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

@@ -25,8 +25,8 @@ export function createLogPrinter(options: {
   readonly level: SentenceLevel;
   readonly isColoured: boolean;
   /**
-   * Whether the records come from a running cluster. A record that arrives out of order waits for the earlier ones. If
-   * `isLive` is true, the wait also ends when nothing has arrived for a while.
+   * Whether the records come from a running cluster. The printer waits for missing records, to keep the log in order.
+   * In a live run, it gives up after a short silence.
    */
   readonly isLive: boolean;
   write(text: string): void;

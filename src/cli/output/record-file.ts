@@ -44,8 +44,8 @@ export async function writeOutput(text: string, out: string | undefined): Promis
 }
 
 /**
- * Returns `code`, unless writing the recording failed. In that case prints `problem` and returns `badInput`. Exception:
- * `propertyViolated` is never replaced, since a violation matters more.
+ * Returns the final exit code. Any `problem` with the recording is printed, and changes the code to `badInput`. The
+ * code for a violation is kept, since a violation matters more.
  */
 export function exitCodeWithRecording(problem: string | null, code: number): number {
   if (problem === null) return code;

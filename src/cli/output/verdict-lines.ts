@@ -15,10 +15,7 @@ export function exitCodeOf(verdict: Verdict, { expectation }: RunResult): number
   return verdict.state === 'unknown' ? exitCodes.verdictUnknown : exitCodes.success;
 }
 
-/**
- * Prints whether the run reached the preset's expected outcome, as soon as that is known. `printResult` repeats this
- * line at the end.
- */
+/** Prints whether the run had its expected outcome. This is an early notice; `printResult` repeats it at the end. */
 export function printExpectation({ expectation }: RunResult): void {
   process.stdout.write(`${printable(expectationText(expectation))}\n`);
 }
@@ -37,7 +34,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   ]);
   const unchecked =
     notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
-  // Do not say that we found no reason for a stuck run if we print a violation. The violation may be the reason.
+  // After a violation, leave out `noReasonFoundText`. The violation may be why the run is stuck.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(

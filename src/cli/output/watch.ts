@@ -22,7 +22,7 @@ export type SessionWatch = {
   /**
    * Returns the result so far. Once a real cluster has shut down, returns the result from just before the shutdown.
    *
-   * `elapsedMs` is the time since all nodes became ready. Null means the time of the latest record.
+   * `elapsedMs` is the time since all nodes became ready. Pass null to use the time of the latest record.
    */
   result(elapsedMs: number | null): RunResult;
   /** Prints the records that were held back for reordering. */
@@ -49,11 +49,11 @@ export type RunResult = {
 export type WatchContext = {
   /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
   readonly isTeardown: (record: ProcessRecord) => boolean;
-  /** Whether the end of the recording is missing. The caller may set this as late as after the last record. */
+  /** Whether the end of the recording is missing. The caller may update this after delivering all records. */
   readonly isCutShort: boolean;
   /**
-   * Whether the records come from a file. In a live run, we stop waiting for an out-of-order record after a short
-   * silence. With a file we keep waiting, since the record may just not have been read yet.
+   * Whether the records come from a file. If so, the log waits for a missing record without a timeout, since the record
+   * may come later in the file.
    */
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
@@ -97,10 +97,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording is truncated, so a missed deadline is not a failure. Passing time 0 ignores all deadlines.
+      // The recording is truncated, so a missed deadline is not a failure. Evaluate at time 0, before any deadline.
       const inTime = expectation.state(0);
-      // A recording that ends in mid-shutdown can make a successful run look unfinished. So prefer a success from
-      // before the shutdown, unless something has failed since.
+      // A recording that ends during the shutdown can make a successful run look unfinished. If the run had succeeded
+      // before the shutdown, and nothing has failed since, report that success.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },
@@ -113,8 +113,8 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // An `ending` record means that a node was asked to stop. This may be the final shutdown, so save the result in
-        // `beforeEnd`. If the run goes on, the real shutdown overwrites `beforeEnd`.
+        // Save the result whenever a node is asked to stop, since the final shutdown may be starting. If the run
+        // continues instead, a later stop overwrites the saved result.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -133,7 +133,7 @@ export function watchSession(
   return watch;
 }
 
-/** Returns `before`, unless `before` is null or only `now` has the expected outcome. */
+/** Picks the result that has the expected outcome. On a tie, picks `before` if there is one. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -61,7 +61,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolOption
   return 0;
 }
 
-/** When one of many seeds fails, we print the last messages before the violation, up to this number. */
+/** With --seeds, we print only this many lines from the end of a failing run. */
 const latestLinesMax = 40;
 
 function reportRun(

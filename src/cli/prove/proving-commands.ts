@@ -248,8 +248,7 @@ function parseShard(text: string): Shard {
   throw new InvalidArgumentError('expected PART/TOTAL; 3/64 splits the seeds into 64 parts and runs part 3');
 }
 
-// The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
-
+/** Help for the command `gallery`, which shows broken versions of Paxos and how each one fails. */
 const galleryHelpText = `
 General options that also apply:
   --headless  no dashboard: print the run, and explain what went wrong
@@ -287,8 +286,7 @@ export function addGalleryCommand(
     });
 }
 
-// The command `explore`: a model checker that visits every reachable state within bounds.
-
+/** Help for the command `explore`, the model checker. */
 const exploreHelpText = `
 This command is a model checker: it runs the nodes' real code, and tries every
 order of events in a small cluster. The options limit the number of ballots and

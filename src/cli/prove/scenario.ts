@@ -42,8 +42,7 @@ async function playScenario(
   }
   const replay = replayScenario(read.text, createMachine);
   if (!replay.ok) {
-    // Print the output of the commands before the invalid one. It lists the messages in flight, which helps the user to
-    // fix the command.
+    // A command is invalid. Print the output up to that point, so that the user sees which messages are in flight.
     if (options.quiet !== true && replay.text.includes('----')) process.stdout.write(printableText(replay.text));
     return exitWithUsageError(`${name}:${replay.line}: ${printable(replay.reason)}`);
   }
@@ -57,7 +56,7 @@ async function playScenario(
   if (options.write === true) return writeAnswers(file, read.text, text, changesText(unanswered, differences.length));
   for (const difference of differences) printDifference(name, difference);
   printNotice(`${name}: ${summaryOf(blocks.length, unanswered, differences.length)}`);
-  // Output that differs from the file gives the same exit code as a violated property.
+  // Unexpected output gets the same exit code as a violated property.
   return differences.length > 0 ? exitCodes.propertyViolated : exitCodes.success;
 }
 

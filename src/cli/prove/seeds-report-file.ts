@@ -17,7 +17,7 @@ const textsSchema = v.pipe(v.array(textSchema), v.maxLength(1_000));
 
 const reportFileSchema = v.object({
   format: v.literal('paxos-tui seeds 1'),
-  /** Digest of the protocol code that ran the seeds. The build computes it, so it is null in a run from source. */
+  /** Digest of our protocol code, computed by the build. Null if paxos-tui was started from its sources. */
   core: v.nullable(textSchema),
   /** The command line of the run. With `--seed N` added, this command repeats one seed. */
   command: textSchema,
@@ -170,10 +170,7 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   return { ok: false, reason: `${reason}. This run cannot add to that report; choose another file name` };
 }
 
-/**
- * Returns why a run cannot resume from an earlier report, or null. The caller appends the reason to "this file already
- * holds a report".
- */
+/** Returns why a run cannot resume from an earlier report, such as "for the seeds 1..10, not 1..20", or null. */
 function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   const difference = mergeProblem(one, other);
   if (difference !== null || (one.first === other.first && one.last === other.last)) return difference;
@@ -213,8 +210,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // After only a few seeds, shorten the list of missed coverage goals. The full list would push the result off the
-  // screen.
+  // A short run misses many coverage goals. List only a few, so that the result stays on the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [

@@ -67,10 +67,10 @@ async function mergeReportFiles(
 }
 
 /**
- * Loads the preset. Random settings in the preset use a fixed seed, so --seed does not change them.
+ * Loads the preset. Its random settings are drawn with a fixed seed, so --seed does not change them.
  *
- * Some replicated-log presets wait for a user to type commands. A simulation has no user, so we add sample commands.
- * --seeds and --swarm need none, since they generate their own requests.
+ * A simulation has no user. So if the preset expects a user to type commands, we add sample commands. We skip this for
+ * --seeds and --swarm, which generate their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,

@@ -103,8 +103,8 @@ class RecordingCheck {
 }
 
 /**
- * Whether we have the code to replay the recorded steps. We lack it for the user's own programs (`paxos-tui host`), and
- * for a custom state machine that is not loaded.
+ * Whether the recorded steps can be replayed. False for the user's own programs (`paxos-tui host`), and for a custom
+ * state machine that is not loaded.
  */
 const canRepeatSteps = (configuration: ClusterLayout): boolean =>
   !isHosted(configuration) && (configuration.log === undefined || hasCodeOf(configuration.log.app));

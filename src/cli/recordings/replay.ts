@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * A final shutdown produces fewer records than this. If more records follow a request to stop a node, the request was
- * not part of the final shutdown.
+ * Limit on the records that we buffer after a node is asked to stop. A final shutdown produces fewer records, so beyond
+ * the limit we know that the run continues.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -102,8 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // If we are still buffering at the end of the recording, the last request to stop nodes began the final shutdown. A
-    // truncated recording proves nothing, since the run may have continued.
+    // If we are still buffering, the buffered records are the final shutdown. In a truncated recording we cannot be
+    // sure, since the run may have continued.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but updates only the checkers. Use it for the fake `end` record that we append to a truncated
-   * recording. With `fold`, `#finalReason` would mistake that record for a regular shutdown.
+   * Passes the record only to the checkers. Use this for the fake `end` record of a truncated recording, which `fold`
+   * would treat as a real shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

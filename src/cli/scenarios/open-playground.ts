@@ -110,8 +110,7 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 /**
  * Opens the example run for a question of `paxos-tui ask`, shortly before the event that answers the question.
  *
- * Each answer relies on a list of Paxos rules. `withoutRule: 2` shows a run that breaks the second rule in the list.
- * `withoutRule: 0` shows correct Paxos.
+ * `withoutRule` is 0 for correct Paxos. A value n > 0 opens a run that breaks the question's n-th rule of Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -202,14 +201,13 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Builds the step-by-step explanation of a scenario that demonstrates a bug. A comment in the scenario describes the
- * commands below it, so we show the comment one step early, as "Coming next: ...".
+ * Builds the step-by-step explanation of a scenario that demonstrates a bug. The scenario's comments appear as previews
+ * ("Coming next: ..."), one step before the commands that they describe.
  */
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
     const event = script.steps[index - 1]?.eventCount ?? eventCount;
-    // Keep only the last paragraph of the file's first comment; it describes the first commands. The earlier paragraphs
-    // introduce the bug, and we show a separate introduction instead.
+    // The file begins with an introduction to the bug, which we skip. Only its last paragraph describes commands.
     return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
   });
   const steps = script.steps.map((step) => ({ ...step, comment: [] }));

@@ -28,14 +28,12 @@ export const viewTokenParameter = 'view';
 export const recordStreamParameter = 'stream';
 
 /**
- * Decides whether the hub accepts a connection, and in which role:
+ * Decides whether the hub accepts a connection, and in which role.
  *
- * - A URL without the view parameter means a worker. A worker must send the control token in a header.
- * - A URL with the view parameter means a viewer, such as a dashboard. A viewer that also sends the control token may
- *   control the run.
+ * A URL with `?view=` means a viewer, such as a dashboard. Any other URL means a worker. The view token is enough for
+ * watching. A worker needs the control token, and so does a viewer that controls the run.
  *
- * `hasKey` means that the peer has authenticated with the shared key of a multi-host cluster. Such a peer needs no
- * token.
+ * A peer that has authenticated with the cluster's shared key (`hasKey`) needs no token.
  */
 export function authorizeConnection(request: IncomingMessage, tokens: Tokens, hasKey = false): AdmissionDecision {
   if (request.headers.origin !== undefined) {

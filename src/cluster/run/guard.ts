@@ -27,11 +27,8 @@ export type OrphanGuard = {
 };
 
 /**
- * Starts the guard, the process that cleans up if paxos-tui is killed. Throws a one-sentence error if sh cannot be
- * started. Calls `onUnexpectedExit` if the guard exits before `dismiss` is called.
- *
- * The guard runs in a separate Unix session in order to outlive paxos-tui. With `attachTerminal`, the guard inherits
- * the terminal and can restore the terminal modes.
+ * Starts the guard, the process that cleans up if paxos-tui is killed. The guard gets its own Unix session, so that it
+ * outlives paxos-tui. Throws a one-sentence error if sh cannot be started.
  */
 export function startOrphanGuard(options: {
   readonly guardPath: string;
@@ -39,7 +36,9 @@ export function startOrphanGuard(options: {
   readonly runtimeFolder: string;
   /** The folder that the guard removes; null if there is none. */
   readonly runFolder: string | null;
+  /** Whether the guard inherits the terminal, so that it can restore the terminal modes. */
   readonly attachTerminal: boolean;
+  /** Called if the guard exits before `dismiss` is called. */
   readonly onUnexpectedExit: () => void;
 }): OrphanGuard {
   const hasTerminal = options.attachTerminal && process.stdout.isTTY;

@@ -62,8 +62,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // Use the default mode (0o666 minus the umask), since a saved copy of the recording inherits it. This file is
-    // private anyway: only this user can read its folder.
+    // A saved recording keeps this file's permissions, so use the usual ones (0o666 minus the umask). During the run,
+    // the private folder protects the file.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
@@ -111,8 +111,8 @@ export class Journal {
   }
 
   /**
-   * Returns the error that left the saved copy of the recording incomplete, in one sentence. Returns null if there was
-   * no error, or if no copy was requested. The result is final only after `close`.
+   * If an error made the saved recording incomplete, describes the error in one sentence. Null otherwise, or if no
+   * recording is saved. Read this after `close`.
    */
   get problem(): string | null {
     return this.#keptPath === null ? null : (this.#problem ?? this.#endProblem);

@@ -16,7 +16,7 @@ export type KernelDropRule = MulticastGroup & {
 export type PacketLossPlan =
   | {
       readonly ok: true;
-      /** The preset for the workers. It omits the loss rule that iptables applies instead. */
+      /** The preset for the workers, without the loss rule that was moved to iptables. */
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
@@ -24,8 +24,8 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Decides which loss rules iptables applies, and which the workers apply. iptables gets only a uniform rule, such as
- * "drop 10% of all messages". It cannot select messages by link or by type.
+ * Moves a uniform loss rule, such as "drop 10% of all messages", from the workers to iptables. All other rules stay
+ * with the workers, since iptables cannot select messages by link or by type.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

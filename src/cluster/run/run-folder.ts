@@ -40,11 +40,10 @@ export type RunFolder = {
 };
 
 /**
- * Matches the name of a run folder. There are two formats:
- * - run-PID-KERNELID-RANDOM is the current one. KERNELID identifies the machine (see `kernelId`). We do not rely on
- *   PID, since processes in different containers may share a pid.
- * - run-PID-RANDOM comes from version 0.1.0, which deletes a folder if no process has its PID. Version 0.1.0 ignores
- *   folders in the current format.
+ * Matches the name of a run folder: run-PID-KERNELID-RANDOM. KERNELID identifies the machine. PID is only informative,
+ * since pids are not unique across containers.
+ *
+ * Also matches run-PID-RANDOM, the format of version 0.1.0. That version cleans up by PID, but only in its own format.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -105,8 +104,8 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 /**
  * Returns eight hex digits that identify this machine, derived from the kernel's boot id.
  *
- * Two machines may share the temporary folder, so we put this id in each run folder's name. Only the machine that
- * created a folder can check the folder's lock (a Unix socket). To any other machine, the lock looks free.
+ * Two machines may share the temporary folder. A lock (a Unix socket) held on one machine looks free on the other. So
+ * each run folder's name includes this id, and we check only the locks of our own machine.
  */
 function kernelId(): string {
   const name = machineBootId();

@@ -133,7 +133,7 @@ export class Supervisor {
       });
     worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
-    // Send faults that are switched off, too. A worker that reconnects may have missed the frame that switched one off.
+    // Include inactive faults: a fault may have been switched off while the worker was disconnected.
     for (const fault of Object.values(workerSlot.persistentFaults)) worker.send(fault);
     if (worker.requestedEnd === 'stop') worker.send({ type: 'stop' });
     if (this.#phase === 'begun') this.#sendPeers();
@@ -225,8 +225,8 @@ export class Supervisor {
   }
 
   /**
-   * Describes where a worker crashed on purpose. If several crashes were planned, only the worker's stderr tells which
-   * one happened, so we return that text.
+   * Describes where a worker crashed on purpose. If several crashes were planned, returns the end of the worker's
+   * stderr, which names the crash that happened.
    */
   #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
     const [crash, ...others] = plannedCrashes;
