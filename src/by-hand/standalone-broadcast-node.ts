@@ -66,7 +66,7 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
   worker.handleFrame({ type: 'peers', peers: [], decree: firstDecree, seated: true });
   return {
     submitValues(values, requestId) {
-      const value = values.join('\n'); // No value contains a newline, so newlines separate the values.
+      const value = values.join('\n'); // Safe, since no value contains a newline.
       const marked = requestId === undefined ? {} : { requestId };
       if (values.length > 0)
         worker.handleFrame({ type: 'propose', decree: firstDecree, value, proposer: null, ...marked });

@@ -149,9 +149,9 @@ export class StandaloneNodes implements RequestReceivers {
     void link.closedNormally.then((hasSaidGoodbye) => {
       if (this.#reportingNodes.get(node)?.link === link) this.#removeNode(node, hasSaidGoodbye ? 'left' : 'lost');
     });
-    // Write the connection to the trace before we send any frame. Our first frame makes the node start reporting.
+    // The node starts to report as soon as we send it anything. So we add the `reporting` record to the trace first.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // `onFound` recognizes a restart by the node's id. So we skip nodes that pick a new id at each start.
+    // `onFound` stores a start count for each node id. That is useless for a node that gets a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

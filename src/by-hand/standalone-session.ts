@@ -273,7 +273,7 @@ function removeDiscoveryFileIfStale(
     try {
       linkSync(aside, place.path);
     } catch {
-      // Another process has created a new file at `place.path` meanwhile. That file stays.
+      // Another process has just created a new discovery file. We keep the new file and delete the old one.
     }
   }
   rmSync(aside, { force: true });

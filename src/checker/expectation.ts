@@ -94,10 +94,11 @@ export function undecidedReason(
  * Judges the expectation for a recording that was cut short. Returns 'unknown' if the rest of the run might still have
  * met the expectation.
  *
- * `last` and `inTime` are both results at the end of the recording. `last` applies the deadline; `inTime` ignores it.
+ * - `last` is the result at the end of the recording.
+ * - `inTime` is what that result would be without a deadline.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
-  // The rest of the run cannot matter if the expectation is already met, or fails even without a deadline.
+  // A success is final. So is a failure, unless its only cause is the deadline.
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. Last recorded state: ${inTime.text}` };
 }
@@ -196,10 +197,7 @@ class LogAnswerTracker {
   /** For each replica, the first slot that it has not applied yet. */
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
-  /**
-   * For each replica, its latest answer that a client has reported receiving. If the replica has not yet reported
-   * sending this answer, its trace is lagging (see `#isLate`).
-   */
+  /** The latest answer that clients received from each replica. `#isLate` uses it to detect a lagging trace. */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;
 

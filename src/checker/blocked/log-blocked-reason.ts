@@ -253,7 +253,10 @@ export class LogBlockedReason {
     return `${sentence}, but ${partitionCause(faultSettings)} ${label(waits)} from ${formatList(apart.map(label))}`;
   }
 
-  /** Returns a sentence if the current configuration, or a later one, has too few available members for a quorum. */
+  /**
+   * Says which slot is stuck because too few members are available for a quorum. Returns null if the current
+   * configuration and all later ones have a quorum.
+   */
   #missingMembersSentence(view: ClusterView): string | null {
     const next = this.#nextOf(view);
     for (const configuration of this.#configurationsFrom(next)) {
@@ -407,11 +410,8 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice for a cluster that has no quorum and has lost a disk. Returns '' if no disk is lost.
- *
- * The quorum needs `missing` more members out of the unavailable ones (`silent`). Only those that still have their
- * disks can help. If there are enough of them, we name them: "To continue, bring back r1". If not, we advise starting a
- * new cluster.
+ * Returns advice for a cluster that is `missing` members short of a quorum, such as "To continue, bring back r1". If
+ * too many disks are lost, the advice is to start a new cluster. Returns '' if no disk is lost.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

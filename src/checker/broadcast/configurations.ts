@@ -66,8 +66,8 @@ export class ConfigurationChecker {
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
     if (before === undefined || configurationKey(before.configuration) === text) return;
-    // `#judgeNext` must know whether the configuration is active or only proposed. The length of the list tells us: on
-    // disk, an active configuration is listed twice and a proposed one once.
+    // An acceptor stores a proposed configuration c as [c], and an active one as [c, c]. So a length above 1 means
+    // "active".
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -202,7 +202,7 @@ export class ConfigurationChecker {
   }
 }
 
-/** Returns the members of the first configuration that `other` lacks. Both node id and disk id must match. */
+/** Returns the members that are missing from `other`. Members are compared by node id and disk id. */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {
     // Release 0.1.0 wrote `noDisk` in place of some disk ids, so that value matches any disk.

@@ -119,8 +119,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether a value with no submission in the trace could still be valid. It could if a client was killed, because the
-   * client's last trace records may be lost. Returning true also makes the verdict 'unknown'.
+   * Call this for a value that no client reported submitting. If a client was killed, its report may simply be lost. In
+   * that case, makes the verdict 'unknown' and returns true.
    *
    * `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */

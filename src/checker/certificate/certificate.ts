@@ -84,7 +84,7 @@ export class DecisionCertifier {
   });
   #configuration: ClusterLayout | null = null;
 
-  /** Remembers only the latest decrees, and the decree `keptDecree`. */
+  /** Old decrees are forgotten, except for `keptDecree`. */
   constructor(private readonly keptDecree: Decree | null) {
     this.#events = new DecreeEventsFold(new LatestDecrees(keptDecree));
   }

@@ -77,8 +77,8 @@ export class HighestPromises {
   }
 
   /**
-   * Assumes that a restarted acceptor has forgotten its promise. If the promise is still on disk, call `record`
-   * afterwards to undo this.
+   * Marks the promise of a restarted acceptor as forgotten. Calling `record` with the promise from its disk clears the
+   * mark.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);

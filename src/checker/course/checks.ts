@@ -367,8 +367,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // `hasOthers`: a value was learned but never proposed, or the reverse. This fails the check, too. We do not list the
-  // value, because `checkOnlyProposed` or `checkAllLearned` already does.
+  // Unproposed or unlearned values also fail this check. They get no findings here, because `checkOnlyProposed` and
+  // `checkAllLearned` already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
   const others = 'some values were learned but never proposed, or proposed but never learned';

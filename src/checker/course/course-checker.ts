@@ -18,9 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How many times a learner may print this value. Normally equal to `submittedCount`.
-   *
-   * A submission cannot be decided while the acceptors lack a quorum. So we count it here only once the quorum is back.
+   * How many times a learner may print this value. This is `submittedCount`, minus the submissions that are still
+   * waiting for a quorum of acceptors to run.
    */
   countWithQuorum: number;
 };

@@ -49,8 +49,7 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // A client records both error replies and timeouts as errors. We tell them apart by `input.type`: 'act' means a
-      // timeout, and 'message' means a reply.
+      // A timeout is recorded just like an error reply. Only the step's input differs: it is 'act' for a timeout.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
       const asked = this.#pendingRequests.get(id);

@@ -24,10 +24,10 @@ export type Dependency = {
 };
 
 /**
- * A two-state automaton that decides which paths a search may follow. Given its state (`memory`) and the kind of the
- * next edge, it returns its next state, or null to forbid the edge.
+ * Decides whether a path may continue with an edge of this `kind`. Returns null to forbid the edge. Otherwise returns
+ * one bit, which the rule gets back as `memory` at the next edge.
  *
- * For example, the rule for snapshot isolation is in state 1 right after an anti-dependency edge.
+ * For example, the rule for snapshot isolation uses the bit to forbid two anti-dependency edges in a row.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -67,11 +67,8 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * We need not check combinations of paths. Suppose that two paths, A -> B and C -> D, contradict real time together:
-   * B was answered before C began, and D was answered before A began. One path alone is then a contradiction, too:
-   * - If B was answered before D, then B was answered before A began. This contradicts A -> B.
-   * - If not, then D was answered before C began. This contradicts C -> D.
-   * The same argument works for three or more paths.
+   * Searching for one path is enough, even if several paths and real-time order form a cycle together. Among those
+   * paths, take the one whose last transaction was answered earliest. That path alone contradicts real time.
    *
    * This search may miss a path if the graph has a cycle. `findCycle` reports the cycle in that case.
    */
@@ -81,7 +78,7 @@ export class DependencyGraph {
     // that time is before T began, a path from T contradicts real time.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
-    // `finished` is in depth-first postorder. So we compute `earliest` for a transaction's successors first.
+    // `earliest` of a transaction depends on that of its successors. `finished` lists successors first (postorder).
     for (const state of finished) {
       this.#forEachNext(state, rule, (next) => {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
@@ -144,8 +141,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Start a depth-first search at each unvisited transaction. We step by 2 because transaction i has two search
-    // states, 2i and 2i + 1 (see `#forEachNext`). Searches start only at the even one.
+    // Start a depth-first search at each unvisited transaction. Transaction i has the start state 2i (see
+    // `#forEachNext`).
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -159,15 +159,16 @@ export class KafkaChecker implements WorkloadChecker {
       const key = String(name);
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
-      // We allow one more than the highest commit: after a commit of offset 5, some programs return 6, the next offset
-      // to read. Before any commit, we allow 0.
+      // After a commit of offset 5, a program may return 5, or 6 (the next offset to read). Before any commit, it may
+      // return 0.
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} claimed that ${committedOffsetText(key, String(offset))}`;
         const highest = `no client had marked it beyond offset ${highestCommit}`;
         const known = highestCommit < 0 ? 'no client had marked any of it as read' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
-      // An offset that is too low is no violation: the client just reads messages again. The verdict only mentions it.
+      // The client's committed offset may go backwards: the client then just reads some messages again. We count these
+      // cases for a note in the verdict.
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
       committed.set(operation.client, offset);
     }

@@ -99,7 +99,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // This call reports nothing if the trace is incomplete, because a missing write could explain the results.
+    // If the trace is incomplete, a missing write could explain the results. `addNeverReportedEvent` then reports no
+    // violation.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -144,8 +145,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Try to explain the violation as a stale read. Suppose that `culprit` saw 5. That is stale if the register held
-  // another value after 5 was written and before `culprit` began. `contrary` is an operation that shows this.
+  // Look for a stale read. Example: 5 is written, then 6 is written, and then `culprit` reads 5. Here `contrary` is the
+  // write of 6, or a read that returned 6.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -217,7 +218,7 @@ function describeResult(access: Access, key: string, label: NodeLabel): string {
     : `${who} read the value ${valueText(observedValue)} from key ${key}`;
 }
 
-/** Returns the value that the operation wrote or, failing that, read. Null if it did neither, or found no value. */
+/** Returns the value that the register holds right after the operation. Null if it is unknown or there is none. */
 const valueAfter = (access: Access): string | null => access.writtenValue ?? valueSeenBy(access);
 
 const valueSeenBy = ({ observedValue }: Access): string | null => (observedValue === noValue ? null : observedValue);
@@ -284,10 +285,10 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Shortens the history by dropping old operations that can no longer affect the linearizability check. We pick a moment
- * when no operation is running and the register's value is known, and drop what came before.
+ * Shortens the history by dropping old operations that can no longer affect the linearizability check. We cut the
+ * history at a moment when no operation is running and the register's value is known.
  *
- * `pendingFrom` is the index of the earliest call that may still be answered. We never pick a later moment.
+ * The cut never comes after `pendingFrom`, the index of the earliest call that may still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
@@ -298,8 +299,7 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Walk backwards to find the latest point at which we can cut the history. Each read that we pass saw the value of
-  // some write. `earliest` is the oldest of these writes.
+  // Try each cut point `at`, the latest first. `earliest` is the oldest write whose value is read after the cut.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -309,9 +309,10 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
-    // We can drop the history before operation `at` if:
-    // - no operation is running at this point (`isCalm`), and
-    // - we know the register's value here, because a write before this point (`earliest`) is read after it.
+    // A cut needs two things:
+    // - No operation is running at the cut (`isCalm`).
+    // - The register's value at the cut is known. It is known if a value is written before the cut and read after the
+    //   cut.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -338,16 +339,17 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
     ({ until, writtenValue, observedValue }) =>
       until === Number.POSITIVE_INFINITY && !wasSeen.has(writtenValue) && !isGone(observedValue),
   );
-  // A failed `cas` may be our only proof that an unanswered write has taken effect. For example:
+  // Do not drop a failed `cas` while we keep an unanswered write. The `cas` may prove that the write has already taken
+  // effect. For example:
   // 1. The register holds 1.
   // 2. A write of 2 gets no answer.
   // 3. A `cas` that expects 1 fails, so 2 has been written.
-  // If we dropped the `cas` but kept the write, the check would wrongly allow the write to take effect later.
+  // Without step 3, the check would wrongly accept a later read of 1.
   if (open.length > 0 && certain.some(({ failedCasExpected }) => failedCasExpected !== null)) return null;
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Rewinds the history to event number `place`: later calls are dropped, and later answers are removed. */
+/** Returns the history as it was at event number `place`. Operations that were running then have no answer. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
@@ -393,10 +395,10 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the operation `one` may have seen the value of the given write.
+ * Whether the first operation may have seen the value that the second operation wrote.
  *
- * A failed `cas` does not show which value it saw. If it expected 5, it may have seen any write of another value,
- * unless that value was certainly overwritten before the `cas` began.
+ * A failed `cas` may have seen any value but the expected one. We rule out only values that were certainly overwritten
+ * before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -41,7 +41,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** Guesses about the order of `ValueChain`s. [a, b] puts chain a before chain b, each named by its first value. */
+  /** Pairs of `ValueChain`s in a guessed order. ['1', '7'] puts the chain 1 -> 2 before the chain 7 -> 8. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -169,10 +169,11 @@ function orderChains(
 }
 
 /**
- * Takes all writes and reads of the values in a chain, such as 1 -> 2 -> 3. Returns their latest start and their
- * earliest end. These two times suffice to order chains: A precedes B if A's earliest end is before B's latest start.
+ * Returns the latest start time and the earliest end time among a chain's writes and reads. We need these times to
+ * order the chains: if any operation of chain A ends before any operation of chain B starts, A must come first.
  *
- * Returns null if the chain contradicts real time, for example if a read of 1 began after a read of 2 ended.
+ * Returns null if the chain contradicts real time. For example, the chain is 1 -> 2, but a read of 1 began after a read
+ * of 2 ended.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -193,11 +194,11 @@ function boundsOf(
 }
 
 /**
- * Checks whether this `order` of values explains every failed `cas` in `refused`. A `cas` that expected 5 is explained
- * if the register held another value at some moment during the `cas`.
+ * Checks that each failed `cas` (in `refused`) could have failed with this `order` of values. A `cas` that expected 5
+ * can fail only if the register held another value at some moment during the `cas`.
  *
- * Returns null if all are explained. Otherwise returns the `cas` to backtrack on: the caller guesses why it failed, and
- * tries a new order. `decided` holds each `cas` that already has a guess.
+ * Returns null if the check passes. Otherwise returns a `cas` for the backtracking search to branch on. `decided` holds
+ * each `cas` that the search has already branched on.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -216,9 +217,9 @@ function firstUnplacedAccess(
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
-    // This order cannot explain why the `cas` failed. Normally we return this `cas`, and the caller guesses a reason.
-    // But each `cas` gets only one guess at a time. If ours already has one, we return an earlier `cas` without a
-    // guess: moving the earlier one may make room for ours.
+    // In this order, the `cas` would have succeeded, so the search must backtrack. It can branch on each `cas` only
+    // once. If it has already branched on this `cas`, we return an earlier one, which may be the real cause of the
+    // conflict.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -272,10 +273,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have made the `cas` fail. These are the writes that we try:
-    // - `told`: each write of a value that some failed `cas` expected. Here the value matters, since a write of 5
-    //   cannot make a `cas` fail that expects 5.
-    // - `first`: the earliest of the remaining writes. Their values do not matter, so one is enough.
+    // An unanswered write may have made the `cas` fail. We need not try every write: if no failed `cas` expected their
+    // values, writes are interchangeable. So we try only the earliest of those (`first`), and all other writes
+    // (`told`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -96,8 +96,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation allows a cycle with two `overwrite` edges in a row (write skew). To skip those cycles, we never
-  // follow two `overwrite` edges in a row.
+  // Snapshot isolation permits write skew: a cycle with two anti-dependency edges (`overwrite`) in a row. The search
+  // must not find such cycles, so this rule forbids the second edge.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -382,10 +382,10 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // The reader precedes the writes that are certainly newer than the value it read:
+        // Add an edge from the reader to each transaction that certainly wrote a newer value:
         //
-        // - If it read the initial value, all writes are newer.
-        // - If it read the value of write W, the writes that began after W's answer are newer.
+        // - If the read returned the initial value, every write is newer.
+        // - If the read returned the value of write W, a write is newer if it began after W was answered.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -413,9 +413,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // If either writer got no answer, it may have aborted, so the edge gets the special kind `openWrite`. A client
-      // did read that writer's element. In `read-committed` and stronger models, the read proves the commit, so they
-      // use the edge. `read-uncommitted` allows reading aborted writes, so it ignores the edge.
+      // An edge to or from an unanswered transaction gets the kind `openWrite`. We know only that a client read the
+      // transaction's append. This proves a commit in every model except `read-uncommitted`, which therefore ignores
+      // these edges.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -544,8 +544,8 @@ export class TransactionChecker implements WorkloadChecker {
     const what =
       `transactions T1 and T2 read conflicting versions of the list at key ${key.name}. ` +
       `At position ${place + 1}, T1 found the value ${first?.element}, but T2 found the value ${elements[place]}`;
-    // `isCommitted`: the reads disagree on the order of committed appends. Even `read-uncommitted` forbids that. Any
-    // other difference involves an uncommitted append, which `read-uncommitted` allows clients to read.
+    // `read-uncommitted` is violated only if the two reads disagree on the order of committed appends. If they differ
+    // only in uncommitted appends, the weakest violated model is `read-committed`.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 

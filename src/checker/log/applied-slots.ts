@@ -39,7 +39,7 @@ export type ReportedSnapshot = {
 /** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
-/** Snapshots taken at the same slot must be equal. To check this, we keep one snapshot each for this many slots. */
+/** Number of recent snapshots that we keep, to compare them with other replicas' snapshots of the same slot. */
 const reportedStatesMax = 16;
 
 export class AppliedSlots {
@@ -55,8 +55,8 @@ export class AppliedSlots {
   ) {}
 
   /**
-   * Records that a replica started from the snapshot on its disk, and will apply `nextSlot` next, perhaps for a second
-   * time. All earlier slots count as applied, even if the replica was killed before it reported them.
+   * Records that a replica has started with a snapshot of the slots below `nextSlot`. These slots count as applied,
+   * even if the replica never reported them. The replica may apply later slots a second time.
    */
   recordBoot(node: NodeId, nextSlot: Slot, origin: EvidenceRecord): void {
     this.#byNode.set(node, { nextSlot, origin });
@@ -163,7 +163,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // A snapshot with no node was computed by the checker itself. Compare later snapshots with that one.
+    // If the checker computed this snapshot itself (`node` is null), it becomes the reference for later comparisons.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

@@ -115,10 +115,9 @@ export class ClientChecker {
   }
 
   /**
-   * Looks for executed commands that carry this client's session id, although the client never reported sending them.
+   * Checks for commands that were executed in this client's name, but that the client never reported sending.
    *
-   * `origin` is the client's latest trace record. We check only commands that were executed before it. For later
-   * commands, the client's report may still arrive.
+   * Skips commands that are newer than `origin`, the client's latest trace record. Their reports may still arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -274,8 +273,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // `results` holds the acceptable answers, with null for any that we cannot compute yet. A null may turn out to
-    // match the client's answer, so we check again later.
+    // A null in `results` is an expected answer that we cannot compute yet. It may turn out to be the answer that the
+    // client got, so we check again later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -515,8 +514,9 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
-    // No replayed state gives this answer, but our replay of the log may be behind. It has caught up (`isTold`) once it
-    // includes an operation that began after the read was answered. Until then we wait.
+    // No replayed state gives this answer, but the read may have seen a state that we have not replayed yet. So we wait
+    // until the replay includes an operation that began after the read ended. The read cannot have seen any later
+    // state.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

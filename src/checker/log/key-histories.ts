@@ -43,15 +43,12 @@ export class KeyHistories {
   #model: SequentialModel | null;
   readonly #keys = new Map<string, KeyHistory>();
   readonly #pendingCalls = new Map<string, { readonly id: number; readonly key: string; readonly operation: string }>();
-  /**
-   * For each client, the time of the latest answer that it received, and the ids of all operations answered at that
-   * time.
-   */
+  /** The latest answers that each client received, all with the timestamp `atMs`. Used to set `after` in a call. */
   readonly #lastAnswers = new Map<NodeId, { readonly atMs: number; readonly ids: number[] }>();
   #ids = 0;
   #nowMs = 0;
 
-  /** We report a violation only if `isLogTold()` is true, which means that we know the value of every applied slot. */
+  /** `isLogTold` returns false while the value of some applied slot is unknown. We then report no violation. */
   constructor(
     private readonly violations: Violations,
     private readonly clocks: Clocks,
@@ -227,15 +224,15 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. `after` lists the ids of operations that the client saw answered at the same timestamp, just
-   * before this call. They must take effect first, which the timestamps alone do not show.
+   * A client's call. A client may receive answers and then make a call, all with the same timestamp. `after` keeps that
+   * order: it lists the answered operations, which must take effect before this call.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
 /**
- * A state that the object could be in. `pendingResults` lists the unanswered operations that have already taken effect
- * in this state, with their results, sorted by id.
+ * One possible state of the object. An operation can take effect before its answer arrives. `pendingResults` lists
+ * those operations and their results, sorted by id.
  */
 type SearchState = { readonly state: string; readonly pendingResults: readonly PendingResult[] };
 type PendingResult = { readonly id: number; readonly result: string };

@@ -35,7 +35,10 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
-  /** Called when a slot's value is chosen. May be called again if a late configuration makes us recount the votes. */
+  /**
+   * Called when a slot's value is chosen. May be called again for the same slot: if we learn of a membership change
+   * late, we recount the votes.
+   */
   readonly chosen?: (history: SlotHistory) => void;
 };
 

@@ -45,16 +45,16 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the supervisor's latest record. A node that has exited sends no more records, so `hasReportedSince` uses
-   * the supervisor's timestamp for it.
+   * Remembers the supervisor's latest record. `hasReportedSince` uses its timestamp for nodes that have exited, since
+   * they send no more records themselves.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether we have all of the node's trace records up to the time of `before`. We assume so once the node has sent a
-   * record that is more than `eventReportDelayMaxMs` newer than `before`.
+   * Whether the node has reported everything that it did up to the given record's time. We assume so once the node has
+   * sent a record that is newer by more than `eventReportDelayMaxMs`.
    *
    * Returns false if the two records use clocks that we cannot compare.
    */
@@ -107,8 +107,8 @@ export class PromiseCrossCheck {
   /**
    * Checks that the acceptors really made the promises that leaders counted.
    *
-   * An acceptor's report of a promise may be late. So we report a violation only when we have all of the acceptor's
-   * records up to the time of the count, or when the trace has ended (`isOver`).
+   * An acceptor may report its promise late. So before we report a violation, we wait until the acceptor's trace has
+   * caught up with the leader's claim, or the whole trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -121,9 +121,10 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor made this promise, or may have made it without reporting it:
-   * - An acceptor that is down may have died before it could report, so we return true.
-   * - If a killed acceptor has restarted, we check that its disk holds this ballot or a higher one.
+   * Whether the acceptor may have made this promise. True in three cases:
+   * - The acceptor reported the promise.
+   * - The acceptor is down, so its report may be lost.
+   * - The acceptor was killed, and has restarted with this ballot or a higher one on its disk.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -197,10 +198,8 @@ export class PendingQuorums {
   }
 
   /**
-   * Called when `node` has applied a value. Schedules a check that a quorum accepted the value.
-   *
-   * The check normally waits for late reports of votes. If `isCausal` is true, no vote can be late, so we check at
-   * once.
+   * Schedules a check that a quorum accepted the value which `node` has applied. The check normally waits, since votes
+   * may be reported late. Set `isCausal` to check at once, if all votes that led to this step are already processed.
    */
   addPendingQuorum(
     history: SlotHistory,

@@ -47,7 +47,7 @@ export function diskContentOf(written: readonly PersistRecord[]): DiskContent {
   return held;
 }
 
-/** If `record` holds a promise or configuration, adds it to `binding`: the state that must survive a restart. */
+/** Adds the promise or the configurations in `record`, if any, to the state that must survive a restart. */
 export function updateDurableState(binding: DurableState, record: PersistRecord): void {
   if (record.type === 'log-promised') binding.promised = higherBallot(binding.promised, record.ballot);
   if (record.type === 'log-members') binding.configurations = record.configurations;
@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // Skip this check for hand-started nodes. When a dashboard attaches, they send a boot record that looks like a real
-  // restart. But they build it from memory, so it may omit records that are on disk.
+  // A hand-started node sends a fake boot record when a dashboard attaches. That record is built from memory and may
+  // omit data that is on disk, so we skip the check.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,9 +137,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The acceptor's latest `log-promised` record must still be on disk. `recordBoot` notices most losses, but it also
-  // accepts a vote at the same or a higher ballot in place of the promise (`isImplied`). Here we report the losses that
-  // such a vote hides.
+  // The acceptor's latest `log-promised` record must still be on disk. If the disk has no ballot that high at all,
+  // `recordBoot` has already reported the loss. Here we report the remaining case: the record is gone, but the disk has
+  // a vote with that ballot or a higher one (`isImplied`).
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its promise for ballot ${violations.ballotText(before)} is gone from its disk`;
@@ -212,10 +212,8 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && !hasDigest(kept.value, vote.digest, history);
-    // The acceptor voted in this slot. Its disk must hold one of these:
-    // - the same vote, or a vote at a higher ballot;
-    // - the decided value, or a snapshot that covers the slot.
-    // A vote for a different value at the same ballot (`isOther`) is always a violation.
+    // The acceptor's vote must still be on disk, unless a higher-ballot vote, the decision or a snapshot has replaced
+    // it. A different value at the same ballot (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

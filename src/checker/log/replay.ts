@@ -151,10 +151,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether this request successfully ended a session that had already ended. Replicas answer it without adding it to
-   * the log, so we must not look for it there.
-   *
-   * Version 0.1.0 let a user end a session twice, so its recordings can contain these requests.
+   * Whether this is a successful request to end a session a second time. Replicas answer such a request directly, so it
+   * is not in the log. These requests occur in recordings of version 0.1.0.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -181,8 +179,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read `operation` returns `result` in any state of the app since just before slot `from`. Returns null
-   * if we no longer have states that old.
+   * Whether this read could have returned `result`. We try the app's state just before slot `from`, and every later
+   * state. Returns null if we no longer have states that old.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;
@@ -205,8 +203,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // We normally wait until a replica reports applying the slot, but a killed replica may never report it. So we use
-    // the chosen value instead, once the trace has ended or a later slot has been applied.
+    // We normally execute a slot only after a replica has reported applying it. But a killed replica's report may never
+    // come. So we stop waiting once a later slot is applied or the trace has ended, and execute the chosen value.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

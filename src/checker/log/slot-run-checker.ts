@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Sets the verdict for a dashboard that attached mid-run and missed earlier events. True allows "no violation seen";
-   * false gives "unknown".
+   * Applies if the dashboard attached mid-run and missed earlier events. If true, a clean run is shown as "no violation
+   * seen". If false, it is shown as "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the killed incarnations from which we have not processed any record yet. We call `observeKill` for
-   * each of them after its first record.
+   * We may learn that a process was killed before we have handled any of its records. This map holds those
+   * incarnations, by node. For each one, we call `observeKill` after its first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */

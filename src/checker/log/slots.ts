@@ -27,11 +27,10 @@ export type Candidate = {
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
   /**
-   * The number of `voters` at the time of `lastVote`. A violation message names only these voters, and leaves out those
-   * that voted after the quorum was complete.
+   * The number of `voters`, not counting those that voted after the quorum was complete. Used in violation messages.
    */
   votesAtLastVote: number;
-  /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */
+  /** Whether the safe-at check of this proposal is done. Also true if the trace shows too little for the check. */
   isProposalJudged: boolean;
   /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
   isConflictReported?: true;
@@ -59,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * An applied slot is kept for this many more slots if its quorum of votes is still missing from the trace. That gives
- * late reports a few seconds to arrive, even at top throughput.
+ * Extends `liveSlotsMax` by this much for an applied slot whose votes are still missing from the trace. Late votes then
+ * have a few seconds to arrive, even at top throughput.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -187,8 +186,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * We know the configuration of every slot below this one. It is the first unapplied slot plus `window`, because a
-   * membership change takes effect `window` slots after its own slot.
+   * We know the configuration of every slot below this one. A membership change in slot s takes effect in slot s +
+   * `window`. So we know the configurations for `window` slots beyond the applied ones.
    */
   #configurationsKnownBelow = 0;
 

@@ -279,8 +279,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether `value` is the slot's chosen value in an atomic broadcast. A promise may list that value even if the acceptor
- * never voted for it.
+ * Whether this is an atomic broadcast and `value` is already chosen in the slot. If so, an acceptor may list the value
+ * in a promise without having voted for it.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -368,11 +368,10 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that `receiver` may apply slots below `below` before we have seen their votes. The checker then waits for the
- * votes instead of reporting a violation at once.
+ * Call this if `receiver` learned the decisions of the slots before `below` through a step whose record is lost.
  *
- * Normally the votes come first, since we sort the trace into causal order. But if `receiver` learned the decision
- * through a step whose record is lost, the sort cannot link the decision to its votes.
+ * Without that record, we cannot sort the votes ahead of the decisions. So when `receiver` applies these slots, the
+ * checker waits for missing votes instead of reporting a violation at once.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -31,10 +31,7 @@ export type AcceptorHistory = {
     readonly promised: Ballot | null;
     readonly origin: EvidenceRecord;
   } | null;
-  /**
-   * The latest step in which the acceptor wrongly lowered the promise on its disk. If this step also sends the lower
-   * promise, we do not report a second violation.
-   */
+  /** The latest step that lowered the promise on disk. Avoids a second report when the step sends that promise. */
   lastViolatingStep: EvidenceRecord | null;
 };
 
@@ -63,7 +60,7 @@ export type BallotHistory = {
 export type DecreeHistory = {
   readonly decree: Decree;
   readonly submittedValues: Set<string>;
-  /** Values for which the trace shows no submission by a client, possibly because that part of the trace is lost. */
+  /** Values whose submission may be in a lost part of the trace. They do not count as violations of validity. */
   readonly untraceableValues: Set<string>;
   readonly ballots: Map<number, BallotHistory>;
   /** The first proposal that a quorum accepted. */
@@ -178,7 +175,7 @@ export function judgePromiseWritten(
     acceptor.promised = { value: ballot, origin };
     return;
   }
-  acceptor.lastViolatingStep = origin; // `acceptor.promised` keeps the higher ballot.
+  acceptor.lastViolatingStep = origin; // We do not lower `acceptor.promised`.
   const text = loweredPromiseText(violations, origin, ballot, promised.value);
   const second = newPromiseEvidence(violations, ballot, origin);
   violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), second);

@@ -323,9 +323,8 @@ function compareReports(a: Proposal | null, b: Proposal | null): number {
 }
 
 /**
- * Whether phase 2 may propose `value`. We look for a quorum among `promises` in which either:
- * - no acceptor has accepted a proposal, or
- * - the highest-ballot accepted proposal has `value`.
+ * Whether a proposer may propose `value`. The proposer may pick any quorum of its `promises`. If those promises list
+ * accepted proposals, the one with the highest ballot must have `value`.
  */
 function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
   let cut: Proposal | null = null;

@@ -250,8 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor sent this promise or vote and then restarted. `recoveredState` is null, so its disk held nothing
-      // for this decree. We record that, and the check below reports that the acceptor forgot `ballot`.
+      // The acceptor has restarted since it sent this message, and its disk held nothing for this decree. Record an
+      // empty disk, so that the check below reports the forgotten `ballot`.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

@@ -67,8 +67,8 @@ type IncarnationRecords = {
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set if this incarnation may depend on a step whose trace record is lost. `node` took the lost step. This
-   * incarnation's records are affected from number `sequence` on.
+   * Set if a step is missing from the trace and may have influenced this incarnation. `node` took the missing step.
+   * `sequence` is the first record of this incarnation that may be affected.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -241,10 +241,10 @@ export class CausalOrder {
   }
 
   /**
-   * Checks whether the disk of a restarted node (`recovered`) may depend on a step whose trace record is lost. Returns
-   * the node that took the lost step, or null. That node can be:
-   * - the restarted node, if it wrote to its disk and died before reporting the write;
-   * - the node of an earlier lost step, whose effects reached the restarted node in a message.
+   * A step that is missing from the trace may have influenced the disk (`recovered`) of a restarted node. Returns the
+   * node that took that step, or null. There are two cases:
+   * - The restarted node itself wrote to its disk, and died before reporting the write.
+   * - A missing step had already influenced one of the node's earlier incarnations (see `lostCause`).
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -287,8 +287,9 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the incarnation that the next record of `stream` must wait for, or null. This is either an earlier
-   * incarnation of the same node, or the sender of the message that caused the record (`cause`).
+   * Returns the process that the next record of `stream` must wait for, or null. A record waits for:
+   * - earlier processes of the same node;
+   * - the process that sent the message `cause`.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -316,7 +317,7 @@ export class CausalOrder {
       const before = this.#stream(stream.node, incarnation);
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
-      // `before` delivers its first record only after all older incarnations are done. So we need not look further.
+      // If we have delivered a record of this incarnation, all older incarnations are already done.
       if (before.nextDeliverySequence > 0) return;
     }
   }

@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * The timestamp of each step, by incarnation and sequence number. We use it to detect that the wall clock was set
-   * back, so it stays empty for other clocks.
+   * The timestamp of each step, by incarnation and sequence number. Filled only if the run uses the wall clock, to
+   * detect that the clock was set back.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -35,8 +35,8 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // The record names no clock. A run without a `url` is a simulation or a bug search (`hunt`), and all its
-      // timestamps come from one clock. A run with a `url` used the wall clock.
+      // No clock is named, so we infer it. Simulations and bug searches (`hunt`) have no `url`, and use one virtual
+      // clock. Real clusters used the wall clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;

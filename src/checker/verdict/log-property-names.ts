@@ -164,7 +164,7 @@ export const logPropertyNames = allPropertyNames.filter((name) => propertyOf(nam
  */
 export const broadcastPropertyNames = allPropertyNames.filter((name) => propertyOf(name).broadcastSentence !== null);
 
-/** Creates a sentence for each property. */
+/** Maps the name of each property to the sentence that `wordsOf` picks for the property. */
 const createPropertySentences = (wordsOf: (property: PropertyDescription) => string) =>
   Object.fromEntries(allPropertyNames.map((name) => [name, wordsOf(propertyOf(name))])) as {
     readonly [name in LogPropertyName]: string;

@@ -28,7 +28,7 @@ export type PropertyName =
 
 /** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
 export type EvidenceSubject = {
-  /** The slot or decree. A violation has several pieces of evidence, and it is enough to set this on one of them. */
+  /** The slot or decree of the violation. Only one of the violation's `Evidence` items needs to set it. */
   readonly slot?: number | undefined;
   /** The nodes involved, such as the members of a quorum. May omit the node that is already in `Evidence.node`. */
   readonly nodes?: readonly NodeId[];
@@ -140,7 +140,7 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
   return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };
 }
 
-/** The lines of the help that explain the names which the screens show after "VIOLATED". */
+/** Help text: one line for each property name that can appear after "VIOLATED" on the screen. */
 export const propertyHelp = [
   ...Object.entries({ ...logPropertySentences, ...decreePropertySentences }).map(([keys, sentence]) => ({
     keys,
