@@ -128,7 +128,8 @@ async function tryStartRelay(
   ];
   const child = execa(command, words, { stderr: 'inherit', detached: true, buffer: false, reject: false });
   const { stdin, stdout } = child;
-  stdin.on('error', () => {}); // A failed write means that the relay has exited, which is handled below.
+  // Ignore write errors. They mean that the relay has exited, and we report the exit below.
+  stdin.on('error', () => {});
   const exited = child.then(() => {});
   let isClosing = false;
   const isReady = new Promise<boolean | null>((resolve) => {

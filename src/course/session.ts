@@ -61,7 +61,10 @@ type HostedDatagram = {
   readonly from: CourseNode;
   readonly to: CourseNode;
   readonly text: string;
-  /** Index of the receiving role in `groupNames`, or `directDatagramRoleIndex` for a unicast datagram. */
+  /**
+   * The role that the datagram was multicast to, as an index into `groupNames`. A unicast datagram has the special
+   * index `directDatagramRoleIndex`.
+   */
   readonly roleIndex: number;
   readonly bytes: Buffer;
 };
@@ -230,8 +233,10 @@ class CourseSession {
   }
 
   /**
-   * Returns a program's working folder. Normally all programs share one folder. But some submissions read their config
-   * file from a fixed relative path. Each program needs a different config file, and then gets its own folder.
+   * Returns a program's working folder. Normally all programs share one folder.
+   *
+   * If the submission reads its config file from a fixed relative path, each program gets its own folder. That lets us
+   * give each program a different config file.
    */
   #folderOf(name: string): string {
     const shared = join(this.#run.folder.path, 'programs');
@@ -276,13 +281,14 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // Needed only when the tested program is paxos-tui's own Paxos. Without PAXOS_RUN, each node would derive the
-      // cluster id from its multicast addresses. We give each node different addresses, so the ids would not match.
+      // If the program under test is paxos-tui itself, PAXOS_RUN gives all its nodes the same cluster id. By default, a
+      // node derives the id from its multicast addresses, and here those differ from node to node.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
     if (role === 'clients') {
-      this.#recordUp(node); // Do not wait for a client to listen on a port: it might never do so.
+      // A client counts as ready at once, because it might never listen on a port.
+      this.#recordUp(node);
       await this.#writeValues(node, program, values);
       return null;
     }
@@ -483,8 +489,8 @@ class CourseSession {
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // Also stop if 100 values were submitted, say, and every learner has printed 100 lines. Some lines may be wrong,
-    // but the missing values are unlikely to come.
+    // Stop waiting once every learner has printed as many lines as there are submitted values. Even if some lines are
+    // wrong, more output is unlikely.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =

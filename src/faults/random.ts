@@ -30,8 +30,8 @@ export class Sfc32 implements Random {
   }
 
   reseed(seed: number): void {
-    // A faster way to compute `hashNumbers(seed, 1)`, `hashNumbers(seed, 2)` and `hashNumbers(seed, 3)`. Speed matters,
-    // since this code runs for every message.
+    // The three state words are `hashNumbers(seed, n)` for n = 1, 2, 3. We inline the hash for speed, since we reseed
+    // for every message.
     const first = murmurMix(0, seed);
     this.#a = murmurFinalize(murmurMix(first, 1), 2) | 0;
     this.#b = murmurFinalize(murmurMix(first, 2), 2) | 0;

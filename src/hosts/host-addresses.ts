@@ -59,11 +59,11 @@ const ethernetMtu = 1_500;
 const udpHeaderBytes = 28;
 
 /**
- * Returns a function that maps a destination address to the largest datagram size that avoids IP fragmentation. Some
- * networks drop fragments.
+ * Returns a function that gives the largest datagram size that reaches an address without IP fragmentation. We avoid
+ * fragments because some networks drop them.
  *
- * `outgoingAddresses` are the IP addresses of our outgoing network interfaces. For every remote host we use the
- * smallest MTU of these interfaces, capped at `ethernetMtu`.
+ * All remote hosts get the same limit. It is based on the smallest MTU of our outgoing network interfaces, or on
+ * Ethernet's MTU if that is smaller.
  */
 export function createPathMtuLookup(outgoingAddresses: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...outgoingAddresses.map(interfaceMtu)) - udpHeaderBytes;
@@ -102,7 +102,8 @@ function localAddressTowards(address: string): Promise<string> {
       socket.close();
       resolve(own);
     };
-    socket.once('error', () => settle(anyAddress)); // There is currently no route to `address`.
+    // An error means that there is currently no route to `address`.
+    socket.once('error', () => settle(anyAddress));
     socket.connect(9, address, () => settle(socket.address().address));
   });
 }

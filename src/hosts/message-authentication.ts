@@ -15,9 +15,10 @@
  *         1  number of parts
  *      rest  content
  *
- * Forgery: using a key twice with the same nonce would let an attacker forge tags. So each process has its own key,
- * HMAC(cluster key, incarnation id). The nonce is the datagram number, which never repeats, even for a resent message.
- * If the numbers run out, after years, sending throws. The chance of guessing a tag is below 2^-90 for 64 KB of data.
+ * Forgery: Poly1305 is secure only if no pair of key and nonce is used twice. So each process has its own key,
+ * HMAC(cluster key, incarnation id). The nonce is the datagram number, and even a resent message gets a new number.
+ * Sending throws if the numbers run out, which takes years. The chance of guessing a tag is below 2^-90 for 64 KB of
+ * data.
  *
  * Replay: a receiver accepts a datagram only if it carries the receiver's current incarnation id. The receiver also
  * accepts each datagram number only once per sender incarnation.
@@ -77,8 +78,8 @@ type SenderState = {
 
 type VerifiedDatagram = {
   /**
-   * The random id that the sending process picked at startup. You can compare these ids with `===`: we return the same
-   * Buffer for a sender as long as that sender is in our cache of recent senders.
+   * The random id that the sending process picked at startup. All datagrams from one process share the same Buffer, so
+   * `===` works. A sender gets a new Buffer only after it was evicted from our cache.
    */
   readonly incarnationId: Buffer;
   /**
@@ -118,7 +119,7 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
   const keyOf = (whose: Uint8Array): Uint8Array =>
     createHmac('sha256', clusterKey).update(`datagrams ${protocolVersion} of paxos-tui`).update(whose).digest();
   const ownKey = keyOf(incarnationId);
-  /** The senders, by the first bytes of their incarnation ids. */
+  /** A cache of recent senders. The key is the first 6 bytes of a sender's incarnation id, read as a number. */
   const others = new Map<number, SenderState>();
   const remember = (name: number, whose: Buffer, key: Uint8Array): SenderState => {
     if (others.size >= rememberedSendersMax) {

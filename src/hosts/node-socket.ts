@@ -81,11 +81,11 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
         `so use --id ${fitting} instead of --id ${own}`;
 }
 
-// Duplicate-id check. If two hosts ran the same replica, each message would reach only one of them.
+// The code below detects a replica that was started on two hosts. Each message would reach only one of the two.
 //
-// Example: the config file puts replica 1 on host A, but the user starts replica 1 on host B. B asks A: "are you
-// running replica 1?" If A answers, B is a duplicate. On a single host no check is needed, because the second process
-// fails to bind the port.
+// Example: the config file puts replica 1 on host A, but the user starts replica 1 on host B. So B asks A whether
+// replica 1 is already running there. On a single host we need no check, because the second process cannot bind the
+// port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

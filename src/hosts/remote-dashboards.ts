@@ -172,7 +172,7 @@ export class RemoteDashboards {
     if (known !== null && known.url !== discoveryRecord.url) return;
     this.#discoveryRecord = discoveryRecord;
     this.#heardAtMs = performance.now();
-    // Never forward a notice twice. `address` is set only if a replica has already forwarded the notice.
+    // Forward only notices that come straight from a dashboard. A forwarded notice has its `address` set.
     if (notice.address !== undefined) return;
     const { socket, senderIndex } = forwarding;
     const further = encodeNotice({ ...notice, address });

@@ -60,7 +60,10 @@ export type SealedSocket = UdpSocket & {
    * complete, we drop notices instead of queuing them. So callers must repeat their notices.
    */
   notify(bytes: Uint8Array, place: number): void;
-  /** Returns the recent senders that are not replicas, as indexes that `send` and `notify` accept. */
+  /**
+   * Returns the peers that have recently sent us datagrams, except replicas. Each peer is given as a number, which you
+   * can pass to `send` or `notify`.
+   */
   unknownSenders(): readonly number[];
 };
 
@@ -103,8 +106,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // `turn`: round-robin counter that picks which entry of a full `peers` list a new sender replaces.
-  // `received`: number of datagrams received so far.
+  // Once `peers` is full, new senders overwrite old ones in round-robin order, and `turn` counts these overwrites.
+  // `received` counts the datagrams received so far.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(

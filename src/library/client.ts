@@ -264,13 +264,14 @@ class AnswerFinder {
   }
 
   /**
-   * Called when a client node starts an operation. Moves the matching request from `#waiting` to `#started`. We match
-   * by text, and allow for the node's rewording: "hello" may become "say hello", and "add r3" may become "add 3".
+   * Called when a client node starts an operation. Finds the request with the same text, and moves it from `#waiting`
+   * to `#started`. The node may have rewritten the text: "hello" as "say hello", or "add r3" as "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);
     const request = this.#waiting.find((each) => each.client === client && wasTypedAs(each.operation));
-    if (request === undefined) return; // No request matches: the client node generated this operation itself.
+    // If no request matches, the client node generated this operation itself.
+    if (request === undefined) return;
     this.#waiting = this.#waiting.filter((each) => each !== request);
     const { requestId } = request;
     if (requestId !== null) this.#started.set(`${client} ${session} ${sequence}`, { ...request, requestId });

@@ -157,7 +157,7 @@ async function attachToOnly(
   };
 }
 
-// Connections to nodes that were started by hand. This program becomes a client of these nodes.
+// The code below connects to a cluster whose nodes the user started by hand. We run our own client node for that.
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,

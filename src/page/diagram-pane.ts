@@ -186,7 +186,8 @@ export class DiagramPane {
       ...inSight.map(({ row, index }) => this.#row(row, index, story)),
     );
     layer.style.top = `${first * rowHeight}px`;
-    this.#canvas.style.height = `${(rowCount + 1) * rowHeight}px`; // +1: room for arrows that end below the last row.
+    // One extra row makes room for arrows that end below the last row.
+    this.#canvas.style.height = `${(rowCount + 1) * rowHeight}px`;
     this.#canvas.replaceChildren(layer);
     this.#pane.setAttribute('aria-activedescendant', `row-${this.#selected}`);
   }

@@ -66,7 +66,8 @@ export class RunPage {
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));
     elementById('why').addEventListener('toggle', () => this.#describeMoment());
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
-    const { hash } = location; // Save the URL's hash before `#show` overwrites it.
+    // Save the URL's hash before `#show` overwrites it.
+    const { hash } = location;
     this.#show(this.#recorded, this.#firstInterestingRow());
     // Replaying the run for the what-if feature can be slow, so it is deferred until the recording is on screen.
     setTimeout(async () => {

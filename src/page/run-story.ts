@@ -24,7 +24,8 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * Selecting row i shows the nodes' state after event `rowEvents[i]`. That is the highest event number in rows 0 to i.
+   * For each row, the highest event number in that row or any row above it. Selecting a row shows the nodes' state
+   * after this event.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];

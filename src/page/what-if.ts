@@ -41,8 +41,8 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // The recorded speed may be wrong: `sim` in version 0.1.0 recorded `preset.pace` but ran at `preset.headlessPace`. So
-  // we try both speeds, and keep the one that reproduces more of the recording.
+  // Version 0.1.0 of `sim` could run at one speed (`headlessPace`) and record another (`pace`). So we replay at both
+  // speeds, and keep the one that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
@@ -53,7 +53,7 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // A replay never produces the recording's final `end` record. A change made at that record moves one record
+      // A replay lacks the recording's final `end` record. If the user made a change there, apply it one record
       // earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);

@@ -20,10 +20,7 @@ type ClientLoadOptions = {
   readonly onRequest: () => void;
 };
 
-/**
- * At the end of a run, we keep reading from all nodes until they agree. We give up once every node has repeated its own
- * answer for this long.
- */
+/** At the end of a run, we read from all nodes until they agree. We give up if no answer has changed for this long. */
 const stableReadsDurationMs = 10_000;
 /** Once the faults have ended, the clients wait this long for the nodes to answer again. */
 const recoveryTimeoutMs = 30_000;
@@ -156,8 +153,8 @@ export class ClientLoad {
   }
 
   /**
-   * Repeats the final read until all nodes give the same answer in two consecutive rounds. Gives up if the answers
-   * settle without agreeing, or keep changing for too long.
+   * Repeats the final read until all nodes give the same answer twice in a row. Gives up if the nodes disagree and no
+   * answer changes any more, or if the total time is up.
    */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;
@@ -191,8 +188,8 @@ export class ClientLoad {
 }
 
 /**
- * Whether the node executed the request instead of refusing it. Error 20 ("key does not exist") is a valid result of a
- * read. It may reveal lost data, so it is no reason to retry.
+ * Whether the node executed the request. A read that returns error 20 ("key does not exist") counts as executed: the
+ * node is working, even if it has lost the key.
  */
 const isServed = (request: MessageBody, answer: MessageBody): boolean =>
   answer.type !== 'error' || (request.type === 'read' && answer.code === 20);

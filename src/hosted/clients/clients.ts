@@ -77,9 +77,10 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * The id of the last request that timed out. It is 0 if the program had other traffic while that request was pending.
+   * Helps to detect a common bug: a program prints its answer to request 7 only when request 8 arrives.
    *
-   * We use the id to detect a common bug: a program prints its answer to request 7 only when request 8 arrives.
+   * Holds the id of the last request that timed out, or 0 if the program sent or received other messages during the
+   * wait.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -194,8 +195,8 @@ export class HostedClient {
   #handleTimeout({ onTimeout, messageCountOf }: TimeoutOptions): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Has the program received only our request, and sent nothing since? Then it may have a common bug: printing each
-    // answer only when the next input arrives.
+    // Some buggy programs print an answer only when their next input arrives. We suspect this bug only if the program
+    // has sent and received nothing since it got our request.
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);

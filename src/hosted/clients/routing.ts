@@ -1,7 +1,6 @@
 /**
  * Turns the output of a hosted program into messages, and delivers messages to programs and services. Each function
- * reports its step to the trace. The caller decides when a message is delivered: `host` by its network, `hunt` by its
- * schedule.
+ * records its step in the trace. The caller decides when to deliver a message.
  */
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';

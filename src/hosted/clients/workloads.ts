@@ -74,10 +74,7 @@ export function createWorkload(
   }
 }
 
-/**
- * Number of keys in use at once, and number of operations per key. Both are kept low, so that the checker can find a
- * linearization.
- */
+/** We use few keys at once, and few operations per key, so that checking linearizability stays feasible. */
 const activeKeyCount = 3;
 const operationsPerKey = 60;
 /** At the end of the run, this many of the newest keys are read again. */
@@ -171,10 +168,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/**
- * After `writesPerKeyMax` writes, a key is retired and a new key takes its place. The final read covers the newest
- * `keyCount + replacedKeysMax` keys, so it also checks some retired keys.
- */
+/** The workload regularly retires a key and starts a new one. The final read also covers this many older keys. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

@@ -17,8 +17,8 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Schedule n may reuse a prefix only from schedules up to n - 16. Newer schedules may still be running in parallel.
- * Using their results would make the search depend on timing, and not only on the seed.
+ * Schedules are numbered, and run in parallel. Schedule 100 may copy commands only from schedules up to 84 (100 - 16),
+ * because newer ones may still be running. This keeps the search independent of timing.
  */
 export const scheduleDistance = 16;
 
@@ -31,8 +31,8 @@ const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'c
 export class Explorer {
   readonly #options: ExplorerOptions;
   /**
-   * The fuzzer's coverage so far. Each entry ("behaviour") describes two consecutive events at one node and the node's
-   * reactions. Example: "got prepare, sent promise; got accept, sent accepted". Numbers and string values are left out.
+   * The coverage so far. Each entry describes how one node reacted to two events in a row, such as "got prepare, sent
+   * promise; got accept, sent accepted". Entries leave out numbers and string values.
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -46,8 +46,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan for schedule number `schedule`. First call `learn` for every schedule up to number `schedule -
-   * scheduleDistance`, because the plan may reuse their commands.
+   * Returns the plan for the schedule with the given number. The plan may copy commands from schedules that are at
+   * least `scheduleDistance` older, so call `learn` for all of those first.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;

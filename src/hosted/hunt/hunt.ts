@@ -48,8 +48,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Before the search, we measure how long the programs' timers take. If the slowest took 100 ms, the search waits up to
- * 4 * 100 ms for a timer, but never longer than `patienceMs`.
+ * Safety factor for waiting on the programs' timers. If the slowest timer took 100 ms in our trial runs, the search
+ * waits up to 400 ms for a timer. `patienceMs` is the upper limit.
  */
 const patiencePauses = 4;
 /**
@@ -181,10 +181,10 @@ export class Hunt {
   }
 
   /**
-   * Plays the commands, skipping impossible ones, such as delivering a message that was never sent. Stops at the first
-   * failed check.
+   * Plays the commands, and stops at the first failed check. Skips impossible commands, such as delivering a message
+   * that was never sent.
    *
-   * If fewer than `stepsMax` commands were played, fills up to that number by delivering messages, oldest first.
+   * Afterwards, delivers the messages in flight, oldest first, until the schedule is `stepsMax` commands long.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
@@ -254,8 +254,8 @@ export class Hunt {
   }
 
   /**
-   * If a schedule failed on reused processes, replays it on new processes to confirm the failure. If the replay passes,
-   * we conclude that the reused processes had kept state from an earlier schedule, and we stop reusing processes.
+   * Confirms a failure by replaying its schedule on new processes. A reused process may fail only because it has kept
+   * state from an earlier schedule. So if the replay passes, we stop reusing processes.
    */
   async #confirm(result: PlayedSchedule): Promise<PlayedSchedule> {
     if (result.failure === null || result.isFresh) return result;

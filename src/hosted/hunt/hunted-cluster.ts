@@ -175,12 +175,12 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs one command of a schedule. Returns the command as performed, and the programs' reactions. Returns null if
-   * the command is impossible.
+   * Performs one command of a schedule, and returns it with the programs' reactions. Returns null if the command is
+   * impossible.
    *
-   * In a replay, a message's content may change: a command names "prepare ballot 3", but the program sent "prepare
-   * ballot 4". This happens if the programs use random numbers, or if we removed earlier commands. We then use the
-   * oldest message with the same sender, receiver and type.
+   * The returned command may differ from the given one. Say we must deliver "prepare ballot 3", but this time the
+   * program sent "prepare ballot 4". We then deliver the oldest prepare on the same link. This happens if the programs
+   * use random numbers, or if we removed earlier commands.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;
@@ -208,10 +208,7 @@ export class HuntedCluster {
     return this.nodes.some((node) => node.name === name && node.program !== null) || this.#services.has(name);
   }
 
-  /**
-   * Performs a command of the schedule. If the named message does not exist, `deliver` and `lose` take another message
-   * of the same type. Returns the command as it was actually performed, or null if it is impossible.
-   */
+  /** Does the work of `perform`. Returns the command as it was actually performed, or null if it is impossible. */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {
       case 'ask':
@@ -356,8 +353,8 @@ export class HuntedCluster {
   async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
     const node = this.nodes.find(({ name }) => name === to);
-    // When a node forwards a client's request, `src` may still name the client. We set `src` to the node, because saved
-    // schedules replay correctly only if the service sees the node as the sender.
+    // A request that a node forwards may still have the client's name in `src`. We give the service the node's name
+    // instead. Saved schedules were recorded that way, and might otherwise replay differently.
     if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
     else if (node?.program != null) {
       deliverToProgram(this.#reporter, envelope, node.program);

@@ -17,16 +17,16 @@ export type SchedulePlan = {
   /** The commands to play first, taken from an earlier schedule. */
   readonly beginning: readonly HuntCommand[];
   /**
-   * The seed from which client requests are generated. A schedule that replays the beginning of an earlier one inherits
-   * this seed, so that the replayed requests are the same.
+   * The seed for generating client requests. If `beginning` comes from an earlier schedule, this is that schedule's
+   * seed, so that we generate the same requests again.
    */
   readonly requestSeed: number;
   readonly requestsMax: number;
 };
 
 /**
- * A client request or node restart to perform at time `due`. `command()` returns null if all clients are busy and so
- * cannot send the request.
+ * A client request or a node restart, planned for time `due`. For a request, `command()` returns null if no client is
+ * free.
  */
 type PlannedCommand = { readonly due: number; readonly command: () => HuntCommand | null };
 
@@ -74,8 +74,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Makes some links fast and others slow. Each link gets a random exponent n (its "spread"), and delays every message
-   * by 2^(n-1) to 2^n. Time is counted in commands: with n = 3, a message is due 4 to 8 commands later.
+   * Makes some links fast and others slow. Each link gets a random number n. A message on the link is due 2^(n-1) to
+   * 2^n commands after it was sent: 4 to 8 commands if n is 3.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -106,8 +106,8 @@ export async function playRandomSchedule(
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
-   * In three of four schedules, we never kill a node that has an unanswered client request. Such kills are kept rare so
-   * that enough clients get an answer.
+   * Only one schedule in four may kill a node while a client waits for that node's answer. Otherwise too few clients
+   * would get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
   /**

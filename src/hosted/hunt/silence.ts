@@ -1,14 +1,14 @@
 /**
- * Detects when a program has finished processing the message that we sent. We then call the program "silent".
+ * Detects when a program has finished handling the message that we sent. We then call the program "silent".
  *
- * On Linux we watch the threads of the program and of its child processes. Our write to standard input wakes one of the
- * threads before the write returns. So when all threads are asleep again, the message has been handled. This needs no
- * fixed wait, but misses an answer that is sent later by a timer.
+ * On Linux, we wait until all threads of the program and of its child processes are asleep. We cannot check too early:
+ * when our write to standard input returns, the kernel has already woken the reading thread. This method needs no fixed
+ * wait, but misses an answer that a timer sends later.
  *
- * A program that busy-polls for input hardly ever sleeps, so we give it a fixed time for each message.
- *
- * On other systems we cannot see threads. If the slowest answer so far took 5 ms, we wait until the program has printed
- * nothing for twice as long, 10 ms.
+ * There are two fallbacks:
+ * - A program that busy-polls for input hardly ever sleeps. It gets a fixed time for each message.
+ * - On other systems we cannot see threads, so we wait for a pause in the output. The pause must last twice as long as
+ *   the slowest answer so far.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
@@ -117,7 +117,7 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    // One of the program's processes has just exited. That may wake another of them, so report "not asleep".
+    // A process has just exited, which may wake its parent. So assume that the program is still busy.
     return false;
   }
 }

@@ -27,7 +27,8 @@ export type ProgramNode = NetworkParticipant & {
 export const createProgramNode = (node: NodeId, name: string): ProgramNode => ({
   node,
   name,
-  incarnation: 0, // Not started yet. The first process is incarnation 1.
+  // The first process will be incarnation 1.
+  incarnation: 0,
   sequence: 0,
   program: null,
   exited: Promise.resolve(),

@@ -26,14 +26,14 @@ export type HostedRunOptions = {
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
- * If all CPUs are busy, a program gets extra time to start as long as its `processorTicks` grow by at least this much
- * between two checks. One tick is 10 ms.
+ * A slow program counts as still starting up if it uses or waits for a CPU for this long between two checks. The unit
+ * is ticks of 10 ms.
  */
 const progressTicksMin = 5;
 
 /**
- * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, the program may just be slow. We then wait
- * longer, as long as the program keeps running or queuing for a CPU (`processorTicks` grows).
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, we wait longer, but only while the program
+ * is using a CPU or waiting for one.
  */
 export async function waitForStart<Answer>(
   limitMs: number,

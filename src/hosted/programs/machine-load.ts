@@ -17,7 +17,9 @@ export type ProcessorTimes = {
 
 /** An interval counts as busy if other software took more than this fraction of the CPU time. */
 const busyProcessorShareMin = 0.5;
-/** Under load we slow down the clock for timeouts, but never below this speed. So a timeout can at most double. */
+/**
+ * On a busy machine, timeouts use a slowed-down clock. It runs at least at half speed, so a timeout at most doubles.
+ */
 const clockSpeedMin = 0.5;
 /** The machine counts as fully loaded if its processors are idle for less than this share of the time. */
 const idleProcessorShareMin = 0.05;
@@ -86,15 +88,14 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
 /**
  * Estimates the share of CPU time, from 0 to 1, that other software took away from the programs under test.
  *
- * The result is the other software's share minus the idle share, because the programs were free to use idle time.
- * Example: 60% for other software and 10% idle gives 0.5.
+ * Example: other software used 60%, and 10% was idle. The programs could have used the idle 10%, so we count only 50%
+ * as taken away.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // The difference can be negative: `ownProcessesMs` loses the CPU time of an exited process if its parent does not
-  // call wait().
+  // Our total can shrink: when a process exits, its CPU time drops out of the total unless its parent calls wait().
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }
@@ -108,7 +109,7 @@ type ProcessEntry = {
   readonly processorTicks: number;
 };
 
-/** Returns a function that reads the times from /proc. On systems other than Linux that function returns null. */
+/** Creates a function that reads the machine's CPU times from /proc. Outside Linux, every reading is null. */
 export function createProcessorReader(): () => ProcessorTimes | null {
   /**
    * The Unix session ids of our descendant processes. An orphaned process gets a new parent but keeps its session id,
@@ -155,8 +156,8 @@ function readSystemProcessorTimes(): ProcessorTimes {
 /**
  * Returns this process and all its descendants.
  *
- * An orphan gets a new parent but keeps its Unix session id. To find orphans, each call stores the descendants' session
- * ids in `sessions` for the next call.
+ * A descendant whose parent has exited is no longer in our process tree, but it keeps its Unix session id. So we also
+ * count every process whose session id is in `sessions`. Each call updates that set.
  */
 function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>): readonly ProcessEntry[] {
   const self = entries.find(({ pid }) => pid === process.pid);
@@ -173,8 +174,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // The next call counts every process in these Unix sessions as our descendant. So skip paxos-tui's own session, which
-  // includes unrelated programs from the same terminal.
+  // Remember the Unix sessions of our descendants. Leave out our own session, because it also contains unrelated
+  // programs from the same terminal.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

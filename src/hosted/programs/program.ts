@@ -104,7 +104,8 @@ export class Program {
     const child = startProcess(options, { [flushVariable]: undefined, ...options.environment, [name]: value });
     this.#child = child;
     this.pid = child.pid ?? 0;
-    child.stdin.on('error', () => {}); // Writes fail once the program exits. `exited` reports the exit.
+    // Ignore write errors. They mean that the program has exited, which `exited` reports.
+    child.stdin.on('error', () => {});
     // If we stopped or killed the program, its last line of output may be cut off.
     const isLastLineWhole = (): boolean => this.requestedEnd === null;
     const { encoding = 'utf8', onLineTooLong, onOutput } = options;
@@ -124,7 +125,8 @@ export class Program {
    */
   write(line: string): boolean {
     const { stdin } = this.#child;
-    if (stdin === null || !stdin.writable) return true; // The program is exiting: drop the line silently.
+    // If the program is exiting, drop the line silently.
+    if (stdin === null || !stdin.writable) return true;
     if (this.unreadBytes + this.#unsent.length > unreadInputBytesMax) return false;
     if (this.#unsent === '') setImmediate(() => this.#send());
     this.#unsent += line;
@@ -305,9 +307,13 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Splits a stream into lines, and passes them to `take` without newlines. Returns a getter for the unfinished line.
- * - A line that is too long is dropped, and `onTooLong` is called. Without `onTooLong`, the line is truncated instead.
- * - If the stream ends without a newline, the last line is passed on only if `isLastLineWhole` returns true.
+ * Splits a stream into lines, and passes them to `take` without newlines.
+ *
+ * A line that is too long is truncated. If `onTooLong` is given, we drop the line and call `onTooLong` instead.
+ *
+ * If the stream ends without a newline, `isLastLineWhole` decides whether to pass on the last line.
+ *
+ * Returns a function that gives the text received since the last newline.
  */
 function readLines(
   stream: Readable,
@@ -358,6 +364,7 @@ function readLines(
   stream.on('end', () => {
     if (isLastLineWhole()) end();
   });
-  stream.on('error', () => {}); // Ignore read errors: the process's exit is reported separately.
+  // Ignore read errors. The exit of the process is reported separately.
+  stream.on('error', () => {});
   return () => Buffer.concat(rest).toString(encoding);
 }

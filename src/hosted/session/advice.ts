@@ -24,8 +24,8 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * Flood limit for a program, per peer and second: 500 messages, plus 10 for each client request. This is generous, to
- * allow for frequent heartbeats and for a leader that sends several messages per request.
+ * Each second, a program may send 500 messages per peer, plus 10 per peer for each client request. More counts as a
+ * flood. The limit is generous, to allow for frequent heartbeats and for several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

@@ -73,7 +73,8 @@ async function startRun<Node extends ProgramNode>({
   if (run.isClosed) return { ok: false, reason: 'the run was stopped during startup', problem: 'ended' };
   if (failure === null) return { ok: true };
   run.endReason = failure.reason;
-  void run.close().catch(() => {}); // Our caller calls `close` too, and will see any error then.
+  // We can ignore an error from `close` here. Our caller calls `close` again, and gets the error then.
+  void run.close().catch(() => {});
   return { ok: false, ...failure };
 }
 

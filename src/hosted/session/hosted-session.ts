@@ -417,7 +417,7 @@ class HostedSession {
     await this.cluster.request({ type: 'faults', rules: [], groups: [] });
     for (const node of this.#programs.nodes) {
       if (node.program?.isPaused === true) await this.cluster.request({ type: 'resume', node: node.node });
-      // Also restart a program that was told to end but has not exited yet.
+      // Restart every program that has exited, or that we have told to exit.
       if (node.program === null || node.program.requestedEnd !== null) await this.#restart(node, false);
     }
     await this.#load.waitForAnswers();

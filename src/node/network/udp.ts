@@ -145,8 +145,10 @@ const eventLoopTurnsMax = 256;
 const eventLoopTurnsMin = 2;
 
 /**
- * Creates a socket's `drain` function. `drain` lets the event loop run until no more datagrams arrive (or for
- * `eventLoopTurnsMax` turns), and then calls its callback. `received` returns the socket's count of datagrams so far.
+ * Creates a function that waits until a socket has no more datagrams to read, and then calls `drained`. The wait ends
+ * after `eventLoopTurnsMax` turns of the event loop at the latest.
+ *
+ * `received` must return the number of datagrams that the socket has received so far.
  */
 export function createSocketDrain(received: () => number): (drained: () => void) => void {
   return (drained) => {
@@ -303,8 +305,8 @@ export function createDatagramReceiver(options: {
       if (delayMs === 0) deliver(admitted, key);
       else
         scheduler.hold(
-          // Called again if the user changes the speed (`pace`) while the message waits. Each call draws the same
-          // random numbers, so only the delay changes, never the decision to deliver.
+          // The scheduler recomputes the delay if the user changes the speed (`pace`). The random numbers stay the
+          // same, so a change of speed never makes a waiting message get lost.
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
           () => deliver(admitted, key),
         );

@@ -89,11 +89,10 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones each overdue timer, once, by `baseDelayMaxMs`: the longest time that slow motion delays a message.
-   * Without this, a stall could cause a false timeout:
-   * 1. The process stalls. A reply arrives in time, but is not read. Then the reply's timeout expires.
-   * 2. The process resumes and reads the reply, but slow motion delays its delivery.
-   * 3. The overdue timeout fires before the reply is delivered.
+   * Prevents false timeouts after the process has stalled in slow motion.
+   *
+   * A reply may have arrived during the stall. We read it only now, and slow motion then delays it, so its overdue
+   * timeout would fire first. We therefore postpone each overdue timer, once, by the longest slow-motion delay.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

@@ -26,8 +26,8 @@ export type DiskLogTail = {
   readonly batchCount: number;
   readonly checksum: number;
   /**
-   * The checksum of the first batch; 0 if there is none. It identifies this write-ahead log: each checkpoint starts a
-   * new log, which has a different first batch.
+   * The checksum of the first batch, or 0 if there is none. We use it as the id of a log file, since each checkpoint
+   * starts a new file with a different first batch.
    */
   readonly firstChecksum: number;
 };
@@ -57,7 +57,7 @@ type UnreadableDisk = {
   readonly problem: 'damaged' | 'other version' | 'no disk';
   readonly offset: number;
   readonly reason: string;
-  /** How we know that a batch is damaged, not torn by a crash. It is for debugging; users see only `reason`. */
+  /** For debugging: the evidence that a batch is corrupt, and not just torn by a crash. Users see only `reason`. */
   readonly cause?: string;
 };
 
@@ -173,9 +173,9 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
 
 /** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
-  // An empty log has always lost batches, because a marker exists only after a batch was synced.
+  // A marker exists only after a batch was synced. So if the log is empty, batches are missing.
   //
-  // For other logs, compare the counts only if the marker belongs to this log file (same `firstChecksum`). A crash
+  // Otherwise compare the counts, but only if the marker belongs to this log file (same `firstChecksum`). A crash
   // during a checkpoint can leave the previous file's marker behind.
   end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
@@ -190,12 +190,12 @@ function readBatch(bytes: Buffer, at: DiskLogTail): DiskLogTail | null {
 }
 
 /**
- * The batch at `at` is unreadable. Returns a sentence that proves corruption, or null if a crash may have torn the
- * write.
+ * Decides whether the unreadable batch at `at` is corrupt. If so, returns the evidence as a sentence. Returns null if a
+ * crash may just have torn the write.
  *
- * A crash can tear only a batch that is not synced yet. We know that the batch was synced if:
- * - another batch follows, because we write a batch only after syncing the previous one; or
- * - it holds a checkpoint, because we sync a checkpoint before it replaces the log.
+ * A crash cannot tear a batch that was already synced. There are two signs that a batch was synced:
+ * - Another batch follows. We write a batch only after syncing the previous one.
+ * - The batch holds a checkpoint. We sync a checkpoint before it replaces the log.
  */
 function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const broken = parseBatchAt(bytes, at.offset);

@@ -190,7 +190,7 @@ function createDiskStorage(disk: {
       replaces: replacesAllRecords,
     };
   };
-  /** Runs `act`. If it throws, `fail` is called, and the process must exit. */
+  /** Returns the result of `act`. If `act` throws, reports a fatal disk failure and returns null. */
   const attempt = <Result>(what: string, act: () => Result): Result | null => {
     try {
       return act();

@@ -42,13 +42,13 @@ export type LyingDisk = Storage & { setLying(lies: boolean): void };
 
 export function createLyingDisk(disk: Storage): LyingDisk {
   let lies = false;
-  /** Records that we reported as durable while lying, but have not written to the real disk. */
+  /** Records that we have falsely reported as durable. They are not on the real disk yet. */
   let unwritten: PersistRecord[] = [];
   /** True while the records from `unwritten` are being written to the real disk. */
   let isCatchingUp = false;
   /**
-   * An `append` call that is deferred until `isCatchingUp` is false. There is at most one, because the node never
-   * overlaps `append` calls.
+   * An `append` call that waits while we write the `unwritten` records to the real disk. The node makes only one
+   * `append` call at a time, so we need no queue.
    */
   let waiting: (() => void) | null = null;
 
@@ -69,8 +69,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isCatchingUp) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // Report success without writing. Keep the records in `unwritten` until the disk stops lying. A checkpoint makes
-      // all earlier records obsolete, so we can drop those.
+      // Report success, but keep the records only in memory. If they contain a checkpoint, drop all earlier records.
       unwritten = writing.replacesAllRecords ? [...records] : [...unwritten, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);

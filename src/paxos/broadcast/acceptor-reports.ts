@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // If the probe asked us to persist a configuration, reply with the last one that we persisted. The proposer can then
-  // see whether we agreed. For any other probe, reply with our active configuration, if we have one.
+  // The reply normally reports our active configuration, if we have one. But a proposer that asked us to persist a
+  // configuration needs to see whether we did. So it gets the configuration that we persisted last.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(

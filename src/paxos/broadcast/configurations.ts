@@ -1,7 +1,6 @@
 /**
  * Configurations of an atomic broadcast. A configuration lists the acceptors that are members, each by node id and disk
- * id. A cluster can gain members, but must never lose one. Acceptors that start with empty disks can form a new
- * cluster; the code calls the life of one cluster a "run".
+ * id. A cluster can gain members, but must never lose one.
  *
  * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
  * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
@@ -17,6 +16,8 @@
  * Step 2 keeps members from being lost. Suppose that C is {1, 2, 3, 4}, and a proposer with outdated knowledge later
  * proposes {1, 2, 3}. An acceptor that knows that C is active refuses, because member 4 is missing. After step 2, every
  * quorum includes one of these acceptors. So {1, 2, 3} cannot become active.
+ *
+ * Acceptors that start with empty disks can form a new cluster. The code calls the life of one cluster a "run".
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -59,12 +60,11 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
 
 /**
  * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
- * disks begins a new run. We return true in two cases:
- * - No node has one disk id in `one` and another in `other`.
- * - A quorum of members has the same disk ids in both. Two runs never share a quorum.
+ * disks begins a new run.
  *
- * The second case is needed because a node's disk id can change within a run. For example, the node was listed in a
- * configuration that never became active, and later joined with a new disk.
+ * Normally, a node that is in both configurations has the same disk id in both. But a disk id can change within a run:
+ * a node is listed in a configuration that never becomes active, and later joins with a new disk. So it is also enough
+ * if a quorum of members has the same disk ids in both. Two different runs never share a quorum.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -41,7 +41,7 @@ export function startDiscovery(proposer: Proposer, effects: Effect[]): void {
 export function handleProbeTimer(proposer: Proposer, effects: Effect[]): void {
   proposer.hasProbedEarly = false;
   if (proposer.configuration === null) formFirstConfiguration(proposer);
-  // A leader sends its probes from the `lead` timer instead.
+  // A leader does not probe here, because its `lead` timer already sends probes.
   if (proposer.leadership === null) probeAcceptors(proposer, effects);
   effects.push(setTimer({ type: 'acceptor-probe', attempt: 0 }, probeWait(proposer.self), 0));
 }
@@ -64,8 +64,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // If a status is not a reply to one of our probes, it may be very old, and name a disk that the sender no longer has.
-  // Use such a status only if its disk id matches the sender's previous report.
+  // An unsolicited status may be very old, from before the acceptor lost its disk. So ignore the status unless we
+  // already know the acceptor by this disk id.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -78,8 +78,8 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // If the acceptor does not know yet that the configuration is active, the leader tells it with an extra probe. Only
-  // an unsolicited status (`answeredProbe < 0`) triggers this, never a reply to a probe.
+  // An unsolicited status (`answeredProbe < 0`) may show that the acceptor does not know of the active configuration.
+  // The leader then sends an extra probe to announce the configuration.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
@@ -105,8 +105,8 @@ function recordActiveAcceptor(
 }
 
 /**
- * Merges an acceptor's new status into its earlier report. Statuses may arrive out of order. An acceptor's
- * configuration number never decreases, so the configuration with the higher number is kept.
+ * Updates what we know about an acceptor from a status message. These messages may arrive out of order, so we keep the
+ * configuration with the higher number, which is always the newer one.
  */
 function mergeAcceptorStatus(
   before: AcceptorReport | null,
@@ -168,7 +168,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // If our first configuration came from another proposer, back off, so that the other proposer can run phase 1.
+    // If we had no configuration and another proposer formed this one, back off and let that proposer run phase 1.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -261,16 +261,16 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Keep the latest active configuration (`base`) if it has all the members that we want. But if an acceptor has
-  // persisted a higher number, it would refuse `base`, and we need a new configuration.
+  // Keep the latest active configuration (`base`) if it lacks no member and no acceptor has persisted a higher number.
+  // An acceptor with a higher number would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Another proposal may be under way: persisted by some acceptors, but not active yet. We help to finish it instead of
-  // competing with it, provided that it has all the members that we want and can still reach a quorum.
+  // Some acceptors may have persisted a configuration that is not active yet. If that configuration has all the members
+  // that we want and can still reach a quorum, we propose it too instead of competing.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -292,8 +292,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 /**
  * Returns the latest active configuration of this proposer's cluster.
  *
- * The answers may come from several clusters, because acceptors with empty disks can form a new one. A proposer without
- * a configuration picks the cluster that has the most members among the answers.
+ * Acceptors with empty disks can form a new cluster, so the answers may come from several clusters. A proposer that has
+ * no configuration yet picks the cluster from which the most members have answered.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -326,8 +326,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
   const countPersisted = (configuration: Configuration): number =>
     persisted.filter((other) => isSameConfiguration(other, configuration)).length;
   const [mostPersisted] = persisted.sort((one, other) => countPersisted(other) - countPersisted(one));
-  // The guess may be wrong, so we use only its members. The number -1 forces `nextConfiguration` to propose them again
-  // as a new configuration.
+  // This configuration may never have been active, so we only reuse its members. With the number -1,
+  // `nextConfiguration` proposes these members again in a new configuration.
   return mostPersisted === undefined ? null : { ...mostPersisted, number: -1 };
 }
 
