@@ -19,7 +19,7 @@ type DecreeIndexEntry = {
   readonly event: number;
   /** The highest decree that had begun by `event`. In a log, the highest proposed slot. */
   readonly highestDecree: number;
-  /** For each running process, the number of its latest event as of `event`. */
+  /** The latest event of each process that was running at `event`. */
   readonly lastEventsOfProcesses: readonly number[];
 };
 
@@ -66,8 +66,8 @@ export class DecreeIndex {
   /**
    * Returns the event at which to start reading the trace in order to see all of `decree`.
    *
-   * @param decree Null means the last `latestDecreesMax` decrees before `event`.
-   * @param marksBefore A safety margin. Moves the start back by `marksBefore * spacing` events.
+   * @param decree Pass null for the latest decrees before `event`.
+   * @param marksBefore Start this many index entries earlier, as a safety margin.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -82,11 +82,11 @@ export class DecreeIndex {
   }
 
   /**
-   * A caller may start reading the trace at event `begin`. This returns the earlier events that the caller still needs:
+   * Returns the earlier events that a replay needs in order to start at event `begin`:
    * - Events with a lasting effect, such as node starts.
    * - The latest event of each running process.
    *
-   * @param begin Must be a result of `indexedEventBefore`, since the index has entries only for those events.
+   * @param begin An event that has an index entry (see `indexedEventBefore`).
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
@@ -143,7 +143,7 @@ function highestDecreeIn(record: TraceRecord): number {
 //   is installed, or a value from an earlier ballot is proposed again.
 
 export class Milestones {
-  /** The id of the newest election whose result has been announced (by a 'start' message). */
+  /** The newest election whose result we have seen. Only the first report of a result is a milestone. */
   #started = -1;
   /** The number of the newest known configuration of a replicated log. */
   #configured = -1;

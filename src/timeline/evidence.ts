@@ -21,10 +21,8 @@ const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
 /**
- * Whether this step proposes a value in response to a client's request.
- *
- * When we show the events behind a violation, we normally include the message that triggered each step. We omit a
- * client's request, because it has no bearing on whether the proposal is safe.
+ * Whether this step proposes a value in response to a client's request. The request cannot make the proposal unsafe, so
+ * we leave it out of a violation's evidence.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&

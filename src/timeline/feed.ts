@@ -30,9 +30,10 @@ export type FeedOptions = TimelineOptions & {
    * slow, and out-of-order records can still follow.
    */
   readonly isCompleteWhenQuiet: boolean;
-  /** How many items of each kind to keep. A turning point is a major event, such as a new leader or a chosen value. */
+  /** How many items of each kind to keep. */
   readonly logLinesMax?: number;
   readonly messagesMax?: number;
+  /** A turning point is a major event, such as a new leader or a chosen value. */
   readonly turningPointsMax?: number;
   readonly violationsMax?: number;
 };
@@ -63,10 +64,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 export class RecordFeed {
   /** This view is updated as soon as a record arrives, before the records are sorted by time. */
   readonly cluster: UpdatableClusterView = createClusterView();
-  /**
-   * The views below receive each record after a short delay, during which the records are sorted by time. So new rows
-   * appear at the bottom.
-   */
+  /** The remaining views get the records slightly later, sorted by time. So they only need to append rows. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
@@ -235,8 +233,8 @@ export class RecordFeed {
   }
 }
 
-// The code below sorts records by time. Each node sends its records in batches, so the record "message received" may
-// reach us before the record "message sent".
+// The reorder buffer sorts records by time. Nodes send their records in batches, so "message received" may reach us
+// before "message sent".
 
 /**
  * Minimum time that the reorder buffer holds a record, so that earlier records can still arrive. This is three times
@@ -278,7 +276,7 @@ export class ReorderBuffer {
   #held: TraceRecord[] = [];
   #newestAtMs = 0;
   #windowMs = windowMinMs;
-  /** The value of `#newestAtMs` when `takeReady` last released records. */
+  /** When records were last released, measured by the records' timestamps. */
   #takenAtMs = Number.NEGATIVE_INFINITY;
 
   get isEmpty(): boolean {

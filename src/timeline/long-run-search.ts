@@ -14,11 +14,9 @@ const slotEventsMax = 25_000;
 /**
  * Returns the event that matches a search text such as "slot 7", "1.r0" or "crashed", or null.
  *
- * Only part of the run is searched:
- *
- * - For a slot: the events around that slot.
- * - For other text: the events that changed the cluster's state, and then the oldest `eventsMax` events that are still
- *   kept.
+ * Only part of the run is searched. For a slot, we search the events around that slot. For other text, we try:
+ * 1. Events with a lasting effect, such as crashes.
+ * 2. The first `eventsMax` events of the timeline.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

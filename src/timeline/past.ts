@@ -167,9 +167,11 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdict after each change. The fields `pending` and `pendingSinceMs` are ignored when we look for changes. */
+  /** The verdicts, oldest first. A verdict that differs only in its progress (see below) gets no entry. */
   #changes: VerdictChange[] = [];
-  /** Three parallel arrays: an event number, and the verdict's `pending` and `pendingSinceMs` at that event. */
+  /**
+   * The checker's progress. At event `#events[i]`, `#pending[i]` records were unchecked, waiting since `#sinceMs[i]`.
+   */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -234,9 +236,11 @@ export type Checkpoint = {
   readonly event: number;
   /** Returns independent copies of the views as of this event, ready to process the records after it. */
   restoreViews(): FoldedViews;
-  /** Returns an empty event log, ready for the events after this checkpoint. */
+  /** Returns a copy of the event log without its old lines. Use it to compute the lines after this checkpoint. */
   eventLog(): EventLog;
-  /** Returns an empty message view, ready to process the records after this checkpoint. */
+  /**
+   * Returns a copy of the message view without its old messages. Use it to compute the messages after this checkpoint.
+   */
   messages(): MessagesView;
 };
 
@@ -254,10 +258,10 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint (a copy of the views at `event`) whose log lines, messages and slots are stored on disk.
+ * Creates a checkpoint that keeps its log lines, messages and slots on disk.
  *
- * Long recordings need this. Checkpoints in memory are cheap only if they share most of their rows. In a long recording
- * they are far apart, so each would hold thousands of rows of its own.
+ * This saves memory in a long recording. Its checkpoints are too far apart to share rows, so each one holds thousands
+ * of rows of its own.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

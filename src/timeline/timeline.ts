@@ -47,7 +47,7 @@ export type PastMoment = {
 
 export type EvidenceEvents = {
   readonly proof: readonly number[];
-  /** `texts[i]` says what the event `proof[i]` shows. */
+  /** For each event in `proof`, a sentence that explains its part in the violation. */
   readonly texts: readonly string[];
   readonly senders: readonly number[];
   /** The nodes that act in these events, and the nodes that the violation's evidence is about. */
@@ -142,7 +142,7 @@ export class Timeline {
    * Adds a record. Call this after all views have processed the record.
    *
    * @param lineFrom The id of the record's first line in the event log.
-   * @param isTurn Whether a value becomes chosen with this record (its vote completes a quorum).
+   * @param isTurn Whether the record is a turning point: a vote that completes a quorum, so that a value is chosen.
    * @param place The record's index in order of arrival.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {
@@ -366,12 +366,12 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that show how `decree` was decided, up to `event`. Older records that are still needed, such as
-   * node starts, come first.
+   * Returns the records that show how `decree` was decided, up to `event`. The result begins with older background
+   * records, such as node starts. `isComplete` is false if records are missing.
    *
-   * @param decree Null means the last `latestDecreesMax` decrees.
-   * @param marks A safety margin. Reading starts `marks * DecreeIndex.spacing` events earlier.
-   * @param eventsMax We read at most `2 * eventsMax` events. If records are missing, `isComplete` is false.
+   * @param decree Pass null for the latest decrees.
+   * @param marks Start this many index entries earlier, as a safety margin.
+   * @param eventsMax Limits the work: reading stops after twice this many events.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -380,7 +380,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If no decree is named, prefer the newest events: start at most about `eventsMax` events before `event`.
+    // Without a decree, read only about the last `eventsMax` events.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);
@@ -400,8 +400,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the records with a lasting effect on the cluster, such as node starts and changes of speed or faults. The
-   * latest record of each running process may be included too.
+   * Returns the records with a lasting effect on the cluster, such as node starts and changes of speed or faults.
+   * Callers must tolerate a few other records in the result.
    */
   clusterStateRecords(): Iterable<TraceRecord> {
     return this.#recordsBetween(this.total, this.total);
@@ -452,7 +452,7 @@ export class Timeline {
     this.#checkpoints = this.#checkpoints.filter((each, index) => index === 0 || each.event % this.#spacing === 0);
   }
 
-  /** Drops everything before the second checkpoint. */
+  /** Drops the oldest checkpoint, and the events between it and the next checkpoint. */
   #discardOldest(): void {
     this.#checkpoints.shift();
     const first = this.#checkpoints[0]?.event ?? 0;

@@ -22,8 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far to look back before a decree's first event, for example to find the client's request. The unit is
- * `DecreeIndex.spacing` (8,000 events by default). We try 1 unit first, and 12 if something is still missing.
+ * A client's request can come long before its decree begins, so we start reading earlier. We first go back 1 index
+ * entry (8,000 events by default). If something is still missing, we go back 12.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -136,11 +136,11 @@ export class ErrorBoundary extends Component<Props, { readonly failed: boolean }
 const cursorSequence = /\u001b\[\?25[hl]/g;
 
 /**
- * Creates a fake stdout that passes Ink's frames to `take`. In `debug` mode, which we use, Ink writes each frame whole
- * and immediately.
+ * Creates a fake stdout that passes Ink's frames to `take`. Each write is one whole frame, because we run Ink in
+ * `debug` mode.
  *
- * This stream never emits `resize`, because Ink would redraw the old state at the new size. We handle a resize by
- * storing the new size in the dashboard's state, which triggers a redraw.
+ * The stream never emits `resize`, which would make Ink redraw stale state. Instead, a resize updates the dashboard's
+ * state.
  */
 export function createFrameSink(
   size: { readonly columns: number; readonly rows: number },

@@ -51,8 +51,8 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Returns as many key hints as fit into the footer, in order of priority. The "help" hint is always included. Guided
- * runs and the playground also always include a few hints such as "home", on screens of 60 columns or more.
+ * Returns as many key hints as fit into the footer, in order of priority. Room is reserved for "help". In guided runs
+ * and the playground, room is also reserved for hints such as "home", unless the screen is narrow.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

@@ -417,10 +417,10 @@ export function helpLines(
 }
 
 /**
- * The groups of keys (scopes) that the help lists on each screen. Left out on purpose:
- * - 'pages' in the playground's help. Many keys have different meanings on a page and in the playground, and listing
- *   both would clutter the help.
- * - The keys of yes/no prompts. Each prompt shows its own keys.
+ * The groups of keys that the help lists on each screen.
+ *
+ * The playground's help omits the keys of detail pages, since many of those keys would appear twice with different
+ * meanings. Yes/no prompts are not listed anywhere, since each prompt shows its own keys.
  */
 const keyScopesByScreen = {
   home: ['home', 'everywhere'],
@@ -498,7 +498,7 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
-    // The playground's help omits where to see a term, since those hints refer to the panes and keys of the run screen.
+    // `glossaryText` adds where the term appears on the run screen. That is of no use in the playground.
     lines: glossary.map((term) => ({
       keys: term.word,
       text: screen === 'play' ? term.text : glossaryText(term),

@@ -180,8 +180,7 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
 
 const shownItems = <Item>({ items, itemsBelow }: WindowPage<Item>): readonly Item[] => [...items, ...itemsBelow];
 
-// Programs normally set the clipboard with an escape sequence (OSC 52). By default tmux blocks that sequence, so under
-// tmux we run a tmux command.
+// By default, tmux blocks the escape sequence that sets the clipboard (OSC 52). So we copy with a tmux command.
 
 /** Copies the text to tmux's buffer and, if tmux can, to the terminal's clipboard. Resolves to false outside tmux. */
 export async function copyToTmux(text: string, { TMUX = '' } = process.env): Promise<boolean> {

@@ -26,15 +26,13 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
- *
- * At a past event, a search in the message pane always returns false, because the pane does not know what happens to
- * the messages later. Example: at event 10 a message is "in flight", and at event 20 it is lost. Only a search of the
- * whole run finds that message under "lost".
+ * Scrolls a pane or searches in it. Returns false if the caller should go on to search the whole run:
+ * - The pane has no match.
+ * - The message pane shows a past event. It cannot match "lost" there, for example, if the message is lost later.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
-  // Scrolling needs the diagram's older rows. The diagram builds them only with `follow: false`.
+  // The diagram builds its older rows only once it stops following new events. Scrolling needs those rows.
   const isDiagram = pane === 'diagram';
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
@@ -76,8 +74,7 @@ function findMatchInPane(store: Store, pane: LivePane, direction: Direction): bo
   }
 }
 
-// Searches the whole run, to find lines and messages that are no longer in the pane. On a match, the screen jumps to
-// the event that produced the line or message.
+// The code below searches the whole run, and jumps to the event of the match.
 
 /** The plan of a search: which items to read, at which event to start, and how to show a match. */
 type RunSearchPlan<Item> = {
@@ -188,8 +185,7 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // Search backwards from the pane's oldest line. Include that line's event, because one event can produce several
-  // lines, and the pane may have dropped some of them.
+  // Start at the event of the pane's oldest line. That event may have earlier lines that the pane has dropped.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -211,8 +207,7 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
-    // If a past event is shown and no message is selected, `from` is just the last visible message. It is not a
-    // previous match, so search it too.
+    // Normally `from` has been searched already. At a past event with no message selected, it has not, so include it.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();
@@ -229,8 +224,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if its text does not
- * contain `words` at the event on the screen. For example, a lost message still reads "in flight" at earlier events.
+ * Selects message `id` in the message pane, if the pane lists it and its text contains `words`. Returns false
+ * otherwise. The text depends on the event being shown: a message reads "in flight" before it reads "lost".
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

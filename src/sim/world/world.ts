@@ -225,8 +225,12 @@ function processNextEvent(
 const heldFault: DeliveryFault = { fate: 'held', delayMs: 0 };
 
 /**
- * Returns the fault that affects a datagram when it arrives. As in a live cluster, a hold rule also catches messages
- * that were sent before the rule was set. `holding` is null while there is no hold rule.
+ * Returns 'held' if a hold rule matches the arriving datagram, and `fate` otherwise. A lost datagram stays lost.
+ *
+ * Hold rules are checked on arrival, as in a live cluster. So a new rule also holds messages that are already in
+ * flight.
+ *
+ * @param holding The fault settings, or null if they contain no hold rule.
  */
 function faultOnArrival(
   holding: FaultSettings | null,

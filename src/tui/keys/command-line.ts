@@ -36,7 +36,7 @@ import { type SentenceLevel, sentenceLevels } from '../../views/sentences/senten
 import { stepNames } from '../state/tour.js';
 import type { HomeTarget } from '../state/menu.js';
 
-// Commands that write a file: the run's recording, a picture of the screen, or the user's actions.
+// The commands `record`, `export` and `save`, which write files.
 
 const exportFormats = ['text', 'svg', 'mermaid', 'shiviz', 'html'] as const;
 
@@ -361,9 +361,8 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
     'the option "written" (finish all disk writes first) is only for scenarios and the playground. Leave it out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
-  // "crash a2 torn accept" does not parse here, but may be a planned crash. Return null, so that the parser for planned
-  // crashes can try it. That parser's error message lists the valid crash points. Exception: "crash a2 written" works
-  // only in scenarios, and the next line tells the user so.
+  // Leave longer commands such as "crash a2 torn accept" to the parser for planned crashes.
+  // Only "crash a2 written" is rejected here, with a note that it is meant for scenarios.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));
   const { action, name } = command.value;

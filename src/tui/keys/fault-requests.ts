@@ -111,8 +111,10 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
 }
 
 /**
- * Returns the command that adds `fault`. When the user edits a network fault, `replaced` is the old version. If `fault`
- * is a network fault too, the same command removes the old version.
+ * Returns the command that adds `fault`.
+ *
+ * @param replaced The fault that the user is editing, or null. The command removes it only if both faults are network
+ *   faults.
  */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
@@ -216,8 +218,8 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * Returns `node` and `ratio` if the fault is a plain loss, as set with the keys `l` and `L`; otherwise null. A plain
- * loss affects all message types, either on one node's links or on all links (`node: null`).
+ * Recognizes the faults that the keys `l` and `L` set: loss of all message types, at one node or on all links (`node:
+ * null`). Returns null for any other fault.
  */
 function lossSettingOf({
   effect,

@@ -311,8 +311,8 @@ function argumentCompletions(text: string, state: State, facts: RunFacts): reado
 type FindCompletions = (words: readonly string[]) => readonly string[];
 
 /**
- * Returns the last word and its completions. `findCandidates` returns the possible last words, given the preceding
- * words.
+ * Returns the word that the user is typing, and its completions. `findCandidates` lists the words that may follow the
+ * text before that word.
  */
 function lastWordCompletions(text: string, findCandidates: FindCompletions) {
   const words = text.split(' ').filter((word) => word !== '');
@@ -349,10 +349,11 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
 
 /**
  * Returns completions for the next word of a fault command:
- * - After "crash NODE": the crash points. After the crash point: the message types.
- * - After "of": the message types. After "hold": the message types and the nodes.
+ * - After "crash NODE": the crash points.
+ * - After "crash NODE POINT" or "of": the message types.
+ * - After "hold": the message types and the nodes.
  *
- * Returns null everywhere else. The caller then offers its default completions, such as node names.
+ * Returns null anywhere else, so that the caller offers its default completions.
  */
 function faultWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] | null {
   const configuration = facts.cluster.preset?.configuration;

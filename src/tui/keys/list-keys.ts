@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether Enter goes to the next step of a guided run. Users open a guide with Enter, so they are likely to press Enter
- * again to continue. This works only while the diagram has the focus and no row is selected.
+ * Whether Enter goes to the next step of a guided run. It does if the diagram has the focus and no row is selected.
+ * Users open a guide with Enter, so they expect Enter to continue it.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;

@@ -62,8 +62,9 @@ export const resumeNode = (node: NodeView): ScreenCommand => ({
 });
 
 /**
- * Creates the precondition for a key that acts on the selected node. It checks that the user may control the run, and
- * that a node is selected. Then it calls `fits`, which returns an error text, or null if the key is allowed.
+ * Creates the precondition for a key that acts on the selected node.
+ *
+ * @param fits Returns the reason why the key cannot act on this node, or null if it can.
  */
 function checkSelectedNode(fits: (node: NodeView) => string | null): Permission {
   return (state, facts) => {

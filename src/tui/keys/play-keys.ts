@@ -20,7 +20,7 @@ import {
 import { historyScrollMax, isFollowingScenario } from '../screens/play-rows.js';
 import { currentPlayLayout } from '../screens/play-screen.js';
 
-// Preconditions of the playground's keys. Each returns a sentence saying why the key does not work now, or null.
+// Checks of whether a key works now in the playground.
 
 type PlayContext = { readonly playView: PlayView; readonly playState: NonNullable<RunFacts['playState']> };
 

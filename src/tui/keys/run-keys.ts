@@ -134,8 +134,8 @@ const controlKeys: KeySection = {
 };
 
 /**
- * The keys that open the next or previous run. They also work on pages such as a node's details. Some tasks of the tour
- * leave the student on such a page, and the student must be able to continue from there.
+ * The keys that open the next or previous run. They also work while a detail page is open, because some tasks of the
+ * tour end on a detail page.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -258,10 +258,7 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
   return leaveRun(state, facts, `start ${targetName(to)}`, { type: 'open', to });
 }
 
-/**
- * Returns the footer hint for the `]` key while the user views an example run from the "Questions" menu. The key opens
- * either the next question, or a variant of the example in which the nodes break a Paxos rule.
- */
+/** Returns the footer hint for the `]` key in the "Questions" section, or null in other runs. */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
   if (next?.type !== 'question') return null;
@@ -292,8 +289,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
-  // Ask before discarding unsaved playground moves. Exception: users often leave a tour step or challenge for another
-  // run, and a prompt each time would annoy them.
+  // Ask before discarding unsaved playground moves. Do not ask when the user goes from a tour step or challenge to
+  // another run. That happens so often that a prompt would annoy.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {

@@ -101,8 +101,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
-        // A run of real processes has no clock to stop, so this key only freezes the screen. If the screen is already
-        // frozen or shows a past event, there is nothing to freeze, and we hide the hint.
+        // Real processes have no clock to stop, so `s` only freezes the screen. Hide the hint if the screen already
+        // stands at a fixed event.
         return viewedEvent === null ? 'freeze' : '';
       },
       label: 'stop or resume a simulation. With real processes, this freezes the screen while the nodes keep running',
@@ -165,7 +165,7 @@ export const timeKeys: KeySection = {
 /** The event that the screen shows. In the present, this is the newest event. */
 const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent ?? events.total;
 
-/** Stepping starts from the event of the selected diagram row. With no row selected, it starts from `shownEvent`. */
+/** The event from which the user steps forward or back: the selected diagram row, or else the event on the screen. */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
@@ -178,7 +178,7 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // `null` means "show the present". In a simulation, going to the newest event returns to the present.
+  // We stop a simulation's clock, so its newest event is the present (`null`).
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }

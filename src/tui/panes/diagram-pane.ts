@@ -179,8 +179,8 @@ const padRows = (lines: readonly string[], rows: number, width: number): string[
 ];
 
 /**
- * Paints the column headings, with the selected node marked. If the selected node shares a column with other nodes,
- * that column is headed with the selected node's name.
+ * Paints the column headings and highlights the selected node's column. A column for several nodes takes the name of
+ * the selected one.
  */
 function paintColumnNames(layout: DiagramLayout, state: State): string {
   const { columnWidth, columns, width } = layout;
@@ -197,10 +197,7 @@ function paintColumnNames(layout: DiagramLayout, state: State): string {
 }
 
 const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : nodePaint(node));
-/**
- * Splits the drawing in a row into parts with one style each: lifelines are dim, lost messages have the error colour,
- * and arrows have the sender's colour.
- */
+/** Matches a part of a diagram row that has one colour: a stretch of lifelines, a lost-message mark, or an arrow. */
 const lifelinePattern = new RegExp(
   `[${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone} ` +
     `]+|${diagramCharacters.lost}|[^${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone}${diagramCharacters.lost} ]+`,
@@ -230,7 +227,7 @@ function paintDiagramLine(line: DiagramLine, row: DiagramRow, width: number, isM
   return padStyled(dim(time) + drawn + own(actorText) + paint(text), width);
 }
 
-/** Describes the row at the cursor: its sentence in full, the explanation, and each message with its fate. */
+/** Paints the details of the selected row: what happened, why, and whether each message arrived. */
 function rowDetails(row: DiagramRow, options: DiagramPaneOptions, diagramNames: DiagramNames): readonly string[] {
   const { facts, width, rows, glyphs } = options;
   const room = detailRows(rows);

@@ -47,10 +47,7 @@ const skippedPaintsMax = 6;
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/**
- * The diagram skips events if they arrive too fast. Once it has kept up for this many frames in a row, it fills in the
- * skipped events.
- */
+/** During a flood of events, the diagram skips some. It fills in the gaps after this many frames without a flood. */
 const calmPaintsBeforeCatchUp = 12;
 
 /**
@@ -79,8 +76,8 @@ export class DiagramView {
   #isFlood = false;
   #calmPaints = 0;
   /**
-   * Lets `#isQuiet` detect whether anything has arrived since the last clock tick. `atMs` is the time of that tick.
-   * `newest` is the sum of the newest log line id and the newest message id at that time.
+   * The time of the last clock tick, and a counter as of that tick. The counter (`newest`) grows whenever a log line or
+   * message arrives.
    */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
@@ -285,8 +282,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Hide messages to nodes that are not involved in the violation. Keep them if the row has no log lines, since the row
-  // would otherwise be empty.
+  // Show only messages between the nodes involved in the violation. A row without log lines consists only of its
+  // messages, so it keeps all receivers.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
@@ -324,8 +321,8 @@ export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: R
 }
 
 /**
- * Draws a horizontal line across the diagram. A turning point, such as a chosen value or a new leader, gets a double
- * line. Other cluster-wide events get a single line.
+ * Draws a horizontal line across the diagram, labelled with `sentence`. The line is double if `isTurn` is set, which
+ * marks a major event such as a chosen value.
  */
 function separatorLines(
   sentence: string,

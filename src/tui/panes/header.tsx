@@ -248,7 +248,7 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The checker can lag behind the node table. Keep showing "Electing" until both agree that there is a leader.
+  // The checker may learn of the leader late. Wait for it, or the header would briefly warn that there is no leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -279,10 +279,10 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
   const violation = verdict.violations[state.evidence?.index ?? 0];
   if (violation !== undefined) {
-    // While the user steps through events, this sentence normally describes the current event. The violation may belong
-    // to another event, so label it, for example with "First violation: ".
+    // While the user steps through events, the violation gets a label. Without one, it would seem to describe the event
+    // on the screen.
     const isStepping = facts.viewedEvent !== null && state.evidence === null;
-    // `sortAgreementFirst` puts agreement violations first. So this violation may not be the earliest one.
+    // Agreement violations are sorted to the front, so we cannot be sure that this one happened first.
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
     const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
     return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };

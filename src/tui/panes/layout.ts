@@ -53,14 +53,12 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
   return columns < screenColumnsMin || rows < screenRowsMin;
 }
 
-/**
- * Divides the screen among its parts. If space is short, nodes get small cells instead of whole table rows. Proposers,
- * acceptors, replicas and hosted programs keep their rows longest. `voterCount` is the number of these nodes.
- */
+/** Divides the screen among its parts. If space is short, the node table packs several nodes into one row. */
 export function screenLayoutOf(options: {
   readonly columns: number;
   readonly rows: number;
   readonly nodeCount: number;
+  /** Number of proposers, acceptors, replicas and hosted programs. They are the last to lose their full rows. */
   readonly voterCount: number;
   readonly footerRows: number;
   /** Extra rows that the header needs for a long status sentence. */
@@ -85,8 +83,7 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // The 'cells' table has two parts: nodes with whole rows, then nodes with small cells. The second part needs its own
-  // title row.
+  // If the table mixes full rows and small cells, the cells need a title row of their own.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {

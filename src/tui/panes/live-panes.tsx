@@ -26,7 +26,7 @@ export type LivePanes = {
    * regardless of filters.
    */
   highlightedEvent: HighlightedEvent | null;
-  /** Filter matches that the panes have already dropped. They are recovered by replaying the timeline. */
+  /** Old lines and messages that match the filter but are no longer in the panes. A replay of the run finds them. */
   olderLines: OlderItems<EventLogLine> | null;
   olderMessages: OlderItems<MessageView> | null;
   readonly eventLog: ListWindow<EventLogLine>;

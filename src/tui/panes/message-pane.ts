@@ -55,8 +55,8 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
 }
 
 /**
- * Whether the message matches a search. We search its plain text, such as "a3 -> p0 promise 1.p0 delivered", plus the
- * name that its type has in recordings.
+ * Whether the message's text, such as "a3 -> p0 promise 1.p0 delivered", contains `words`. Recordings use other names
+ * for some message types, and those names match too.
  */
 export const messageHasWords = (message: MessageView, words: string, facts: RunFacts): boolean =>
   `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase().includes(words);
@@ -178,7 +178,10 @@ function paintMessage(
 const briefValue = (message: Message): string | null =>
   message.type === 'slot-accept' && message.values.length > 1 ? slotWords(message.first, message.values.length) : null;
 
-/** Returns the messages to show. If `marked` would scroll off the top of the pane, it is pinned there. */
+/**
+ * Returns the messages to show, including the highlighted message `marked`. If too many newer messages follow it, it
+ * stays in the top row.
+ */
 function withHighlightedMessage(
   items: readonly MessageView[],
   marked: MessageView,

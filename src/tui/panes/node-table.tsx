@@ -94,10 +94,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * The columns of a small cell. In a large cluster, each node gets such a cell instead of a whole row.
- *
- * A cell shows the node's name, state and progress (such as the last applied slot). A running node with faults shows
- * its worst fault instead of its state. Wide cells fit a long state such as "retries in 6 s".
+ * In a large cluster, each node gets a small cell instead of a whole row. The cell has three columns: the node's name,
+ * its state or worst fault, and its progress (such as the last applied slot).
  */
 const cellColumns = columnsByScreen(
   [0, 36],

@@ -33,8 +33,8 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state at the past event on the screen; null while the screen shows the present. If the user asked for an event
-   * that is unavailable, `requestedEvent` is that event, and `event` is the nearest available one.
+   * The state at the past event on the screen; null while the screen shows the present. If `requestedEvent` is
+   * unavailable, this is the nearest available state.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -71,8 +71,8 @@ export class PastView {
         chosenProposal: chosenProposalIn(this.#feed.turns.turningPoints, cluster),
       };
     }
-    // While a recording loads, the requested event may be missing, so we show the newest loaded event. Recompute the
-    // state when more events have loaded.
+    // The user may have asked for an event of a recording that had not loaded yet. Move closer to it as more events
+    // load.
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
@@ -85,8 +85,8 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // At a past event, we normally list only the violations found so far. While the user inspects a violation, list
-      // all violations of the run, so that their numbering stays the same at every event.
+      // While a violation is open, use the verdict for the whole run. The verdict at a past event lacks the later
+      // violations, so "violation 2" could change its meaning from event to event.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),

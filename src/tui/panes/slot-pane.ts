@@ -191,8 +191,8 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
   const slots = Array.from({ length }, (_, index) => ({ id: firstSlot + index }));
   const words = state.eventLog.filter.toLowerCase();
-  // `window` reruns the filter only when the key changes. Any new event can change which slots match, so the key
-  // includes the event count.
+  // `window` caches the filter's results under this key. Any new event can change the results, so the key includes the
+  // event count.
   const key = words === '' ? '' : `${facts.events.total} ${words}`;
   window.update(slots, `${state.atEvent} ${key}`, ({ id }) => words === '' || slotHasWords(id, words, facts));
 }
@@ -204,11 +204,11 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * Returns the slot that the `y` key explains. That is the selected slot, if a slot page is open or the slot pane has
- * the focus. Otherwise it depends on the selected node:
- * - A node that applies slots: its last applied slot.
- * - A proposer or acceptor: the cluster's last decided slot.
- * - A client: null.
+ * Returns the slot whose decision to explain when the user presses `y` ("why"). The first case that applies wins:
+ * 1. A slot page is open, or the slot pane has the focus: the selected slot.
+ * 2. The selected node applies slots: its last applied slot.
+ * 3. The selected node is a proposer or acceptor: the cluster's last decided slot.
+ * 4. Otherwise: null.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

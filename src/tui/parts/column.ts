@@ -98,8 +98,8 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   );
 
 /**
- * For narrow screens: one column with a node's state and its worst fault. If both do not fit, a node that is up shows
- * only the fault.
+ * For narrow screens: one column with a node's state and its worst fault. The word "up" is dropped if the fault needs
+ * the room.
  */
 export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
   stateColumn((node, facts, width) => {
@@ -132,7 +132,7 @@ function processLook(node: NodeView): Look {
   }
 }
 
-// Texts and characters for the state of a node, so that no state is shown by colour alone.
+// The state of a node as text, for users who cannot see colours.
 
 /**
  * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` Paxos leader,

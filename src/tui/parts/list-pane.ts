@@ -52,8 +52,8 @@ export type ListView = {
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
   /**
-   * Filter matches that the list has already dropped, recovered by replaying the timeline. Null if there is no filter,
-   * and always null for the diagram and the slot view.
+   * Old items that match the filter but are no longer in the list. A replay of the run finds them. Null without a
+   * filter. The diagram and the slot view do not use this field.
    */
   readonly olderItems: OlderItems<unknown> | null;
 };

@@ -18,10 +18,7 @@ export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 
 
 type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
-/**
- * The load generator's default workload. It is heavy enough to fill a batch of commands. It is also light enough that
- * the user can still read the contents of a slot.
- */
+/** The default workload. It is heavy enough to show batching, yet each batch is small enough to read on the screen. */
 const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
 
 const outstandingRequestsMax = 10_000;
@@ -117,7 +114,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` has only completed seconds. Include the current rate too, so that it never exceeds the displayed peak.
+  // `rates` lacks the current second. Add it, or the screen could show a rate above the peak.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);

@@ -62,7 +62,8 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  // The "top" column usually equals the "known" column, so narrow screens hide it.
+  // An acceptor's highest slot ("top") is usually decided, so this column repeats the previous one. Narrow screens hide
+  // it.
   [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
@@ -309,7 +310,7 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   };
 }
 
-// The pane below the node table shows three checks of the learners' output:
+// The rest of this file paints the pane that checks the learners' output:
 // 1. All learners print the values in the same order.
 // 2. Only proposed values are learned.
 // 3. All values are learned.

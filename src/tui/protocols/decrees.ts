@@ -105,8 +105,8 @@ function roleText(node: NodeView): string {
 }
 
 /**
- * Returns the process state, such as "up". During the token-ring election that precedes the assignment of roles, it may
- * return a text such as "sent token 3" instead.
+ * Returns the process state, such as "up". At startup, the nodes elect a leader by passing tokens around a ring. During
+ * that election, the text may be "sent token 3" instead.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;
@@ -254,8 +254,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The left side has one proposer and one acceptor,
- * and always contains `node`. If `node` is neither a proposer nor an acceptor, it is added as a third node.
+ * Returns an example partition, such as "p0 a3 | p1 p2 a4 a5". The left side is the smallest group that contains
+ * `node`, a proposer and an acceptor.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

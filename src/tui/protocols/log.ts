@@ -157,8 +157,8 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   }
   if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
-  // The countdown of an election timer matters more than "catching up". `stateColumn` shows countdowns only for the
-  // state "up", so return "up" while that timer runs.
+  // While the election timer runs, we want to show its countdown. So return "up", which `stateColumn` replaces with the
+  // countdown.
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 

@@ -23,11 +23,9 @@ export type ProtocolScreen = {
   /** The columns of the node table for a screen of this width. Rows of clients use `clientColumns` instead. */
   columns(width: number): readonly Column[];
   clientColumns(width: number): readonly Column[];
-  /**
-   * Texts for a node that is shown as a small cell instead of a full table row. `stateText` is the node's state, and
-   * `cellText` is its most important number.
-   */
+  /** The node's state, for the small cell that replaces the node's row in a crowded table. */
   stateText(node: NodeView, facts: RunFacts): string;
+  /** The node's progress, for the same small cell. */
   cellText(node: NodeView, facts: RunFacts): string;
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
   /** The warning shown before the user wipes this node's disk. */
@@ -89,7 +87,7 @@ export type NodePageRows = {
 
 export const lostVoteWarning = 'The node will forget everything, including any promises, so it will not vote.';
 
-// Session requests shared by several protocols. The footer shows a request's `doneText` once the request is accepted.
+// Commands that several protocols share.
 
 /**
  * Proposes a value in the current decree. If that decree is already decided, the footer says that the proposal came too

@@ -173,8 +173,8 @@ export const faultKinds: readonly FaultKindRow[] = [
 ];
 
 /**
- * Names of the faults inside a node, such as a crash at a given step or a disk that lies about its writes. We cannot
- * inject these into an external ("hosted") program. We can only kill it, and its disk is a plain folder.
+ * Faults inside a node, such as a crash at a given step. We cannot inject them into a hosted (external) program, since
+ * we control neither its steps nor its disk writes.
  */
 const nodeFaultKindNames: ReadonlySet<string> = new Set(nodeFaultPanelLines.flat().map(([name]) => name));
 const hostedFaultKinds = faultKinds
@@ -205,7 +205,7 @@ export function listClipboardText(state: State, facts: RunFacts): string {
     .join('\n');
 }
 
-// The list of held messages.
+// The code below paints the list of held messages.
 
 /** On screens at least this wide, a held message's line shows the arrival time as well as the waiting time. */
 const sinceColumnsMin = 60;

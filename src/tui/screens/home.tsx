@@ -68,8 +68,8 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 }
 
 /**
- * Returns the width of the name column at line `index`: the longest visible name in the same group of entries. Names
- * that take more than half the available width are not counted, and overflow the column.
+ * Returns the width of the name column for the group of entries around line `index`. The column fits the group's
+ * longest visible name. A name wider than half the available room overflows instead.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;

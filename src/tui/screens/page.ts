@@ -259,8 +259,7 @@ function deliveryOutcomeText(message: MessageView): string {
   return text.startsWith('after') ? `delivered ${text}` : text.slice(1, -1);
 }
 
-// The page about one slot. It shows the ballots of the slot, the nodes that accepted a value in each ballot, and each
-// command with its client and sequence number.
+// The code below builds the page about one slot: its ballots, the votes in each ballot, and its commands.
 
 const nameColumnWidth = 12;
 
@@ -518,7 +517,7 @@ const expectedOutcomeTexts = {
   learned: 'every value is learned',
 };
 
-/** Formats a time limit, stretched by slow motion so that it matches the clock on the screen. */
+/** Formats a time limit in seconds. In slow motion, the limit grows by the slow-motion factor. */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
   return `${(limitMs * paces[pace].timeScale) / 1_000} s`;
 }

@@ -108,7 +108,7 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
 type PlayLayout = {
   /** Number of rows for the nodes, including the title; 0 hides the list. */
   readonly nodeListRows: number;
-  /** Height of the area below the nodes that shows which nodes have replied to a proposer. */
+  /** Number of rows below the node list. They show who has replied to a proposer. */
   readonly nodeDetailRows: number;
   readonly lists: readonly { readonly pane: PlayList; readonly rows: number }[];
   readonly listColumns: number;

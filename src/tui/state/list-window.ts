@@ -20,7 +20,7 @@ export function indexAfterMove(
   return Math.max(0, Math.min(length - 1, index + direction * step));
 }
 
-/** Returns a scroll offset at which lines `from` to `to` are visible. Line `to + 1` is also visible, if it fits. */
+/** Returns a scroll offset that shows lines `from` to `to`, plus one more line of context below if there is room. */
 export const firstVisibleLine = (lineCount: number, rows: number, from: number, to = from): number =>
   Math.max(0, Math.min(lineCount - rows, to + 2 - rows, from));
 
@@ -32,7 +32,7 @@ export type WindowPage<Item> = {
   readonly matchCount: number;
 };
 
-/** Maximum number of items that a paused `ListWindow` keeps. Its copy of the list grows as the user scrolls down. */
+/** Limits the memory of a `ListWindow` while the user scrolls through a list that keeps growing. */
 const pausedItemsMax = 50_000;
 
 /**
@@ -51,8 +51,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matches that the list has dropped since the background search began. Example: the search covers items 0 to 99, and
-   * the list now starts at item 121. This array holds the matches among items 100 to 120.
+   * Matches that were dropped from the list while or after `#older` was computed. They fill the gap between `#older`
+   * and `#matching`.
    */
   #aged: Item[] = [];
   #key = '';
@@ -81,8 +81,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    * @param items The list. It holds only the newest items of the run.
    * @param key Identifies the filter. Pass a new key whenever the filter changes.
    * @param matches The filter.
-   * @param older Matches that a background search found in the rest of the run, or null if there is no such search. The
-   *   array is compared by reference, so pass a new one when its content changes.
+   * @param older Matches from the earlier part of the run, or null. Pass a new array whenever they change.
    */
   update(
     items: readonly Item[],
@@ -92,8 +91,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` belongs to one background search. Clear it if the filter has changed, if there is no search (`older` is
-    // null), or if a new search has begun (`older` is a new, empty array).
+    // `#aged` continues `#older`, so clear it when the search for older matches ends or restarts. A restarted search
+    // passes a new, empty array.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -179,14 +178,13 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Selects the next item that satisfies `hits`, and scrolls it to the bottom of the page. Searches up (-1) or down (1)
-   * from the last visible item. Returns false if nothing matches.
+   * Selects the next item for which `hits` returns true, and scrolls it to the bottom of the page. The search starts at
+   * the bottom of the page. Returns false if nothing matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // Skip the last visible item, since it may be the previous match. Exception: include it in an upward search if the
-    // user has not scrolled or searched yet.
+    // In a paused window, the bottom item may be the previous match, so skip it. A first upward search includes it.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
@@ -276,8 +274,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns at most `room` lines for `items`. Excess lines are cut from the top, or from the bottom if that is needed to
- * keep `chosen` visible. Any spare room is filled with `itemsBelow`.
+ * Returns the last `room` lines of `items`, or earlier lines if needed to keep `chosen` visible. If `items` has too few
+ * lines, `itemsBelow` fills the rest.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

@@ -70,9 +70,6 @@ export type ShownEntries = {
  * - A section's name gives that section's entries.
  * - Any other text is searched word by word, and the best matches come first.
  * - If nothing matches, we suggest the first group of the "Questions" section.
- *
- * While entries are still loading, several words are matched only as a whole phrase. The best entry may not have loaded
- * yet, and a word-by-word search would show poor matches in its place.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -84,6 +81,7 @@ export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const named = ordered.filter(isNamed);
   const section = ordered.filter((entry) => entry.section.toLowerCase() === typed);
   if (named.length === 0 && section.length > 0) return { entries: section, match: null };
+  // Search for several words only once all entries have loaded. Until then, poor matches could come out on top.
   const mayBeQuestion = typed.includes(' ');
   const { items, fits } =
     isLoaded || !mayBeQuestion ? searchByWords(ordered, searchedTextOf, filter) : { items: [], fits: false };
@@ -180,13 +178,13 @@ export type HomeTarget =
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
   /**
-   * A tour task or a challenge, by its name. `film` is the value that the student proposed in the first task. (Values
-   * in the tour are film titles.)
+   * A tour task or a challenge, by its name. In the first task, the student proposes a film title as the value. `film`
+   * carries that title to the later tasks.
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An example run from the "Questions" section. Each question lists some Paxos rules. `withoutRule` says which of them
-   * the nodes break: 0 for none, 1 for the first, and so on.
+   * An example run from the "Questions" section. If `withoutRule` is 0, the nodes follow Paxos. If it is n, they break
+   * the n-th rule that the question lists.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

@@ -70,10 +70,7 @@ type PageContent = (state: State, facts: RunFacts) => Page;
 /** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
   | { readonly type: 'help'; readonly query: string; readonly offset: number }
-  /**
-   * A yes/no prompt that defaults to No. `interruptMeansYes` is for prompts that ask whether to quit: Ctrl-C then
-   * counts as Yes, and quits the dashboard at once.
-   */
+  /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, Ctrl-C quits the dashboard at once. */
   | {
       readonly type: 'question';
       readonly text: string;
@@ -192,8 +189,8 @@ export type Guide = {
   /** Whether this guide is a lecture. To protect against stray keys, a lecture can be left only by quitting. */
   readonly isLecture: boolean;
   /**
-   * The last event of the run's setup. The walkthrough starts here. From the setup, the diagram shows only major
-   * events, such as a new leader.
+   * The event at which the walkthrough starts. Up to this event, the diagram hides all but major events, such as a new
+   * leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
@@ -234,13 +231,13 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * A walkthrough of the run's violations, one per step. While it is set, it is shown instead of `guide`, and the
-   * diagram shows only the events that prove the current violation.
+   * An open walkthrough of the run's violations, one per step. It hides `guide`, and limits the diagram to the events
+   * that prove the current violation.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
   readonly tourRows: number;
-  /** For each part of the tour, the step that opens when the student returns to this part. */
+  /** The steps at which the student resumes the tour, one for each part of the tour. */
   readonly reachedTourSteps: readonly string[];
   /**
    * The current screen. 'opening' is shown until the processes have started, and 'closing' until they have ended.
@@ -434,8 +431,7 @@ export function initialState(options: {
   };
 }
 
-// Notices: one sentence in place of the footer.
-
+/** How long a notice replaces the footer. */
 const noticeDurationMs = 6_000;
 
 export const withFooterNotice = (state: State, text: string, tone: Notice['tone']): State => ({
@@ -520,7 +516,7 @@ export function currentListPage({ overlay }: State): ListPage | null {
 }
 
 /**
- * Opens an input line prefilled with `proposed`. The home screen's filter is prefilled with its current text instead.
+ * Opens an input line prefilled with `proposed`. The home screen's search ignores `proposed` and keeps its last text.
  */
 export function openInput(
   state: State,
