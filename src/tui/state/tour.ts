@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The tour has three parts ("tracks"), each a list of steps. With `hasOneLine`, the home screen shows a single entry
- * for the whole track. That entry resumes where the student stopped.
+ * The three parts ("tracks") of the tour. `hasOneLine` means that the home screen lists the track as one entry, instead
+ * of listing each step.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -41,8 +41,7 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Records where the student will resume: at the current step, or at the next step if the current one is done. `reached`
- * holds at most one step name for each part ("track") of the tour.
+ * Updates `reached`, which holds the step at which the student will resume each track. A completed track gets no entry.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
@@ -111,8 +110,8 @@ export function nextStepTarget(
 ): Extract<HomeTarget, { type: 'step' }> {
   const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
   const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
-  // Later steps reuse the film that the student proposed in step 1. The exception is a film in `otherFilms`: other
-  // nodes propose those films later, and the proposals must differ.
+  // Keep the film that the student proposed in step 1, unless it is in `otherFilms`. Later steps use `otherFilms` as
+  // the rival values.
   const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
   return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
 }

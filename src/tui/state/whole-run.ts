@@ -73,8 +73,8 @@ async function* searchBackwards<Item>(
 }
 
 /**
- * Reads the log lines or messages from `event` to `end`, using the function `tell`. Passes them to `take` in batches.
- * If `take` returns false, stops early and resolves to false.
+ * Passes the log lines or messages from `event` to `end` to the callback `take`, in batches. `take` returns false to
+ * stop the reading. Resolves to true if everything was read.
  */
 export async function readForwards<Item>(
   look: RunSearch,
@@ -85,8 +85,7 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Progress is batches read / number of events, assuming one batch per event. A search through messages can have
-    // more batches than events, so cap the result at 1.
+    // Estimate the progress as if each call covered one event. The estimate can exceed 1, so cap it.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -97,8 +96,7 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The time of the next pause for the event loop. Starting at 0 forces a pause right after the first item, which can
-  // be slow to produce.
+  // When to yield to the event loop next. The first item may be slow to compute, so always yield after it.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -140,10 +138,7 @@ type OlderItemsSearch = {
   readonly timeline: Timeline;
   readonly filterKey: string;
   readonly beforeId: number;
-  /**
-   * The id of the newest item seen in `itemsInMemory`. If newer items are dropped before we see them, the search
-   * restarts.
-   */
+  /** The id of the newest item in `itemsInMemory` when we last looked. Used to detect that we have missed items. */
   newestSeenId: number;
 };
 

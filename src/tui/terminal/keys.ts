@@ -47,8 +47,8 @@ const pasteLengthMax = 4_096;
  */
 const escTimeoutMs = 40;
 /**
- * How long to wait for the rest of a partly received escape sequence, such as "ESC [ 2". A slow connection may split
- * the sequence that marks a paste, and its pieces must not be read as key presses.
+ * How long to wait for the rest of an incomplete escape sequence, such as "ESC [ 2". On a slow connection, the rest may
+ * arrive late. With a short timeout, it would be misread as key presses.
  */
 const sequenceTimeoutMs = 500;
 /** An unfinished escape sequence that reaches this length is discarded. */

@@ -32,8 +32,8 @@ export function truncate(text: string, width: number): string {
 }
 
 /**
- * Like `truncate`, but cuts after a whole clause if possible. If not even one clause fits, tries to cut after a word,
- * or returns an empty string if `width` is below `partialWidthMin`.
+ * Like `truncate`, but prefers to cut at the end of a clause, or else at the end of a word. A `width` below
+ * `partialWidthMin` allows only whole clauses: if no clause fits, the result is empty.
  */
 export function shorten(text: string, width: number, partialWidthMin = 24): string {
   const cut = truncate(text, width);

@@ -266,8 +266,8 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * For each protocol whose nodes are users' own programs, the function that applies a step to the node table. These
- * programs are black boxes, so a step contains only what we can observe from outside.
+ * Functions that update the node table from a step of a user's own program. The program is a black box, so its steps
+ * contain only its input and output.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,

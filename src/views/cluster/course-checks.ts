@@ -12,7 +12,7 @@ export type LearnerOutputCheck = {
   readonly name: 'same order' | 'only proposed' | 'all learned';
   /** 'open' means undecided so far: later output will settle the check. */
   readonly state: 'OK' | 'open' | 'Failed';
-  /** A few words with the counts behind `state`. */
+  /** Details for the user, such as "12 of 12 learned values were proposed". */
   readonly text: string;
 };
 
@@ -120,7 +120,7 @@ export function notLearnedReason(view: ClusterView): string | null {
   if (learnedValues === null)
     return 'there is no learner output to check, because this cluster does not run an atomic broadcast';
   const nodes = [...view.nodes.values()];
-  // We wait for every node to start, except clients that are not in the preset. Those submit only what a user types.
+  // Every node must have started. Clients outside the preset are exempt, since they have no planned values.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

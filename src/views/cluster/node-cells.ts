@@ -201,10 +201,11 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
   const last = `last ${quoted}`;
   const whole = `${counts}, ${last}`;
-  // Use the first form that fits. The shorter forms leave out "0 pending".
-  // - 16 pending, 1,204 answered, last answer "ok"
-  // - 16 pending, last answer "ok"
-  // - 16 pending, answer "ok"
+  // Use the first of these forms that fits:
+  // 1. 16 pending, 1,204 answered, last answer "ok"
+  // 2. 16 pending, last answer "ok"
+  // 3. 16 pending, answer "ok"
+  // If nothing is pending, forms 2 and 3 show only the answer.
   const shorter = [last, quoted].map((text) => (open === 0 ? text : `${pending}, ${text}`));
   return [whole, ...shorter].find(({ length }) => length < width) ?? whole;
 }
@@ -212,8 +213,8 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
 /**
- * Returns a text such as "1/2 done": 1 of 2 operations is answered, and `word` is "done". A total of 1,000 or more is
- * left out, as in "1,204 done". The numbers come first, so that they survive truncation.
+ * Formats answered and started operations, as in "1/2 done". From 1,000 started operations on, shows only the answered
+ * ones, as in "1,204 done". The numbers come first, so that they survive truncation.
  */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
@@ -272,8 +273,8 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the compact node table's text for a user's program or its client: the number of answered requests. Before the
- * first request, returns the number of received messages, as in "12 in".
+ * Returns the text for the compact node table in a run of users' own programs. It is the number of answered requests. A
+ * node without any requests shows how many messages it has received, as in "12 in".
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;

@@ -66,7 +66,8 @@ export function applyInput(node: MutableNode, { input, effects }: StepRecord, de
   // After a restart, the node knows only what its disk contains.
   resetDecreeState(node);
   for (const event of readDisk(input.recovered)) applyEvent(node, event, decree);
-  node.ballot = null; // A restarted node never reuses a ballot, so clear the one read from disk.
+  // The disk contains the node's last ballot, but a restarted node never resumes it.
+  node.ballot = null;
   node.ballotPhase = '';
 }
 

@@ -50,7 +50,8 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    // Name a node that decided the first value. If none still remembers it (after a restart), write "a node".
+    // Two nodes have decided different values. Name both. A restart may have erased one node's decision, so fall back
+    // to "a node".
     const first =
       nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
     const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
@@ -175,8 +176,8 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
 /**
- * Returns the acceptors that lack the current membership configuration, or null if that is unknown. Acceptors that were
- * never started count too, up to the id `acceptorsMax`.
+ * Returns the acceptors that lack the current membership configuration, or null if that is unknown. Checks every
+ * possible acceptor, including those that were never started.
  */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;

@@ -48,9 +48,8 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. We double the countdown of these timers after a send, because they resend
- * only messages that are a full period old. For example, if the timer fires at 1 s, 2 s and 3 s, a message sent at 1.1
- * s is resent at 3 s.
+ * Whether this is a periodic resend timer. It resends only messages that are at least one period old, so a resend can
+ * take two periods. Example with a period of 1 s: a message sent at 1.1 s is too young at 2 s, and is resent at 3 s.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
@@ -166,7 +165,7 @@ export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: numbe
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
-  // "asks in 6 s" can shrink to "in 6 s", since a client's cell already says "asks 55".
+  // A client's cell already contains the word "asks", so its countdown can drop that word.
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 

@@ -95,8 +95,9 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Returns the diagram's columns, normally one per node. If a role in `roles` has more than `most` nodes, those nodes
- * share one column. For `roles`, null means all roles.
+ * Returns the diagram's columns, normally one per node. A role with more than `most` nodes gets one shared column.
+ *
+ * @param roles The roles that may get a shared column. Null allows every role.
  */
 function groupByRole(
   nodes: readonly NodeId[],

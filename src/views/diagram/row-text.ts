@@ -37,7 +37,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** `told` lists the phrases that describe a step. Adds phrases for the sent messages, such as "promises 1.r0". */
+  /** Adds phrases for the sent messages, such as "promises 1.r0", to a row's other phrases (`told`). */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -67,9 +67,9 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
 const actingNodeNamesMax = 4;
 
 /**
- * Returns the node names that go in front of the row's sentence, or an empty string for a cluster-wide event.
- * - "each of l1 and l2" if the sentence starts with a verb, such as "learns". ("Each of" fits the singular verb.)
- * - "l1 and l2:" if the sentence has its own subject.
+ * Returns the node names that go in front of the row's sentence. The text is empty for a cluster-wide event.
+ * - Before a verb, such as "learns": "l1", or "each of l1 and l2".
+ * - Before a complete sentence: "l1 and l2:".
  */
 export function actingNodeNames(
   row: DiagramRow,
@@ -89,10 +89,8 @@ export function actingNodeNames(
 }
 
 /**
- * Matches a sentence that starts with a verb, or a line that a program printed ("| ...").
- *
- * A first word that ends in "s" counts as a verb, as in "sends". The lookahead excludes nouns, as in "slots 1 to 3" or
- * "apples is chosen".
+ * Guesses whether a sentence starts with a verb, mainly by a final "s". "sends ..." matches, while "slots 1 to 3 ..."
+ * and "apples is chosen" do not. A program's output line ("| ...") matches too.
  */
 const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
@@ -184,12 +182,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds phrases for the sent messages, such as "promises 1.r0", to the description of a diagram row.
+ * Adds phrases for the sent messages, such as "promises 1.r0", to a row's other phrases (`told`). Skips routine
+ * messages, such as heartbeats.
  *
- * @param told The phrases of the description so far.
- * @param isNews Whether `told` already says something important.
- *   - True: add only replies to clients, after `told`.
- *   - False: add all messages except routine ones (such as heartbeats), before `told`.
+ * @param isNews Whether the row has a log line above debug level. If so, only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],

@@ -53,7 +53,7 @@ type NumberedItem = { readonly id: number; readonly event: number };
  */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/** The diagram hides a log line that repeats within this time. A row that has only repeated lines keeps them. */
+/** A log line that repeats within this time is hidden, unless that would leave its row without text. */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -170,10 +170,11 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row in which other nodes did the same thing, so that both rows can be merged.
+   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it.
    *
-   * Merging moves `row` up, and an effect must never appear above its cause. So the search stops at any row in which
-   * the same node acted, or which sent a message that the node has already received.
+   * Merging moves `row` up, but an effect must stay below its cause. So `row` never moves past:
+   * - an earlier step of its own node
+   * - the sending of a message that its node has already received
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -204,8 +205,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event whose items (log lines or messages) are certainly all still in `items`. The oldest event in
- * the list may have lost some, because old items are dropped one by one.
+ * Returns the first event that has certainly lost none of its log lines or messages. Old items are dropped one by one,
+ * so the oldest event in `items` may be incomplete.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;

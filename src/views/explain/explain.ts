@@ -204,8 +204,8 @@ export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();
-  // Replay the records to rebuild the state. `opened` is the index at which the latest decree (Paxos instance) begins.
-  // Skip all steps before that index, except node boots.
+  // Rebuild the state by replaying the records. Steps before the latest decree (Paxos instance) are skipped, except for
+  // node boots.
   const opened = records.findLastIndex(({ kind }) => kind === 'decree');
   for (const [index, record] of records.slice(0, -1).entries()) {
     if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);

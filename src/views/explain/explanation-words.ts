@@ -35,8 +35,8 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 }
 
 /**
- * Returns "A is", where A is the chosen value. Returns "A and B are" if a broken run has chosen two values. The nodes
- * themselves may not know yet that these values are chosen.
+ * Returns the chosen value with a verb, such as "55 is", to begin a sentence like "55 is already chosen". If a broken
+ * run has chosen two values, returns a text such as "55 and 7 are".
  */
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => valueWords(value)))} ` +

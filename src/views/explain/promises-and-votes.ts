@@ -1,7 +1,4 @@
-/**
- * Explains the two phases: what promises, votes and rejections mean to a proposer, and what prepare and accept messages
- * mean to an acceptor.
- */
+/** Explains the two phases of Paxos: how proposers and acceptors react to each other's messages. */
 import { type Ballot, compareBallots, isSameBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { SingleDecreeMessage } from '../../paxos/message.js';
 import {
@@ -213,7 +210,8 @@ export function explainRejected(
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
   const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
-  // The higher node id wins a tie. We can give that reason only if the label shows the id: "p1" does, "Amy" does not.
+  // Within one round, the ballot with the higher node id wins. Mention ids only if the labels show them, as "p1" does.
+  // A label like "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
   const reason = isNumbered ? `${winner} has the higher number` : `${winner} always ranks above ${loser}`;
   return ` Both ballots are in round ${higher.round}, and ${winner} wins the tie because ${reason}.`;
@@ -227,7 +225,7 @@ function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProg
   return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
 
-// Explains what prepare and accept messages mean to an acceptor.
+// Explanations for an acceptor that receives a `prepare` or an `accept`.
 
 export function explainPrepare(
   step: StepToExplain,

@@ -165,8 +165,8 @@ export class VotingStatus {
   }
 
   /**
-   * Detects new ballots and votes in the messages that a node sends. We normally detect them in its disk writes, but a
-   * deliberately broken node may skip those.
+   * Detects new ballots and votes from a sent message. This is a fallback for deliberately broken nodes, which may skip
+   * the disk write that we normally rely on.
    */
   #foldSend(node: NodeId, message: Message): void {
     // A deliberately broken acceptor may send a vote without persisting it, so sending counts as voting too.

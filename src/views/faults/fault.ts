@@ -69,7 +69,7 @@ export function hasNoEffect(harm: FaultEffect): boolean {
 
 type Link = Pick<FaultRule, 'from' | 'to'>;
 
-/** Adds the fault to the rules. On the same links and message types, a loss replaces an older loss, and so on. */
+/** Adds the fault to the rules. It replaces an older fault with the same kind, links and message types. */
 export function withFault(rules: readonly FaultRule[], fault: LinkFault): readonly FaultRule[] {
   const links = linksOf(fault.affectedLinks);
   const others = removeEffects(

@@ -33,10 +33,7 @@ import {
 } from './fault-grammar.js';
 import { formatOrdinal } from '../words/words.js';
 
-/**
- * Parses the arguments of a fault command. The parser for `crash` calls `example` to get valid arguments for its error
- * messages, such as "a3 before-persist accept". The other parsers ignore `example`.
- */
+/** Parses the arguments of a fault command. `example` supplies sample arguments for the error messages of `crash`. */
 type FaultParser<Value> = (
   words: readonly string[],
   names: NamedNodes,
@@ -82,10 +79,7 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /**
-   * The node's state, such as "has a lying disk". The caller prints the node's label in front of `stateText`,
-   * `eventText` and `scenarioText`.
-   */
+  /** The node's state, such as "has a lying disk". This text and the next two are shown after the node's label. */
   stateText(fault: NodeFault<Name>): string;
   /** Reports that the fault was set or cleared, and the consequence. For the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
@@ -334,7 +328,7 @@ export function crashedText(recorded: string): string {
   return `crashed as planned, ${crashPointTexts[point](which)}`;
 }
 
-/** The largest message count of a planned crash. Presets have the same limit for "nth". */
+/** A crash can be planned for the nth message from now. This is the largest n, the same as in presets. */
 const crashCountMax = 1_000_000;
 
 function parsePlannedCrash(

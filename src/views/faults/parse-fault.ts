@@ -53,13 +53,11 @@ const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
 const delayMaxMs = 60_000;
 
 /**
- * Parses a fault command that the user typed.
+ * Parses a fault command that the user typed. The commands that end a fault are parsed too:
+ * - "mend" gives the same result as "cut", so the caller must check the verb.
+ * - "spare" and "honest" give a node fault in its "off" state.
  *
- * Some commands end a fault. For "mend", the result is the link cut that should end. For "spare" and "honest", the
- * result is a node fault that is switched off.
- *
- * @param crashOf Returns valid arguments for the "crash" command, such as "a3 before-persist accept". Error messages
- *   show them as an example.
+ * @param crashOf Supplies sample arguments for the error messages of "crash", such as "a3 before-persist accept".
  */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));

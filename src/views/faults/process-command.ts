@@ -27,13 +27,12 @@ export const processVerbs: readonly string[] = [...new Set(forms.map(([verb]) =>
 
 /**
  * Parses a command that controls a node's process, such as "kill a2" or "restart a2 wiped". Returns null for any other
- * command, including a planned crash such as "crash a2 torn accept".
- *
- * Words after the third are ignored, for compatibility with version 0.1.0. Error messages have no leading capital and
- * no full stop.
+ * command, including a planned crash such as "crash a2 torn accept". Extra words at the end are ignored, as in version
+ * 0.1.0.
  *
  * @param actions The actions that the caller supports.
- * @param limit Why other actions are not supported. This text goes into the error message.
+ * @param limit Completes the error message for any other action: "... does not work here: LIMIT".
+ * @returns The action, or an error message without a leading capital or a full stop.
  */
 export function parseProcessCommand<Action extends ProcessAction>(
   [verb, name, option = '', ...more]: readonly string[],

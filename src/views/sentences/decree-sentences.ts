@@ -54,8 +54,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // Usually this timer is just set again, which needs no sentence. Any other visible effect means that the node has
-      // restarted the election.
+      // Usually the 'election-silence' timer only sets itself again. If the node does more, it has restarted the
+      // election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
@@ -176,8 +176,8 @@ function receivedDecisionText(
 }
 
 /**
- * Describes the reply to a client that submitted a value although it already knew the decision. Example: "learns that
- * its value 7 was not chosen: 5 was already decided in ballot 1.p0".
+ * Describes the reply to a late submission. The client had already learned the decision when it submitted its value.
+ * Example: "learns that its value 7 was not chosen: 5 was already decided in ballot 1.p0".
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -224,8 +224,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
-    // The proposer uses its own value. If a promise reported an accepted value, the proposer is (deliberately) broken,
-    // and the sentence must say so.
+    // The proposer uses its own value. Paxos allows this only if no promise reports a vote, but a deliberately broken
+    // proposer may ignore that rule.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${valueWords(value)}`;
     if (reporter === undefined || !report)
@@ -284,7 +284,7 @@ function unansweredMessageSentence(
     case 'query':
       return debug(`does not know the decision, so it cannot answer ${label(from)}`);
     default:
-      return null; // These messages are acknowledgements and repeated announcements.
+      return null; // Acknowledgements and repeated announcements need no sentence.
   }
 }
 
@@ -332,7 +332,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'start-query':
       return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
     case 'json':
-      return null; // hosted-sentences.ts describes these messages.
+      return null; // Only users' own programs send JSON. See hosted-sentences.ts.
     case 'query':
       return debug(`asks ${formatNodes(to, label)} what was decided`);
     default:
@@ -372,8 +372,8 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this `promise` or `accepted`. A correct node writes to disk only before the first send,
- * so a send without a write suggests a resend. But a broken node may skip the write, so we also ask `voteTracker`.
+ * Whether this `promise` or `accepted` is a resend: the step does not write it to disk, and the node has sent it
+ * before. The missing write alone is no proof, since a broken node may skip the write for a first send.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

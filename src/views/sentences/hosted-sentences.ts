@@ -16,7 +16,7 @@ export function hostedSentences(record: StepRecord, label: NodeLabel): readonly 
   return [received, ...record.effects.map((effect) => effectSentence(effect, label))].filter((each) => each !== null);
 }
 
-/** Returns "PROBLEM. The line was: LINE". Recordings of older versions have "PROBLEM: LINE" instead. */
+/** Converts "PROBLEM: LINE", as found in older recordings, to "PROBLEM. The line was: LINE". */
 const problemAndLine = (text: string): string =>
   text.includes('. The line was: ') ? text : text.replace(': ', '. The line was: ');
 
@@ -35,7 +35,7 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
     case 'respond':
       return debug(`gets ${hostedMessageWords(effect.result)}`);
     default:
-      return null; // For example, a client's 'invoke' is already described by its 'send'.
+      return null; // The other effects need no sentence of their own.
   }
 }
 

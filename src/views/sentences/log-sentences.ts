@@ -41,10 +41,8 @@ export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Returns `text` at level info the first time, and at level debug when it repeats.
- *
- * @param key Identifies repeats, for example "node 3 waits".
- * @param detail For example, the nodes that node 3 waits for. If `detail` changes, the level is info again.
+ * Returns `text` at level info the first time, and at level debug when it repeats. A repeat is a call with the same
+ * `key` and `detail` as last time. Example: the key "node 3 waits" with the detail "for node 4".
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
@@ -88,7 +86,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
         logTracker.forgetMention(`${node} follows`);
-        // The sentence about the pre-vote already says that the leader is silent.
+        // If this timeout also starts a pre-vote, write nothing: the pre-vote's sentence mentions the silent leader.
         const isTimeout = record.input.type === 'timer' && record.input.timer.type === 'election-timeout';
         if (isTimeout && findSentMessage(record, 'pre-vote') !== null) return null;
         return info('no longer hears from a leader');
@@ -203,7 +201,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
-      // Only proposers (labels "p0", "p1", ...) ask about a leader. Learners do not need one.
+      // Both proposers and learners send this probe, but only proposers ("p0", "p1", ...) look for a leader.
       const leader = label(node).startsWith('p') ? ', and whether there is already a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(

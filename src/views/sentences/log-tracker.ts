@@ -120,7 +120,7 @@ export class LogTracker {
     return slot < this.highestProposedSlot;
   }
 
-  /** Remembers `text` under `key`. Returns true unless the same text was already stored under that key. */
+  /** Helps the event log to avoid repetition. Returns false if the last call with this `key` had the same `text`. */
   isFirstMention(key: string, text = ''): boolean {
     if (this.mentions.get(key) === text) return false;
     this.mentions.delete(key);

@@ -1,9 +1,10 @@
 /** Copies the state of a view, so that the original and its copy continue independently. */
 
 /**
- * Copies the fields of `original` into the first argument. Arrays, maps, sets and objects with a `fork()` method are
- * cloned. All other objects are shared between the original and the copy. So a class that mutates a shared object needs
- * its own code to clone that object.
+ * Copies the fields of `original` into `fork`.
+ * - Arrays, maps and sets are cloned.
+ * - An object that has a `fork()` method is cloned with that method.
+ * - Any other object is shared. If the view mutates that object, the caller must clone it.
  */
 export function forkInto<View extends object>(fork: View, original: View): View {
   for (const [name, value] of Object.entries(original)) fork[name as keyof View] = copyOf(value) as View[keyof View];

@@ -9,8 +9,7 @@ import { update } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
 
 /**
- * The first disagreement between learners: on the same line, `node` printed `value` and an earlier report had
- * `expectedValue`.
+ * The first disagreement between learners: `node` printed `value` on a line where `expectedValue` was printed before.
  */
 export type OrderViolation = {
   readonly node: NodeId;
@@ -42,7 +41,7 @@ export type LearnedValuesView = {
   readonly unlearnedValues: ValueCount;
   /** Whether the trace contains the lines that learners print. True only at the trace level `steps`. */
   readonly hasLearnedLines: boolean;
-  /** Number of acknowledged submissions, not counting those of clients that are gone. */
+  /** Number of acknowledged submissions. Clients that are gone do not count. */
   readonly acknowledgedCount: number;
   /** Whether the trace begins in the middle of a learner's output. If so, we count only the output in the trace. */
   readonly isHistoryPartial: boolean;
@@ -57,7 +56,10 @@ export class LearnedValuesFold implements LearnedValuesView {
   abandonedSubmissions = 0;
   orderViolation: OrderViolation | null = null;
   isHistoryPartial = false;
-  /** The line number at which the learners' output begins in this trace. Null until a learner has printed a line. */
+  /**
+   * The index of the first output line in the trace. It can be above 0 if the trace begins in the middle of a run. Null
+   * until a learner has printed a line.
+   */
   private first: number | null = null;
   private order = new CopyOnWriteLines();
   private learned = new Map<NodeId, number>();
@@ -72,8 +74,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients may exit by themselves right after sending their last value, as students' clients do. If true,
-     * the values of such a client must still be learned. If false, any exit excuses the client's unacknowledged values.
+     * Whether clients may exit by themselves after sending their last value, as students' clients do. Normally, we stop
+     * expecting a client's unacknowledged values once it exits. With this flag, we stop only if it was shut down.
      */
     private readonly mayEnd = false,
   ) {
@@ -194,8 +196,10 @@ export class LearnedValuesFold implements LearnedValuesView {
     this.first ??= this.isHistoryPartial ? from : 0;
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
-      if (line < 0) continue; // A restarted learner prints old lines again, even those from before the trace began.
-      // Stop if the trace has missed some lines. `order`, the list of all printed lines, cannot have gaps.
+      // Skip lines from before the trace began. A restarted learner prints them again.
+      if (line < 0) continue;
+
+      // Stop if the trace has missed some lines, since `order` cannot have gaps.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

@@ -34,10 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Store the id of the step's first message. If the trace contains the step twice, the second occurrence wins.
-    //
-    // We detect a second occurrence by its ids. `key.part` numbers a step's messages from 0. If part 0 has id 50, then
-    // part 3 has at most id 53. A higher id means that the step has occurred again.
+    // Store the id of the step's first message. If the trace repeats a step, store the id from the repetition. Within
+    // one step, an id exceeds the first id by at most `key.part`, so a larger gap reveals a repetition.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

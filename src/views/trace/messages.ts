@@ -278,7 +278,7 @@ function deliveryFaultOutcome(record: DeliveryFaultRecord): MessageOutcome {
   return { state: record.fate, atMs: record.atMs, isFinal: record.fate === 'lost', stateDetail };
 }
 
-/** Short texts for the refusal reasons whose recorded names are unclear. The other names are shown unchanged. */
+/** Clearer wording for some of the reasons why a datagram was refused. */
 const shortRefusalTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
   'not the disk of that seat': 'the sender lost its disk',
   'not for this disk': 'not meant for this receiver',

@@ -26,11 +26,11 @@ export type NodeView = {
   readonly label: string;
   readonly roles: readonly Role[];
   /**
-   * Whether the node knows its role. In single-decree Paxos, a node must learn its role from the election winner after
-   * each boot. In a replicated log, roles are fixed from the start.
+   * Whether the node knows its role. In single-decree Paxos, an elected node assigns the roles, and a restart erases a
+   * node's role. In a replicated log, roles are fixed from the start.
    */
   readonly hasAssignedRole: boolean;
-  /** In the token-ring election, the candidate that this node last passed on. Null if none since the node started. */
+  /** The candidate in the last election token that this node sent. Null if it has sent no token since its start. */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -38,7 +38,10 @@ export type NodeView = {
   /** Number of starts so far. */
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
-  /** The proposer's ballot. This field and the next four refer to the current decree (Paxos instance). */
+  /**
+   * The proposer's ballot. On a replica, it is the leader's ballot or the replica's own. This field and the next four
+   * refer to the current decree (Paxos instance).
+   */
   readonly ballot: Ballot | null;
   /** 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another ballot was decided), or empty. */
   readonly ballotPhase: string;
@@ -65,10 +68,7 @@ export type NodeView = {
   readonly nodeFaults: NodeFaults;
   /** Whether the node may neither vote nor propose, because it has lost its disk. */
   readonly mustAbstain: boolean;
-  /**
-   * The node's state in a replicated log or an atomic broadcast. Null for clients, and in other protocols. If this
-   * field is set, `ballot` above is the node's own ballot or that of the leader it follows.
-   */
+  /** The node's state in a replicated log or an atomic broadcast. Null for clients, and in other protocols. */
   readonly replica: ReplicaView | null;
   /** The client's state. Null for other roles, and in single-decree Paxos. */
   readonly client: LogClientView | null;
@@ -156,7 +156,7 @@ export type ReplicaView = {
   readonly lastAppliedSlot: Slot | null;
   /** The acceptor has all decisions below this slot. Set only for acceptors of an atomic broadcast. */
   readonly decidedBelow: Slot | null;
-  /** All slots that the acceptor has accepted are below this one. Set only for acceptors of an atomic broadcast. */
+  /** The acceptor has accepted values only below this slot. Set only for acceptors of an atomic broadcast. */
   readonly endSlot: Slot | null;
   /** The number of the latest configuration that the replica knows. */
   readonly configurationNumber: number | null;
@@ -164,7 +164,7 @@ export type ReplicaView = {
   readonly snapshotSlot: Slot | null;
   /** Whether the replica fetches missing slots from other replicas. */
   readonly isCatchingUp: boolean;
-  /** The nodes whose answer this replica is waiting for, in order to start a new cluster or to join one. */
+  /** The nodes that must still answer before this replica can start or join a cluster. */
   readonly nodesBlockingStart: readonly NodeId[];
   /** The id of the replica's disk; null until it is reported. */
   readonly diskId: string | null;

@@ -57,17 +57,16 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The start time of the last read that did not return the value. Initially `acknowledgedAtMs`.
-   *
-   * We report `lackedAtMs - acknowledgedAtMs` as the time that the value took to reach all nodes.
+   * The last time at which some node is known to have lacked the value: the start of the latest read that missed it.
+   * Initially `acknowledgedAtMs`. The value's time to reach all nodes is measured up to this moment.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
 };
 
 /**
- * Whether the record shows an injected fault: a network fault, a pause or a restart. A kill does not count, because all
- * programs are killed at the end of every run. If a program is killed earlier, its restart counts.
+ * Whether the record shows an injected fault: a network fault, a pause or a restart. Kills are ignored, because every
+ * run ends by killing all programs.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||
@@ -111,7 +110,7 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /** Number of acknowledged values that at least one node has not yet returned in a read. */
+  /** Number of acknowledged values that have not yet been read from every node. */
   get spreadingCount(): number {
     return this.spreading.size;
   }

@@ -17,8 +17,8 @@ export type SlotProposal = {
   readonly value: string | null;
   readonly digest: number;
   /**
-   * If the leader adopted the value in phase 1, the ballot in which the value had been accepted. Null if the leader
-   * chose the value freely, or if that ballot is unknown.
+   * The earlier ballot from which the leader adopted this value in phase 1. Null if the leader chose the value freely,
+   * or if that ballot is unknown.
    */
   readonly adoptedFrom: Ballot | null;
   /** Acceptors that have persisted the proposal, in the order of their ids. */
@@ -64,7 +64,7 @@ export type UpdatableSlotsView = SlotsView & {
   fork(views?: readonly SlotView[]): UpdatableSlotsView;
 };
 
-/** Number of proposals that are kept for a slot. A slot rarely has more. */
+/** Maximum number of proposals kept per slot. Those with the highest ballots are kept. */
 const proposalsMax = 4;
 
 export function createSlotsView(slotsMax: number): UpdatableSlotsView {
@@ -190,8 +190,8 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // If the trace begins with a snapshot, hide the slots before the snapshot's last slot (`slot - 1`). The trace lacks
-    // their decisions, so they would look like holes in the log.
+    // If the trace begins with a snapshot, start the view at the snapshot's last slot. The trace has no decisions for
+    // earlier slots, so they would look like holes in the log.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }
@@ -206,8 +206,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // Advance `last` only for a slot with a proposal or a decision. A future slot can have an entry without either, if
-    // a membership change takes effect there.
+    // A membership change creates an entry for the future slot at which it takes effect. That entry must not advance
+    // `last`, so require a proposal or a decision.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

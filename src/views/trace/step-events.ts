@@ -8,7 +8,7 @@ import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProtocolEvent, StepRecord } from '../../schema/trace.js';
 
-/** What a vote or decision is about. Single-decree Paxos names a decree and a proposal. In a log, `decree` is null. */
+/** In single-decree Paxos, a vote or decision has a decree and a proposal. In a replicated log, `decree` is null. */
 type DecreeOrSlots = { decree: Decree; proposal: Proposal } | { decree: null };
 
 /** A disk write of a node. `decree` is null for a round or a promise in Multi-Paxos, since these cover all slots. */
@@ -22,7 +22,7 @@ export type DiskEvent = Readonly<
   | { type: 'saved-members'; configurations: readonly MemberConfiguration[] }
   /** The disk holds a snapshot of the slots below `end`. */
   | { type: 'saved-snapshot'; end: Slot }
-  /** `records` replace everything on the disk. `readDisk` returns their events. */
+  /** The node replaced its whole disk content with `records`. Use `readDisk` to convert them to events. */
   | { type: 'checkpoint'; records: readonly PersistRecord[] }
 >;
 
@@ -99,10 +99,9 @@ function readRecord(record: PersistRecord): DiskEvent {
 }
 
 /**
- * An event from a trace of any level of detail. At the level `decisions`, nodes report short summaries instead of
- * steps. The summaries can yield two events that are not a `StepEvent`:
- * - `booted`: what the node found on its disk at startup.
- * - A proposal or vote with digests in place of the values.
+ * A `StepEvent`, or one of the extra events of a summary trace (trace level `decisions`). The extra events are:
+ * - `booted`, which says what the node found on its disk at startup
+ * - proposals and votes that carry digests instead of values
  */
 export type ReportedEvent = StepEvent | Extract<ProtocolEvent, { type: 'booted' } | { digests: unknown }>;
 

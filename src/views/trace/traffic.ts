@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Null unless the nodes are users' own programs. */
   cost(): RunCost | null;
   /**
-   * Whether any fault was injected. Always true unless the nodes are users' own programs, because only those runs get
-   * the warning that no faults have occurred.
+   * False if users' own programs have run without any injected fault, which deserves a warning. Always true for the
+   * built-in protocols.
    */
   readonly hadFaults: boolean;
 };
@@ -81,7 +81,7 @@ class TrafficFold implements UpdatableTrafficView {
   private readonly seconds = new Map<number, MutableSecond>();
   /** Start times of pending operations, by client and sequence number. */
   private readonly open = new Map<NodeId, Map<number, number>>();
-  /** Each client's latest operation counts. Clients report counts only if the trace does not record every step. */
+  /** The latest totals reported by each client. Used only if the trace does not record every step. */
   private readonly totals = new Map<NodeId, ClientTotals>();
   private topSlot = -1;
   private newest = 0;

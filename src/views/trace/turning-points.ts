@@ -50,7 +50,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. To restore an earlier state in the copy, pass its `savedState` as `kept`. */
+  /** Returns an independent copy. If `kept` is given, the copy takes its turning points and votes from there. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 
@@ -61,8 +61,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of decrees or slots to track. We also track those that are already chosen, so that a late vote does
- * not report the choice a second time.
+ * Maximum number of decrees or slots to track, including decided ones. Without the decided ones, a late vote could
+ * produce a second "chosen" turning point.
  */
 const trackedDecreesMax = 5_000;
 

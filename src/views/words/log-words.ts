@@ -41,8 +41,8 @@ export const resultWords = (result: string): string =>
   result.startsWith('not done: ') ? result : shortOperation(result);
 
 /**
- * Formats the result of a client's operation. Errors that `plainResult` rewords are shown in full. All other results go
- * through `resultWords`.
+ * Formats the result of a client's operation. Known errors are reworded and shown in full. Other results may be
+ * shortened.
  */
 function receivedResultWords(result: string): string {
   const plain = /^not (?:done|understood): /.test(result) ? plainResult(result) : result;

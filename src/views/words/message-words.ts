@@ -251,8 +251,8 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 }
 
 /**
- * Says on the screen why a datagram was refused. `datagramRefusalWords` must keep its older wording, because scenario
- * files contain it as expected output.
+ * Like `datagramRefusalWords`, but with clearer wording for the screen. The original wording cannot change, because
+ * scenario files contain it as expected output.
  */
 export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
   record.reason === 'not for this disk'

@@ -1,13 +1,12 @@
 /**
- * Translates fixed strings of the protocol code into clearer wording, just before they are displayed. Strings that are
- * not listed here are shown unchanged.
+ * Replaces some strings from the protocol code with clearer wording, for display only.
  *
- * We cannot reword these strings at the source, because they must never change:
+ * The original strings must never change:
  * - Results of the state machine must be identical on all replicas.
  * - Reasons for ignoring a message must match the recording during a replay.
  */
 
-/** A pattern for a whole string, and its replacement. Rewording the result a second time must not change it. */
+/** A pattern for a whole string, and its replacement. Applying the rewordings twice must equal applying them once. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -97,8 +96,8 @@ export function failureReason(result: string): string | null {
 const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
 
 /**
- * When you edit a replacement text below, keep its node names, numbers and quotations. Users' scenario files contain
- * these texts as expected output, and would fail otherwise. See src/sim/scenario/released-wording.ts.
+ * You may reword the replacements below, but keep their node names, numbers and quotations. Users' scenario files
+ * compare those parts with their expected output (see src/sim/scenario/released-wording.ts).
  */
 const ignoredReasons: readonly Rewording[] = [
   [

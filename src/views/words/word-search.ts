@@ -17,11 +17,12 @@ export type SearchResult<Item> = {
 };
 
 /**
- * Returns the items that share words with the query, best match first. Words are stemmed, and synonyms count as equal:
- * "follower died" finds "replica crashes". The last word also matches as a prefix, since the user may still be typing.
- *
- * Rare words weigh more than frequent ones, and a word in the title weighs four times as much as a word in the text. A
- * title that nearly equals the query gets a further boost.
+ * Returns the items that share words with the query, best match first.
+ * - Word forms and synonyms match: "follower died" finds "replica crashes".
+ * - The query's last word also matches as a prefix, since the user may still be typing.
+ * - Rare words score more than frequent ones.
+ * - A word in the title scores four times as much as a word in the text.
+ * - A title that nearly equals the query scores extra.
  */
 export function searchByWords<Item extends object>(
   items: readonly Item[],
