@@ -3,9 +3,10 @@ import type { AppName } from '../paxos/settings/app.js';
 import { customApp } from '../paxos/log/apps/custom.js';
 
 /**
- * Returns the `--set` overrides that make a preset run `app`. For a user's own state machine (`custom`), they also:
- * - replace the clients' commands, which were written for a built-in app;
- * - make snapshots frequent, because replicas check for divergence at each snapshot.
+ * Returns the `--set` overrides that make a preset run `app`.
+ *
+ * A user's own state machine (`custom`) needs more changes. Its clients get new commands, since the preset's commands
+ * are for a built-in app. Its replicas take frequent snapshots, since each snapshot is checked for divergence.
  */
 export function appSettings(app: AppName | undefined): readonly string[] {
   if (app === undefined) return [];

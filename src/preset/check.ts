@@ -310,7 +310,7 @@ const valueAtPath = (data: unknown, path: DataPath): unknown =>
 
 type NodeReference = { readonly path: DataPath; readonly id: number | undefined };
 
-/** The keys of a planned fault whose numbers are not node ids. All other keys with a number name a node. */
+/** A number in a planned fault is a node id, as in `kill: 3`. These keys are the exceptions. */
 const nonNodeIdKeys: ReadonlySet<string> = new Set<keyof PlannedFault>(['at', 'loss']);
 
 const nodeReferencesIn = (path: DataPath, fault: PlannedFault): readonly NodeReference[] => [

@@ -1,6 +1,6 @@
 /**
- * A notice is a datagram that tells nodes on other hosts the TCP port of their cluster's dashboard. The cluster's key
- * authenticates the notice (sealed-socket.ts). It is also the pre-shared key for TLS connections to the dashboard.
+ * Nodes on other hosts find their cluster's dashboard through a notice: a datagram with the dashboard's TCP port. The
+ * cluster's key authenticates both the notice (sealed-socket.ts) and the TLS connection to that port.
  */
 import type { DiscoveryRecord } from './discovery-file.js';
 

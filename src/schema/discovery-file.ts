@@ -16,14 +16,13 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * `name` identifies the hub's monotonic clock (machine-clock.ts), and `zeroMs` is its reading when the cluster
-   * started. Processes that read the same clock count their timestamps (`atMs`) from `zeroMs`.
+   * The start of the run on the hub's monotonic clock. `name` identifies the clock (machine-clock.ts), and `zeroMs` is
+   * the start time. Timestamps (`atMs`) are relative to `zeroMs`.
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
-   * The start of the run on the wall clock, in milliseconds since 1970. A process that does not share the hub's
-   * monotonic clock measures its timestamps (`atMs`) from this time. Such timestamps are too unreliable to order events
-   * across processes.
+   * The start of the run on the wall clock, in milliseconds since 1970. This is a fallback for processes that cannot
+   * use `clock`. It is too imprecise for ordering events across processes.
    */
   readonly startedAtMs: number;
   /**
@@ -40,11 +39,9 @@ export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
  * Returns the two folders to search for a discovery file. New files go into the first.
- * - If XDG_RUNTIME_DIR is valid: a subfolder of $XDG_RUNTIME_DIR, then a subfolder of the temporary directory.
- * - If not: a subfolder of the temporary directory, then a subfolder of /run/user/UID (the usual XDG_RUNTIME_DIR).
  *
- * We need both because `su -` and cron do not set XDG_RUNTIME_DIR. The writer of a file may have it, and the reader
- * not.
+ * One folder is in the user's runtime directory (XDG_RUNTIME_DIR), and one is in the temporary directory. We search
+ * both because the writer and the reader may choose differently: `su -` and cron do not set XDG_RUNTIME_DIR.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -145,7 +142,7 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
   return isAddress && isProcess && Number.isFinite(startedAtMs) && isClock;
 }
 
-/** Returns the time at which the cluster started (`zeroMs`), as a reading of this process's clock. */
+/** Converts the cluster's start time to this process's monotonic clock. */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;
   readonly zeroMs: number;

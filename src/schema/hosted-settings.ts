@@ -32,7 +32,7 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 /** A `HostedLayout` whose `workload` and `consistencyModel` are unions of the valid names instead of `string`. */
 export type HostedSettings = HostedLayout & {
-  /** The name 'protocol' is for simulations of a user-written protocol (src/sim/protocol), which have no clients. */
+  /** 'protocol' means no workload: the run simulates a user's own protocol (src/sim/protocol), without clients. */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly consistencyModel?: ConsistencyModel;
 };
@@ -45,7 +45,7 @@ export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */
   readonly keyCount: number;
   readonly operationsPerTransactionMax: number;
-  /** After this many writes to a key, clients stop using it and switch to a new key. */
+  /** A key is replaced by a new key after this many writes. */
   readonly writesPerKeyMax: number;
 };
 

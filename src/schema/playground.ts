@@ -14,7 +14,7 @@ export type PlayNode = {
   readonly mustAbstain: boolean;
   readonly isAcceptor: boolean;
   readonly isProposer: boolean;
-  /** Whether the user can ask the node to propose a value, directly or through another node. */
+  /** Whether the node has the client role, so that the user can make it submit a value. */
   readonly canRequestValue: boolean;
   readonly requestedValue: string | null;
   /** The promised ballot as text, or '' if there is none. `acceptedProposal` and `decidedProposal` also use ''. */
@@ -55,8 +55,8 @@ export type PlayMessage = {
   readonly dropCommand: string;
   readonly duplicateCommand: string;
   /**
-   * The command that delivers all in-flight messages of this type to this receiver. If `isHeld` is true, it delivers
-   * only this message.
+   * The command that delivers all in-flight messages of this type to this receiver. For a held message, it is the same
+   * as `deliverCommand`.
    */
   readonly deliverSameTypeCommand: string;
   /**
@@ -89,10 +89,10 @@ type PlayChosenValue = { readonly proposal: string; readonly value: string; read
  * file.
  */
 export type ScenarioProgress = {
-  /** Number of commands that were played. `commandCount` is the number of all commands. */
+  /** How many of the scenario's commands have been played, out of `commandCount`. */
   readonly playedCount: number;
   readonly commandCount: number;
-  /** The scenario's comment on the next command. After the last command, the scenario's closing comment. */
+  /** The comment lines above the next command. If no command is left, these are the comment lines that end the file. */
   readonly nextComment: readonly string[];
   /** The next command; null at the end of the scenario. */
   readonly nextCommand: string | null;
@@ -118,8 +118,8 @@ export type PlayState = {
    */
   readonly verdict: {
     /**
-     * 'withheld': the verdict is hidden while a student plays a deliberately broken Paxos. Showing it would reveal the
-     * violation before any harm is visible. It appears once two values are chosen or the scenario ends.
+     * The state is 'withheld' while a student plays a deliberately broken Paxos, so as not to spoil the exercise. The
+     * real verdict appears once two values are chosen or the scenario ends.
      */
     readonly state: 'holds' | 'violated' | 'unknown' | 'withheld';
     readonly property: string;

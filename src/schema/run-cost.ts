@@ -12,8 +12,10 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long stale reads lasted: the time from a write's acknowledgement to the start of the last read that missed the
-   * write. It is 0 for a write that no later read missed. Null if no write was seen to reach all nodes.
+   * How long reads stayed stale after a write. This is measured from the write's acknowledgement to the start of the
+   * last stale read, and is 0 if no read was stale.
+   *
+   * Null if no write was seen on all nodes.
    */
   shownByAll: v.nullable(timeDistribution),
 });

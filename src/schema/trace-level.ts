@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * What a node reports besides its steps: an injected network fault, a refused datagram or a disk sync. The `StepRecord`
- * here is a dump of the node's state, sent when a dashboard attaches.
+ * A record that no protocol step produces: an injected network fault, a refused datagram, a disk sync, or a dump of the
+ * node's state for a new dashboard. The dump has the form of a `StepRecord`.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -192,7 +192,7 @@ export type LatencyCounter = {
 
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
-  /** Run-length encoding, to save updates of `counts`: the last `count` operations each took `us` microseconds. */
+  /** The current streak of equal latencies. It is added to `counts` in one update, which is faster. */
   const row = { us: 0, count: 0 };
   const count = (): void => {
     if (row.count === 0) return;

@@ -29,9 +29,10 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Submits the client's value after `afterMs`. Called when the leader election ends or a new decree is opened.
+ * Starts the client's work on a decree, once the election is over or the decree is opened.
  *
- * If `asks` is true, the client also polls for the decision. Pass false if this node has a learner, which polls anyway.
+ * @param afterMs How long the client waits before it submits its value.
+ * @param asks Whether the client polls for the decision. Not needed if this node has a learner, which polls too.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

@@ -95,8 +95,8 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Ask the proposers and the other learners too, since the acceptors may no longer show a quorum. Example: two of
-    // three acceptors vote for a value, so it is chosen. Then one of the two loses its disk, and only one vote is left.
+    // Asking only the acceptors is not enough. If one has lost its disk, a chosen value may have too few votes left. So
+    // ask the proposers and the other learners too.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -123,8 +123,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // A vote for a different ballot suggests that its proposer has missed the decision. Tell that proposer, so that it
-    // stops retrying.
+    // The decree is already decided. If this vote is not for the winning ballot, its proposer may still be retrying.
+    // Send the decision to that proposer.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];

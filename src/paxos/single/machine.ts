@@ -171,9 +171,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * `ignoreForeignMessage` and `ignoreForeignTimer` drop inputs that belong to a replicated log or an atomic broadcast.
- * Call them in the `default` branch of a `switch`. They accept no single-decree type, so a forgotten `case` fails to
- * compile.
+ * These two functions ignore the messages and timers of other protocols (replicated log, atomic broadcast). Call them
+ * in the `default` branch of a `switch`. The compiler then reports any missing single-decree `case`.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -275,8 +274,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree (older than the latest `activeDecreesMax`). Old decrees must not cause traffic
- * forever, so we drop their timers. The exception is a proposer's retry timer, which goes to `postponeProposerTimer`.
+ * Handles a timer of an old decree (see `activeDecreesMax`). A proposer's retry timers are passed on to the proposer.
+ * All other timers are dropped, so that old decrees do not cause traffic forever.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';
@@ -357,10 +356,7 @@ function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
   return kept;
 }
 
-/**
- * Whether the effect sends the decision from a proposer to the client on the same node. That message is redundant,
- * because `shareDecision` tells the client directly.
- */
+/** Whether this node is sending a decision to itself. It needs no message for that: see `shareDecision`. */
 const isReplyToSelf = ({ proposer }: LocalRoles, effect: Effect): boolean =>
   effect.type === 'send' && effect.message.type === 'decision' && effect.to.every((node) => node === proposer?.self);
 

@@ -46,10 +46,7 @@ type ProposerState = {
    * asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
-  /**
-   * Retries left for an old decree (see `activeDecreesMax`). Each query or request resets this to
-   * `timersAfterQueryMax`. At 0, retry timers wait in `postponedTimers`.
-   */
+  /** How many more retries the proposer may make if this decree is old (see `activeDecreesMax`). */
   timersBeforePostponing: number;
   decided: Proposal | null;
   /** Learners that know the decision. */
@@ -168,8 +165,8 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 }
 
 /**
- * Runs the retry timers saved in `postponedTimers`. A `phase-resend` timer continues the unfinished ballot, so replies
- * that are still on their way remain valid. A `back-off` timer starts a higher ballot.
+ * Resumes the retries for an old decree, by running the timers that were put on hold. An unfinished ballot is continued
+ * rather than replaced, so late replies to it still count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;

@@ -129,8 +129,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Run as a candidate, even against a higher id. The higher candidate might be able to send but not to receive. It
-  // would never get its token back, and without a rival nobody would win.
+  // Every node runs as a candidate, even if it has seen a higher id. This way someone can still win if the highest node
+  // cannot receive messages, and so never gets its token back.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -141,7 +141,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // Our own token has returned. If we are 'idle', we sent it before a restart, so it does not count.
+  // An idle node is not a candidate. Its token must be left over from before a restart, so ignore it.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -262,7 +262,8 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // Stop resending. After `role`, move on to `start`. After `start`, we are done: a node that missed it will ask.
+  // Give up on the nodes that have not acknowledged. The `start` message must still follow the `role` messages. A node
+  // that misses the `start` message will ask for it.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

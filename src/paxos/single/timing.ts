@@ -41,8 +41,8 @@ export const decisionSendsMax = 6;
  */
 export const queriesBeforeBallot = 4;
 /**
- * `queriesBeforeBallot` doubles up to this limit. A node repeats its query at least every 3 seconds (`learnQuery`), so
- * without message loss the wait stays under a minute.
+ * The most queries that a proposer ever waits for before it runs a ballot. Queries come at least every 3 seconds, so
+ * this takes under a minute if none is lost.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */
@@ -54,7 +54,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * Number of retries that a proposer makes for an old decree (see `activeDecreesMax`) after a query or request. This is
- * enough to resend a few lost messages and to start one higher ballot.
+ * When a node asks about an old decree (see `activeDecreesMax`), the proposer may retry this many times. That is enough
+ * to resend a few lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

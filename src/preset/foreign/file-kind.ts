@@ -24,7 +24,7 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/** Checks that the file for a manually started node is of the `wanted` kind. Returns an error message or null. */
+/** Returns an error message if the file is not of the `wanted` kind, otherwise null. */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;

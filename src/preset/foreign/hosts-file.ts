@@ -89,8 +89,9 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
   roleNames.find((role) => role === word.toUpperCase()) ?? null;
 
 /**
- * Parses a line such as "acceptors 3" into `counts`. Returns an error text or null. Even an invalid count is stored, or
- * the user would also be told that the line is missing.
+ * Parses a line such as "acceptors 3" into `counts`. Returns an error text or null.
+ *
+ * An invalid count is stored too. This avoids a second error, which would say that the line is missing.
  */
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;

@@ -49,8 +49,8 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const [word = ''] = line.words;
     if (word === '') continue;
     const { lineNumber } = line;
-    // `Clients` and `client` also mean `clients`. But if the file has a real `clients` line too, they are ignored as
-    // unknown settings.
+    // Accept other spellings of a role, such as `Clients` or `client` for `clients`. A line with the exact spelling
+    // takes priority.
     const loose = groupNames.find((name) => [name, name.slice(0, -1)].includes(word.toLowerCase()));
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);

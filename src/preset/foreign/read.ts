@@ -62,8 +62,9 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
 const localHostsOnlyMessage = 'all nodes run on this computer, so the host must be localhost or 127.0.0.1';
 
 /**
- * Converts config.txt to a preset with replicas of the chat app, and one client that waits for the user's input.
- * `wishedF` is the number of failures that the user wants to tolerate, or null.
+ * Converts config.txt to a preset for the chat app. The preset has one client, which waits for the user's input.
+ *
+ * @param wishedF The number of failures to tolerate, or null if the user gave none.
  */
 export function readConfigFile(text: string, file: string, wishedF: number | null): UncheckedPresetResult {
   const read = parseReplicasConfig(text, wishedF, localHostsOnlyMessage);

@@ -76,10 +76,7 @@ export type Diagram = {
   readonly ballotText: BallotFormatter;
 };
 
-/**
- * Size of the buffer for cluster-wide changes, such as a chosen value or a new leader. It only needs to hold the
- * changes caused by one event, since `diagramOf` reads it after each event.
- */
+/** Maximum number of cluster-wide changes, such as a chosen value or a new leader, that are shown for one event. */
 const turningPointsPerEventMax = 100;
 
 /** Creates the diagram. `records` begins with the first record of the run. */
@@ -153,7 +150,11 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /** Adds a node's event to the diagram. `rules` are notes about the whole cluster, such as that a value is chosen. */
+  /**
+   * Adds a node's event to the diagram.
+   *
+   * @param rules Notes to draw across all lifelines, for example that a value was chosen.
+   */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -302,13 +303,13 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
 // keep the ones that still matter, such as a change of leader (see `hasLastingEffect`).
 
 /**
- * When this many records are in memory, we drop old ones from before the time window. If that frees too little, the
- * limit grows.
+ * We start to drop old records once this many are in memory. Records inside the diagram's time window are never
+ * dropped, so memory may still have to hold more.
  */
 const keptRecordsMax = 40_000;
 /**
- * When we drop old records, we keep the last ones before the time window: this fraction of `keptRecordsMax`. They show
- * which messages are in flight when the window starts.
+ * The records just before the diagram's time window show which messages are in flight when it starts. This share of
+ * `keptRecordsMax` is reserved for them.
  */
 const recordsBeforeWindowRatio = 0.25;
 /** Maximum time by which a record may be out of order in the recording, since workers send records in batches. */
@@ -346,8 +347,8 @@ export class TimeWindowRecords {
     const recent = (begin < 0 ? this.keptRecords.length : begin) - this.#lookBackLength;
     if (recent <= 0) return;
     const gone = this.keptRecords.slice(0, recent);
-    // Keep the newest old record of each node, or the causal sort would get stuck. Example: we drop step 5 of node A,
-    // which sent a message to B. The sort then delays B's step until it sees a record of A from step 5 or later.
+    // Keep one old record per node: the newest. The causal sort holds back a received message until its sender's
+    // records have reached the step that sent it. With no record of the sender left, the sort would stall.
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];

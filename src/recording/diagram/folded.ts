@@ -1,6 +1,6 @@
 /**
- * Joins the lifelines of all clients into one if there are many clients, and likewise those of the learners. The
- * dashboard draws shared lifelines in the same way.
+ * Keeps a diagram narrow, as the dashboard does. If there are many clients, they share one lifeline. If there are many
+ * learners, they share another.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout } from '../../paxos/configuration.js';

@@ -34,8 +34,8 @@ const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', un
 /**
  * Returns the rows of a slide. Records before index `after` were shown on earlier slides.
  *
- * A message gets its row when it arrives or is lost. Messages still in flight go at the bottom, but only client
- * requests and the messages of the last step.
+ * A message gets its row when it arrives or is lost. Two kinds of message are also shown while in flight, at the
+ * bottom: client requests, and messages that the last step sent.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -62,7 +62,8 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
     // complete.
     const isRoutine = phase === 'other' || phase === 'decision' || isSurplus || shown.has(key);
     const isOfLast = (sender === last && sender?.input.type !== 'boot') || causesOfLast.includes(copy);
-    // Hide a routine message, unless it had an effect or is a cause or result of the slide's last step.
+    // Routine messages are hidden. We still show those that had an effect, led to the slide's last step, or were sent
+    // by that step.
     if (from === to || (isRoutine && !hasEffect && !isOfLast)) return null;
     shown.add(key);
     const isLate = event <= after && deliveryOutcome === 'delivered';

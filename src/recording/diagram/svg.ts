@@ -181,8 +181,8 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
   const direction = Math.sign(layout.nodeX(to) - layout.nodeX(from));
   const startX = layout.nodeX(from) + direction * halfBoxWidth(diagram, sentMomentIndex);
   const endX = layout.nodeX(to) - direction * halfBoxWidth(diagram, endMomentIndex);
-  // If the send or the arrival is outside the time window, that end of the arrow has no row. We draw it about one row
-  // away from the visible end.
+  // The message may have been sent before the time window, or arrive after it. Then we know the position of only one
+  // end of the arrow, and put the other end about one row away.
   const startY =
     sentMomentIndex === null
       ? Math.max(diagramSizes.top - 12, layout.momentY(endMomentIndex ?? 0) - 44)

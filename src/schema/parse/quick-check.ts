@@ -1,9 +1,7 @@
 /**
- * Compiles a Valibot schema into a fast check. The check is faster because it only reads a value, while Valibot copies
- * it. The check returns:
- * - true if Valibot would accept the value and return it unchanged.
- * - false if the caller must run Valibot to find out. The value may still be valid: it might just lack a field that has
- *   a default.
+ * Compiles a Valibot schema into a fast check. Valibot copies each value that it validates; the fast check only reads.
+ * - True means that the value is valid, and Valibot would return it unchanged.
+ * - False means "unknown": the caller must run Valibot. For example, Valibot may have to fill in a default.
  */
 import type { GenericSchema } from 'valibot';
 import { nodeId } from '../../paxos/ballot.js';

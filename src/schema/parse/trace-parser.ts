@@ -118,7 +118,7 @@ const input = v.variant('type', [
     seated: v.boolean(),
     session: uint32,
     recovered: v.pipe(v.array(diskRecord), v.maxLength(10_000_000)),
-    // The id of the node's disk. Absent in single-decree Paxos, as is `byHand`.
+    // The id of the node's disk. Single-decree Paxos records neither `disk` nor `byHand`.
     disk: v.exactOptional(hex64),
     byHand: v.exactOptional(v.literal(true)),
   }),
@@ -315,10 +315,9 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`. This turns plain numbers into branded types such as `NodeId`.
+ * Casts the plain numbers in a parsed record to branded types such as `NodeId`.
  *
- * The type of `output` guards the cast. If the two types differ in more than brands and `readonly`, it becomes `never`,
- * and calls fail to compile.
+ * Calls compile only if `ParsedRecord` and `ReleasedRecord` are the same apart from brands and `readonly`.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

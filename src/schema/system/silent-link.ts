@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 
 const pingIntervalMs = 2_000;
 /**
- * The link is closed after this many unanswered pings in a row. A timeout would not work if our own process is paused:
- * on resuming, it would expire before we had read the waiting replies.
+ * The link is closed after this many unanswered pings in a row. We count pings rather than elapsed time, so that a
+ * pause of our own process does not look like a dead link.
  */
 const unansweredPingsMax = 5;
 

@@ -13,7 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /** The first decoding error, except for truncated input. Call `faultSoFar` to check for both. */
+  /** The first decoding error. Reading past the end does not set this field, so check with `faultSoFar`. */
   fault: ByteFault | null;
 };
 
@@ -103,10 +103,7 @@ function readUtf8(reader: ByteReader, length: number, bytesMax: number): string 
 export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
-/**
- * Size of the buffer that writers share. The longest datagram fits, even at three bytes per character. A buffer that
- * has grown beyond this size is discarded after use.
- */
+/** Size of a writer's buffer, which later writers reuse. Any datagram fits. A buffer that had to grow is not reused. */
 const spareBufferBytesMax = 0x4_0000;
 /**
  * Output of up to this many bytes is returned as a slice of a shared buffer. Allocating a new buffer would take longer
@@ -114,7 +111,7 @@ const spareBufferBytesMax = 0x4_0000;
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();
-/** The unused rest of the shared buffer. */
+/** Buffer space that the previous writer left over. The next writer uses it instead of allocating. */
 let spareBuffer: Uint8Array | null = null;
 
 export function createByteWriter(): ByteWriter {

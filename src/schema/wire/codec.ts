@@ -108,8 +108,8 @@ export const utf8BytesPerCodeUnit = 3;
 const batchBytesMax = utf8BytesPerCodeUnit * batchLengthMax;
 
 /**
- * The client commands of one slot. `read` also computes and caches their digest, because hashing bytes is faster than
- * hashing the decoded string later.
+ * The client commands of one slot, as a string. Their digest will be needed later. `read` computes and caches it now,
+ * because hashing the raw bytes is faster than hashing the string.
  */
 const batch: Encoding<string> = {
   ...textUpTo(batchBytesMax),
@@ -185,15 +185,16 @@ export const encodings = {
 type WithType = { readonly type: string };
 
 /**
- * A table with one row for each type of message or disk record. `Traits` adds more fields to each row.
+ * Defines the binary format of messages or disk records, with one row per type. `Traits` adds extra columns.
  *
- * Each value is written as a numeric code followed by its fields. A row's `codes` maps each code to its list of fields.
- * Existing disks and other versions of this program depend on the codes. Never change, remove or reuse one.
+ * A message or record is written as a numeric code, followed by the fields that `codes` lists for that code.
+ *
+ * Never change, remove or reuse a code: existing disks and other versions of this program depend on it.
  * - To add a type, give it the next free code.
- * - To add a field, copy the type's latest layout to the next free code, and append the field as optional. Values
- *   without the new field are still written with the old code.
+ * - To add a field, give its type one more code. List the old fields there, then the new one, which must be optional.
+ *   The old code stays in use whenever the new field is absent.
  *
- * test/schema/codes.test.ts lists the expected bytes for each code. It fails if a code is missing or its bytes change.
+ * test/schema/codes.test.ts checks the bytes of every code, so add each new code there too.
  */
 export type LayoutTable<Value extends WithType, Traits = unknown> = {
   readonly [Each in Value as Each['type']]: Traits & {
@@ -206,10 +207,7 @@ export type LayoutTable<Value extends WithType, Traits = unknown> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /**
-   * A type gets a new layout whenever an optional field is added to it. This is the name of the added field, or null in
-   * the type's first layout.
-   */
+  /** The optional field that this layout adds to the previous layout of the same type. Null in the first layout. */
   readonly newFieldName: string | null;
 };
 

@@ -1,6 +1,6 @@
 /**
- * The table of messages, with one row for each. The binary encoding, the validation of recordings, the names on the
- * screen and in recordings, and the senders and receivers all come from it. paxos/message.ts says what each one means.
+ * The table of message types. Each row gives a type's binary encoding, its names, and the roles that send and receive
+ * it. The table is also used to validate recordings. paxos/message.ts explains what each message means.
  */
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -22,9 +22,8 @@ const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, con
 const { textUpTo, nullable, listOf } = encodings;
 
 /**
- * Maximum length of a value in UTF-8 bytes: a datagram's 65,507 bytes, minus the header and the other fields of a
- * promise. A promise carries the accepted value. If that promise did not fit into one datagram, the decree could never
- * be decided.
+ * Maximum length of a value in UTF-8 bytes. A promise that reports the value must fit into one datagram (65,507 bytes,
+ * including the header). Otherwise the decree could never be decided.
  */
 export const valueBytesMax = 65_432;
 /**

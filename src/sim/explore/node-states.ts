@@ -39,12 +39,12 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. The search compares disks by `key`, which consists of:
- * - the state that the node would have after a restart
- * - the highest promised ballot and the highest accepted ballot
+ * The disk of a node. The search treats two disks as equal if they have the same `key`.
  *
- * This is safe: if two disks have equal keys, they still do after appending the same record to both. In a search
- * without crashes, disks are never read and `key` is empty.
+ * The key holds the node's state after a restart, and its highest promised and accepted ballots. That is enough,
+ * because equal disks stay equal when the same record is appended to both.
+ *
+ * In a search without crashes, disks are never read and `key` is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -151,7 +151,7 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // Ignore `told.findings`. The search finds the same violations when it runs this step without a crash.
+      // We report no violations here. The search also runs this step without a crash, and finds them then.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

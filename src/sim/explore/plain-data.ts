@@ -11,8 +11,8 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * We rename every number that is in a `Set`, and nothing else. So proposers and learners must keep acceptor ids only in
- * sets, and must put no other numbers in sets.
+ * The renaming code cannot tell ids from other numbers. It assumes that the numbers in a `Set` are acceptor ids, and
+ * that no other number is. Proposers and learners must follow this rule.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -96,8 +96,8 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
 }
 
 /**
- * Returns one digit for each set of acceptors that the node keeps, such as the acceptors that have promised. The digit
- * is 1 if `acceptor` is in the set, else 0.
+ * Describes where `acceptor` appears in the node's state. The string has a 1 for each set that contains the acceptor,
+ * and a 0 for each other set. One such set is the acceptors that have promised.
  */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;

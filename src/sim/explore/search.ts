@@ -160,8 +160,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * A step at the current depth that violates a property, or null. If there are several, we pick the one that leads to
-   * the lowest fingerprint, so that any number of threads gives the same result.
+   * A step at the current depth that violates a property, or null. Ties go to the lowest fingerprint of the resulting
+   * state. This keeps the result independent of the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -297,12 +297,12 @@ function createRecentlySentFilter() {
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
 /**
- * A batch of states for another thread. Each state is a vector of ids, such as the id of one node's state. Ids mean
- * nothing in another thread, so `definitions` includes the object behind each id the first time that we send it.
+ * A batch of states for another thread. A state is a vector of ids, and ids are local to a thread. So `definitions`
+ * tells the receiver what each id stands for. Each definition is sent only once.
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
-/** In a `StateBatch`, each state is followed by its fingerprint and its parent's fingerprint, two numbers each. */
+/** Each state in a `StateBatch` is followed by four numbers: two for its fingerprint, and two for its parent's. */
 export const numbersPerFingerprintPair = 4;
 
 export type StateSpace = {

@@ -27,8 +27,8 @@ export function findLogCounterexample(
 ): Counterexample | null {
   if (end.state !== 'violated') return null;
   const world = createLogWorld(options);
-  // The violations that the last step causes. We recompute them here, because symmetry reduction reorders the replicas,
-  // so the search may have reported the wrong replica ids.
+  // The violations of the last step, computed again. The search's own report may name the wrong replicas, because
+  // symmetry reduction reorders them.
   let findings: readonly Finding[] = [];
   const moves = stepsAlongTrail<LogMove>(
     logStateSpaceOf(world),
@@ -45,8 +45,8 @@ export function findLogCounterexample(
   return logCounterexampleOf({ core: options.core, bounds: options.bounds, quirks, findings, moves });
 }
 
-// Writes the steps that lead to a violation as a scenario. Then replays the scenario on the protocol code that the
-// search used, and runs the full checker on the result.
+// The code below turns the steps to a violation into a scenario. It then replays the scenario and runs the full checker
+// on the result.
 
 type LogViolationTrace = {
   readonly core: LogNodeFunctions;
@@ -124,8 +124,8 @@ function deliveryTextsOf(move: LogMove): readonly string[] {
 }
 
 /**
- * Returns the scenario commands that make replica `who` catch up from replica `whom`. Without a leader, `who` asks a
- * different peer at each timeout. So we fire its timers until it asks `whom`.
+ * Returns the scenario commands that make one replica (`who`) catch up from a given peer (`whom`). A replica without a
+ * leader asks its peers in turn, so we fire its timers until it asks the right peer.
  */
 function catchUpCommands(
   { who, whom }: { who: NodeId; whom: NodeId },

@@ -4,8 +4,8 @@
  * - A request from a candidate or leader stays in the network forever. It may be delivered at any time, repeatedly, or
  *   never.
  * - A reply stays in the network as long as its receiver is waiting for it.
- * - A rejection is delivered at once or never. Late rejections are still covered: the request can arrive again later
- *   and be rejected again.
+ * - A rejection is delivered at once or never. The search gets the effect of a delayed rejection by delivering the
+ *   request again later.
  */
 import type { LogMessage } from '../../../paxos/message.js';
 import {

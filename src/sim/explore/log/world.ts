@@ -99,8 +99,7 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
     next.set(before);
     next[who] = outcome.nextStateId;
     next[count] = (before[count] ?? 0) - cost;
-    // Remove the replies that nobody waits for from the network. For example, a candidate that has become leader needs
-    // no more promises.
+    // Drop in-flight replies that are no longer needed, such as promises to a candidate that is now leader.
     for (let asker = 0; asker < leaders; asker++) {
       const office = lookUp.leadershipIdOf(next[asker] ?? 0);
       if (asker !== who) next[who] = lookUp.withoutUnusedReplies(next[who] ?? 0, asker, office);
@@ -129,8 +128,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The candidate's ballot depends only on the highest round that its pre-vote quorum reports. So we try just one
-    // quorum for each such round.
+    // The candidate picks its ballot from the highest round in the pre-vote replies. Two quorums with the same highest
+    // round lead to the same ballot, so we try only one of them.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -237,8 +236,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the node id for the replica at index `place`. With symmetry reduction, all replicas that never lead share one
- * id, so that their states can be equal. Example: five replicas with two possible leaders get 0, 1, 2, 2, 2.
+ * Returns the id that the model gives to a replica. Under symmetry reduction, replicas that never lead are
+ * interchangeable and share one id. For example, five replicas with two possible leaders get the ids 0, 1, 2, 2, 2.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;
@@ -324,11 +323,10 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops the in-flight replies that replica `asker` no longer needs, such as promises once it is leader. Replies are
-     * stored in their sender's state, so this returns the sender's new state id.
+     * Drops a replica's in-flight replies to `asker` that are no longer needed. Returns the replica's new state id.
      *
      * @param state The state id of the replica that sent the replies.
-     * @param number The result of `leadershipIdOf` for the state of `asker`.
+     * @param number Identifies what `asker` is still waiting for (from `leadershipIdOf`).
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;
