@@ -20,7 +20,7 @@ export type SingleDecreeBugSetup = {
   readonly clients: number;
   /** Whether the first acceptor is also a proposer, a learner and a client. */
   readonly hasMultiRoleNode?: true;
-  /** Whether clients submit no values on their own. An idle client waits for no decision, so only learners do. */
+  /** If true, clients start without a value to submit. Only the learners then wait for a decision. */
   readonly hasIdleClients?: true;
   readonly profile: SingleDecreeFaultProfile;
 };
@@ -66,8 +66,8 @@ const delayedAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Like `delayedAccepts`, but also drops some `accept` messages. Ballots then get too few votes, so proposers retry with
- * higher ballots.
+ * Drops some `prepare` and `accept` messages, and delays the remaining accepts. Ballots get too few votes, so proposers
+ * retry with higher ballots.
  */
 const delayedLossyAccepts: SingleDecreeFaultProfile = {
   ...delayedAccepts,

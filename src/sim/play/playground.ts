@@ -47,8 +47,8 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker, for runs with forged messages. `judge` waits for the step that sent each message, but no step
-   * sent a forged message. `lenientJudge` is not told where a forged message came from, so it does not wait.
+   * A second checker, for runs with forged messages. The main checker stalls on a forged message, because it expects
+   * the trace to show who sent it. `lenientJudge` gets a trace that hides the message's origin.
    */
   lenientJudge: Judge;
   /** Sentences that explain to the user what the current command did. */
@@ -298,8 +298,8 @@ function explainMessageCommand(
 }
 
 /**
- * Clears the `cause` of a step that received a forged message. Otherwise the checker would wait forever for the step
- * that sent the message.
+ * A step's `cause` points to the step that sent its message. A forged message has no sending step, so we clear `cause`.
+ * Without this, the checker would stall.
  */
 const withoutInjectedCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null && isInjectedMessage(record.cause)
@@ -314,8 +314,8 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict that the playground shows, normally that of `judge`. After a forged message, `judge` waits
- * forever for the step that sent the message. We then use the checker `lenient`, which does not wait.
+ * Returns the verdict to show. It comes from the main checker, `judge`, unless a forged message has stalled that
+ * checker. In that case it comes from `lenient`, which tolerates forged messages.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());
@@ -329,7 +329,7 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
-  // Even correct Paxos can violate the other properties after a forged message, so the verdict is 'unknown'.
+  // A forged message can make even correct Paxos violate this property, so we report 'unknown', not 'violated'.
   const why = 'Your forged message may be the cause, so this does not prove a bug';
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}. ${why}` };
 }

@@ -153,11 +153,9 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // `commentOf` returns the comments to show at a command. Example scenario: comment 1, commands A and B, comment 2,
-  // command C.
-  // - In mode 'with the events', A shows comment 1 and C shows comment 2. The scenario's very first command shows no
-  //   comment, since the comment there only sums up the run.
-  // - In mode 'after the events', C shows comment 1, which describes A and B. `open` stores the comment until then.
+  // In a scenario file, a comment precedes the commands that it describes. We show it at one of two times:
+  // - 'with the events': at the first of those commands. The file's opening comment is a summary, and is not shown.
+  // - 'after the events': when the next comment is reached. Until then, it waits in `open`.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -184,10 +182,7 @@ function questionRunOf(
  * play the scenario without the bug.
  */
 const soundEnding = 'deliver everything';
-/**
- * Like `soundEnding`, for a replicated log or an atomic broadcast. The `wait` command gives clients time to resend
- * their requests.
- */
+/** The commands that let a correct log or broadcast finish its work. `wait` gives clients time to resend requests. */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';
 const looksOnly = /^(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/;
 const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|timer \S+ heartbeat)\b/;

@@ -56,10 +56,10 @@ const describeConfiguration = ({ number, members }: MemberConfiguration): string
 const describeMember = ({ node, disk }: Member): string => describeProcess(node, disk);
 
 /**
- * Returns the name of the process that uses this disk. Examples:
- * - `a1` is acceptor 1 with its first disk.
- * - `a1#2` is acceptor 1 with its second disk.
- * - `p1'` is a second process that was started as proposer 1. Each further process adds an apostrophe.
+ * Returns the display name for a node and its disk. Examples:
+ * - `a1`: acceptor 1 with its first disk.
+ * - `a1#2`: acceptor 1 after a wipe, with its second disk.
+ * - `p1'`: a second process with the id of proposer 1. A third would be `p1''`.
  */
 function describeProcess(node: NodeId, disk: string): string {
   const name = `${groupOf(node)?.charAt(0) ?? 'n'}${idInGroup(node)}`;

@@ -236,7 +236,7 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
   const [, digits] = /^[a-z](\d+)$/.exec(label) ?? [];
   const isByLabel = labelsDifferFromIds(configuration);
   const named = allNodes(configuration).find((node) => labelOf(configuration, node) === label);
-  // If labels contain the node id, we read only the digits: both "a2" and "x2" mean node 2.
+  // In most clusters, the number in a label is the node id. There we ignore the letter: "a2" and "x2" are both node 2.
   const id = isByLabel ? (named ?? -1) : Number(digits ?? -1);
   const knownPoint = crashPointByWord.get(point);
   const knownType = parseMessageType(on, paxosProtocolOf(configuration));

@@ -72,8 +72,8 @@ export const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNod
 /** Parses a fault. Strips the final period from an error message, since the message goes into a longer sentence. */
 function parseScenarioFault(cluster: ScenarioCluster, text: string): ParseResult<Fault> {
   const nodes = namedNodesOf(cluster);
-  // Error messages suggest an example, such as "crash a2 before-persist accept". We put an acceptor in the example,
-  // since other nodes write nothing to disk on an accept.
+  // A syntax error suggests a command such as "crash a2 before-persist accept". The suggestion must name an acceptor,
+  // because only acceptors persist an accept.
   const acceptors = nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ node }) => node);
   const crashExample = (node: NodeId): string =>
     `${cluster.label(acceptors.includes(node) ? node : (acceptors[0] ?? node))} before-persist accept`;

@@ -79,8 +79,8 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
   });
 
 /**
- * Limit on how often a command fires a node's election timer to make the node time out. Once may not be enough: a node
- * that has heard from the leader since setting the timer just restarts the timer.
+ * We fire a node's election timer at most this many times. The first firing may have no effect: if the node has
+ * recently heard from its leader, it just restarts the timer.
  */
 const electionTimeoutsMax = 3;
 

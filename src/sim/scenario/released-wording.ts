@@ -24,24 +24,18 @@ import {
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
-/**
- * Returns the full error text for a malformed operation. Old scenario files contain a truncated version, which
- * `replacedTexts` replaces with this text.
- */
+/** Returns the current output for a malformed operation. Earlier releases cut this error text short with "…". */
 const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
 /**
- * Translates the output of earlier releases to the current wording. Old scenario files contain that output as their
- * expected result, and must still pass.
+ * Replacements that translate the output of earlier releases to the current wording, so that old scenario files still
+ * pass.
  *
- * When you add an entry:
- * - Entries are applied in order, so a later entry sees the result of an earlier one.
- * - Entries are also applied to current output. Make sure that yours leaves the current wording unchanged.
+ * The entries are applied in order. They are also applied to current output, which they must leave unchanged.
  *
- * Three kinds of sentence usually need no entry: verdicts, reasons for a refusal, and the output of `obstacle`. We
- * compare only their node names, numbers and values (see `factsOf`). They need an entry only if they contain no name,
- * number or value.
+ * Verdicts, refusals and the output of `obstacle` usually need no entry, because we compare only the node names,
+ * numbers and values in them (see `factsOf`). Add an entry if the sentence has none of these.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -160,9 +154,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Texts about membership:
+  // Membership:
   //
-  // Turns "r0, r1 are running, but ..." into "r0 r1 are running, but ...", as earlier releases printed it.
+  // Earlier releases had no commas in "r0, r1 are running, but ...".
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot )/g, ''],
   [' but the cluster cannot form until ', ' but the cluster cannot begin work until '],
   [
@@ -270,7 +264,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
   ['the recording has a gap: it shows an event, but not the earlier event that caused it', missingCauseText(1)],
-  // Drops a phrase that earlier releases added when a learner printed the wrong number of lines.
+  // Earlier releases mentioned "the slots below N" when a learner printed the wrong number of lines.
   [/(?<= printed .*) the slots below \d+/, ''],
   [
     /the order of (?:operations of some clients is not known|some operations is unknown): .* cannot be compared/,
@@ -329,8 +323,8 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Marks a proposed value with "=", so that `factsOf` finds it: "accepts x in ballot 2.p0" becomes "accepts = x in
- * ballot 2.p0". The wording of earlier releases already has the "=": "2.p0 = x".
+ * Inserts "=" before a proposed value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". Earlier
+ * releases wrote "2.p0 = x", so the comparison recognizes a value by the "=" before it.
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
@@ -342,7 +336,7 @@ const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
 };
 
 /**
- * Marks a slot's value with "=" and removes its quotes, so that `factsOf` finds it.
+ * Writes a slot's value as earlier releases did, after "=" and without quotes.
  * - Before: `"put a 1" for slot 3 in ballot 2.r0`
  * - After: `= put a 1 for slot 3 in ballot 2.r0`
  */

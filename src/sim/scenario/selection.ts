@@ -173,15 +173,8 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 }
 
 /**
- * Translates the descriptions of messages from the wording of earlier releases to the current one. Two examples:
- *
- * A probe of an acceptor:
- * - Old: "acceptor-probe configuration ... is in force"
- * - Current: "acceptor-probe announcing configuration ..."
- *
- * A `decisions` message that is empty:
- * - Old: "decisions no slot from 3 on" or "decisions no slots (starting at 3)"
- * - Current: "decisions none for slot 3"
+ * Updates a message's description from an earlier release to the current wording. For example, "decisions no slot from
+ * 3 on" becomes "decisions none for slot 3".
  */
 export const withCurrentMessageDetails = (text: string): string =>
   text

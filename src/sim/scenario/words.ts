@@ -320,7 +320,8 @@ const formattersByProtocol: { readonly [Name in Protocol]: ProtocolFormatter } =
     effect: (effect, ballotText) =>
       describeBroadcastEffect(effect, ballotText) ?? describeSlotEffect(effect, ballotText),
     milestoneTypes: broadcastMilestoneTypes,
-    notMemberText: '', // The printed configuration already shows which nodes may vote.
+    // No note is needed here: the printed configuration already lists the nodes that may vote.
+    notMemberText: '',
     request: (value) => `submit ${shortOperation(value)}`,
   },
   guests: {

@@ -114,7 +114,7 @@ function createFinalPhase(
       const { acceptors, clients } = preset.configuration;
       stopNodesExcept(broadcastFaultContext, random, {
         survivors,
-        // An acceptor without a disk would forget its promises, so it stays down.
+        // With in-memory storage, do not restart a running acceptor: it would forget its promises.
         mayRestart: (node) => preset.storage === 'disk' || !acceptors.includes(node),
         eventCounters: [() => persistedConfigurations.electionCount],
       });
@@ -221,7 +221,7 @@ function injectBroadcastFault(broadcastFaultContext: BroadcastFaultContext): voi
       world.act({ type: 'restart', node, wipe: false });
       break;
     case 'wipe':
-      // Any learner or proposer may be wiped, but only one specific acceptor.
+      // To preserve the quorum, we never wipe an acceptor other than `wipeableAcceptor`.
       world.act({
         type: 'restart',
         node: pick(random, [...learners, ...proposers, ...(wipeableAcceptor === null ? [] : [wipeableAcceptor])]),

@@ -298,8 +298,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner knows the decision once it has output it (`decide`). Other nodes also know it once they have
-        // counted a quorum of votes (`chosen`).
+        // `chosen` means that the node has counted a quorum of votes. That is not enough for a learner, which must also
+        // output the value (`decide`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

@@ -57,15 +57,15 @@ export class PersistedConfigurations {
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
-    // Acceptors without the configuration may think that no cluster exists. A quorum of them could bootstrap a second
-    // cluster.
+    // An acceptor that has not persisted the active configuration may think that no cluster exists yet. A quorum of
+    // such acceptors could bootstrap a second cluster.
     if (configuration === null || this.#countUnaware(configuration, null) >= this.#quorum) return false;
     return this.#membersOnTheirDisk(configuration).filter((node) => !gone.includes(node)).length >= this.#quorum;
   }
 
   /**
-   * Whether the test may wipe this node's disk. A wipe erases the acceptor's copy of the active configuration. The
-   * acceptors without a copy must stay fewer than a quorum, or they could bootstrap a second cluster.
+   * Whether the test may wipe this acceptor's disk. False if, after the wipe, a quorum of acceptors would lack the
+   * active configuration. That quorum could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Once this many decrees exist, the random 'decree' fault opens no more. Each round of faults still gets a new
-   * decree.
+   * Random faults may start new decrees, up to this total. The limit does not apply to the decree that begins each
+   * round of faults.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];

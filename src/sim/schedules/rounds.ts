@@ -139,8 +139,8 @@ export function runFaultRounds<Context extends FaultContext>(
     onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
     injectFaults(faultContext, schedule.injectFault);
     const healthyNodes = schedule.drawHealthyNodes(faultContext);
-    // A crash that was planned in the fault phase may strike only during recovery. If it hits a node in `healthyNodes`,
-    // restart that node.
+    // A crash planned during the faults can still happen now, during recovery. Restart the node if it should be
+    // healthy.
     onExit = (node) => {
       if (healthyNodes.has(node)) scheduleRestart(faultContext, node);
     };

@@ -57,7 +57,7 @@ const acceptsMoreSlotsThan =
 
 class LogCoverage {
   #ballot: Ballot | null = null;
-  /** The highest proposed slot plus one, and the highest applied slot plus one, over all replicas. */
+  /** Slots below `#proposedTo` have been proposed, and slots below `#appliedTo` have been applied by some replica. */
   #proposedTo = 0;
   #appliedTo = 0;
   /** The slot in which a command was decided, by session and sequence number. */
@@ -157,7 +157,7 @@ class LogCoverage {
     this.#ballot = ballot;
   }
 
-  /** A heartbeat with a lower ballot than the latest leader's shows that two nodes lead at once. */
+  /** Detects two leaders at once: an old leader sends a heartbeat after a leader with a higher ballot was elected. */
   #beats(ballot: Ballot): void {
     if (this.#ballot !== null && compareBallots(ballot, this.#ballot) < 0) this.markCovered('two leaders at once');
   }
@@ -326,8 +326,8 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Nodes that have lost the right to vote, because their disk was replaced. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * True while a fault rule drops messages in bursts and the network is not partitioned. Only then do consecutive
-   * losses count as a burst.
+   * Whether to look for bursts of lost messages. True while a fault rule causes bursts. False during a partition, whose
+   * losses would look like a burst.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */

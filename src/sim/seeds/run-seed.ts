@@ -79,7 +79,7 @@ const eventsMax = 1_000_000;
 export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }: SeedRunOptions): SeedResult {
   const expectation = createExpectation();
   let slots = 0;
-  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs without one, like this run.
+  // This run has no dashboard, so we use `headlessPace` instead of `preset.pace`.
   const paceName = preset.headlessPace ?? 'full';
   const take = (record: TraceRecord): void => {
     expectation.fold(record);
@@ -198,9 +198,9 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Combines the results of a random walk's two checkers into one verdict. `finding` comes from `QuickChecker`, and
- * `heard` is the verdict of the full checker. The full checker cannot judge some walks, for example if one node ran as
- * two processes. For those walks, only `finding` counts.
+ * Returns the verdict on a random walk. A violation found by the full checker (`heard`) takes precedence over one found
+ * by the quick checker (`finding`). We ignore the full checker for walks that it cannot judge, for example if a node
+ * ran as two processes.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -228,8 +228,8 @@ export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions)
 };
 
 /**
- * Runs a seed and returns only its trace hash. To test determinism, the caller compares the hash with that of an
- * earlier run. This run has no checker, and encodes its messages as bytes.
+ * Runs a seed again without a checker, and returns the trace hash for a determinism test. Messages are encoded as bytes
+ * this time, so an equal hash also shows that the encoding changes nothing.
  */
 export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string {
   const hash = createTraceHash();
@@ -258,7 +258,7 @@ class TraceJudge {
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
-  /** Hashes and forwards a record. In the `run` record, replaces the preset's dashboard pace with this run's pace. */
+  /** Hashes, checks and forwards a record. Corrects the `run` record to show the pace that this run really uses. */
   fold(record: TraceRecord): void {
     this.#hash?.fold(record);
     this.#pass(record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record);

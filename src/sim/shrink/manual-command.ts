@@ -10,7 +10,7 @@ import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js
 
 export type ManualCommand = {
   readonly action: ManualAction;
-  /** The ballot that this command made a proposer start in the latest replay. Null if the command started no ballot. */
+  /** The ballot that a proposer started when this command was last replayed, or null. */
   readonly openedBallot: Ballot | null;
   /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;

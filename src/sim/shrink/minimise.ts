@@ -22,8 +22,8 @@ export type MinimisedScript = {
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
 /**
- * A script command may name a message that is not in flight. The replay can then look for a similar message with
- * another ballot, and deliver that instead. This matching is slow, so we use it only for scripts up to this length.
+ * Maximum script length for fuzzy replay, which is slow. If a command's message is not in flight, a fuzzy replay
+ * delivers a similar message from another ballot.
  */
 const lenientReplayCommandsMax = 120;
 

@@ -104,8 +104,8 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // A client of an atomic broadcast buffers its values until its `submit-due` timer fires. So a step that submitted
-    // values (`isGathered`) becomes one `propose` command per value, followed by a `submit-due` timer command.
+    // In an atomic broadcast, a client buffers its values until its `submit-due` timer fires. So the script must first
+    // `propose` each value, and then fire that timer.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -133,8 +133,8 @@ class TraceReader {
   }
 
   /**
-   * Whether the script must fire this timer. The script skips a client's workload timer ('lane-due'), since each
-   * request has its own command. In a replicated log or an atomic broadcast, it also skips timers that had no effect.
+   * Whether the script needs a command for this timer. In a log or broadcast, we skip timers that had no effect. We
+   * also skip 'lane-due', which makes a client send its next request: the script uses `propose` for that.
    */
   #isTimerNeeded(timer: Timer, effects: readonly Effect[]): boolean {
     if (isLogTimer(timer) || isBroadcastTimer(timer)) return timer.type !== 'lane-due' && effects.length > 0;
@@ -154,7 +154,8 @@ class TraceReader {
     if (!this.#isSelected('decree' in message ? message.decree : null)) return;
     const key = deliveryKey(cause, to);
     const copies = this.copies.get(key) ?? 1;
-    this.copies.delete(key); // Only the first delivery of a message adds the `duplicate` commands.
+    // A message that arrived n times needs n - 1 copies. Make them only once.
+    this.copies.delete(key);
     for (let copy = 1; copy < copies; copy++) this.#addCommand({ type: 'duplicate', from, to, message }, null);
     this.#addCommand({ type: 'deliver', from, to, message }, opens);
   }
@@ -174,8 +175,8 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // Extra records on the disk mean that the node crashed after a write, but before reporting it. We do not know which
-    // input caused the write, so we insert all possible inputs just before the crash.
+    // The disk may hold records that the trace does not show, if the node crashed right after writing them. We do not
+    // know which input caused each write, so we insert all possible inputs just before the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -212,10 +213,10 @@ class TraceReader {
 }
 
 /**
- * Adds the `sync` commands that a node needs after `hold-disk` and a crash.
+ * Lets a node complete its writes again after it has crashed.
  *
- * `hold-disk` blocks a node's syncs, so that the crash loses its latest writes. The block remains after the restart.
- * From the crash on, we therefore add a `sync` after each message or timer that the node handles.
+ * The script uses `hold-disk` to lose a node's last writes in a crash. But the disk stays on hold after the restart. So
+ * we add a `sync` command after each message or timer that the restarted node handles.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -298,11 +299,9 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns commands that make a replica write `record`. We have to guess them, because the replica crashed before the
- * write reached the trace.
+ * Guesses the commands that made a replica write `record` just before it crashed. The trace does not show that step.
  *
- * Only promises and votes need commands. The replica can get other data, such as a decision, from another message in
- * the trace or by catching up.
+ * We do this only for promises and votes. Other records, such as decisions, can reach the replica later.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {
@@ -342,8 +341,8 @@ function duplicateAndDeliver(
 }
 
 /**
- * Returns the action that fires the back-off timer of the proposer's previous ballot. Firing that timer makes the
- * proposer start its next ballot.
+ * Returns the timer action that makes the proposer start `round`: the back-off after its previous round. Returns no
+ * action for the proposer's first round.
  */
 function backOffTimers(
   node: NodeId,

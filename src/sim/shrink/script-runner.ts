@@ -70,8 +70,7 @@ export function createScriptRunner(
     play(script, isLoose = false) {
       const whole = playAll(script, isLoose);
       if (whole === null) return null;
-      // The evidence is the pair of steps that proves the violation. Commands after those steps are usually irrelevant,
-      // so try the script without them.
+      // The checker names two steps that prove the violation. Try to cut the script after the later one.
       const places = whole.violation.evidence.map(
         (each) => whole.causalIndex.commandIndexOfStep.get(stepKey(each)) ?? Infinity,
       );
@@ -173,8 +172,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // If the script holds this node's syncs, one of them may be waiting, and it must not complete after the crash.
-      // Calling `holdDisk` again discards the waiting sync.
+      // Discard any sync that `hold-disk` has blocked, so that it cannot complete after the crash. Calling `holdDisk`
+      // again does this.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -326,8 +325,8 @@ export function causalPast(
     if (place !== undefined) needed.add(place);
   }
   /**
-   * The nodes affected by the needed commands found so far. We scan the script backwards, so every further command on
-   * one of these nodes is needed too.
+   * We scan the script backwards. Once a command is needed, so are all earlier commands on its node. This set collects
+   * those nodes.
    */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
@@ -349,7 +348,8 @@ function changedNode(action: ManualAction): NodeId | null {
     case 'propose':
       return action.client;
     case 'deliver':
-    case 'duplicate': // Counts for the receiver, since a later command may deliver the copy.
+    case 'duplicate':
+      // Duplicating a message affects its receiver too, since a later command may deliver the copy.
       return action.to;
     case 'open-decree':
       return null;

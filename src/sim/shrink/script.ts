@@ -26,7 +26,7 @@ export type LogClusterSpec = Omit<LogSettings, 'members' | 'joiners'> & {
 };
 
 type BroadcastClusterSpec = {
-  /** The cluster's `acceptors-max` minus its number of acceptors. */
+  /** How many more acceptors may join before the cluster reaches `acceptors-max`. */
   readonly spareAcceptors: number;
   readonly window: number;
   readonly batchMax: number;
@@ -136,8 +136,7 @@ export function withPlainValues(script: ShrinkScript): ShrinkScript {
   return { ...script, commands };
 }
 
-// Functions that write a shrunk script as a scenario: a comment about its origin, each command with its output, and the
-// verdict.
+// The code below writes a script as a scenario file.
 
 const commentColumnsMax = 96;
 

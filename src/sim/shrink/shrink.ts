@@ -173,8 +173,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // Some values cannot be written in a scenario file. In an atomic broadcast, values are opaque, so we rename them.
-    // In a replicated log, values are commands and cannot be renamed, so we skip the script.
+    // A scenario file cannot express every value. In an atomic broadcast, we can switch to simple values such as "x".
+    // In a replicated log, that would change what the replicas execute, so we give up on this script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script
@@ -212,8 +212,8 @@ const isEvidenceRecord = (
 /** Matches the single-decree values that a scenario can express: one word, without spaces. */
 const oneWordPattern = /^\S+$/;
 /**
- * Matches the log operations that a scenario can express: words separated by single spaces, where no word after the
- * first begins with "to=" or "filled=".
+ * Matches the log operations that a scenario can express: words separated by single spaces. Rejects "put to=r1" and
+ * "put filled=9", since `propose` would take the second word for an option.
  */
 const operationTextPattern = /^\S+(?: (?!(?:to|filled)=)\S+)*$/;
 

@@ -55,10 +55,10 @@ export function withRemainingNodes(
 }
 
 /**
- * Renames the nodes in a command, including the node in each ballot.
+ * Renames the nodes in a command, including the owner of each ballot.
  *
- * In a replicated log, a ballot holds a member id. For example, node 3 is member 3 at first, and member 103 after it is
- * removed and added again. Renaming node 3 to 2 turns member 103 into 102.
+ * In a replicated log, a node's id in a ballot grows by 100 each time the node rejoins. We keep that offset: renaming
+ * node 3 to 2 also turns 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -134,8 +134,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Returns one script per learner, with that learner removed. Returns none if there is only one learner. Proposers count
- * votes too, so each `accepted` message to the removed learner is redirected to its ballot's proposer.
+ * Tries to let proposers count the votes in place of a learner. Each returned script removes one learner, and delivers
+ * its `accepted` messages to the ballot's proposer instead. The last learner is never removed.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];
@@ -225,8 +225,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the sets of voters to try removing. Normally these are all pairs, since removing two voters lowers the
- * majority by one. With `votersMin` + 1 voters, only one can be removed.
+ * Returns the sets of voters to try removing. We remove pairs, since that lowers the majority by one. If that would
+ * leave fewer than `votersMin`, we remove single voters.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

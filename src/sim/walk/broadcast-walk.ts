@@ -21,11 +21,13 @@ export type BroadcastWalk = {
   readonly learners: readonly ManualProcess[];
   readonly clients: readonly ManualProcess[];
   /**
-   * An acceptor whose disk the walk may wipe, or null. The wipe is allowed only once every acceptor has persisted a
-   * configuration that lists all acceptors.
+   * The acceptor whose disk the walk may wipe, or null. The wipe waits until all acceptors have joined the cluster, and
+   * each has persisted the full member list.
    */
   readonly acceptorLosingDisk: ManualProcess | null;
-  /** Returns whether it is safe to wipe an acceptor's disk. If null, only `acceptorLosingDisk` may be wiped. */
+  /**
+   * Tells whether it is safe to wipe an acceptor's disk. Walks without this function wipe only `acceptorLosingDisk`.
+   */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
   readonly stepsPerConnectivityChange: number;
@@ -38,8 +40,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Tests that the active configuration is not lost when few acceptors store it. Membership changes reach only some
- * acceptors, while others start late or lose their disks.
+ * Tries to make the cluster forget who its members are. Each membership change reaches only some acceptors. Meanwhile,
+ * acceptors start late or lose their disks.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -256,9 +258,7 @@ const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, 
   return `${node.name} restarts${isAcceptor && isWiped ? ' with another disk' : ''}`;
 };
 
-/**
- * Whether the latest active configuration on `acceptor`'s disk lists every acceptor in `all` with its current disk id.
- */
+/** Whether `acceptor` has persisted that all acceptors are active members, each with its current disk. */
 function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProcess[]): boolean {
   const members = acceptor.disk.syncedRecords.flatMap((record) =>
     'type' in record && record.type === 'log-members' && record.configurations.length > 1
@@ -278,11 +278,11 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // Test that prepares from the old cluster do not harm the new one. The old leader keeps its disk, and usually so does
-  // a minority of the acceptors.
+  // Test that prepares from the old cluster do not harm the new one. We wipe all nodes except the old leader and,
+  // usually, a minority of the acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
-  // The acceptors that keep their disks have not promised the old leader's ballot. The old leader therefore keeps
-  // resending its prepare while the new cluster runs.
+  // Spare only acceptors that have not promised the old leader's ballot. The old leader keeps resending its prepare to
+  // get their promises, even while the new cluster runs.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -373,8 +373,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // Example with a0, a1 and a2: the leader adds a0 (`late`), and a2 (`behind`) misses the change. We reverse the list
-  // so that `late` gets the lowest ids. Their replies then arrive first.
+  // The acceptors at the end of this list are added later. Reversing gives them the lowest ids, so that their replies
+  // arrive first.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -443,13 +443,11 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * Tests that a new leader does not assume that the acceptors know the latest decisions:
+ * Leaves the acceptors with votes for decided slots, but unaware of the decisions. The new leader must cope with that.
  *
- * 1. The old leader decides some slots, but its heartbeats, which announce the decisions, are lost.
+ * 1. The old leader decides some slots. The heartbeats that announce the decisions are lost.
  * 2. A new leader takes over. Its heartbeats and accepts are lost too.
  * 3. All acceptors restart, and keep only what is on their disks.
- *
- * The acceptors now hold votes for those slots, but do not know that the slots are decided.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -458,7 +456,8 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Drop all heartbeats, so that no acceptor learns of a decision. Also drop the votes for slots above slot `first`.
+  // Drop the votes for all but the first proposal, so that later slots stay undecided. Drop the heartbeats too, so that
+  // no acceptor learns of a decision.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,

@@ -67,8 +67,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // The test may run one member as two processes, and both are then in `members`. We give up in that case, because the
-  // two processes could bootstrap two different logs.
+  // Skip this situation if a member runs as two processes. Each process could bootstrap its own log.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -157,13 +156,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests that a pending read stays correct while the quorum sizes change. With five members:
- * 1. We lower the phase-1 quorum to 2. The leader is elected by itself and one other member, called `leaver`.
- * 2. We ask the leader to remove `leaver`, and to lower the phase-1 quorum to 1.
- * 3. The leader receives a read before that change completes.
- * 4. While the read is pending, we add `leaver` again and restore the usual quorum of 3.
+ * Tests a read that is pending while the phase-1 quorum grows. With five members:
+ * 1. We lower the phase-1 quorum to 2, and the leader is re-elected with only two promises.
+ * 2. We remove the other member that promised (`leaver`), and lower the phase-1 quorum to 1.
+ * 3. During that change, the leader receives a read.
+ * 4. We add `leaver` again and restore the phase-1 quorum of 3.
  *
- * The leader now has a pending read, but only two of the three promises that a quorum needs.
+ * The read is still pending, and the leader now has too few promises for the restored quorum.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -208,11 +207,9 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Add `leaver` again, but keep the read pending. Both requests wait for heartbeat replies:
-  // - The membership change needs replies from `phase1` members, counting the leader.
-  // - The read needs replies from all members. The phase-1 quorum is still 1, so any silent member could have elected
-  //   itself.
-  // We deliver enough replies for the change, but too few for the read.
+  // Add the removed member again. The leader waits for heartbeat replies, both for this change and for the read. We
+  // deliver a majority of them, which is enough for the change. The read needs all replies: with a phase-1 quorum of 1,
+  // any silent member could have elected itself.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -224,11 +221,11 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests a candidate that learns a newer leader's decisions in the middle of its own phase 1:
- * 1. Replica `node` is the leader, but some of its slots stay undecided. We fire its catch-up timer, and hold back the
- *    catch-up request that it sends.
- * 2. `node` restarts and campaigns again. Meanwhile another replica becomes leader, and answers the old request.
- * 3. `node` receives the catch-up reply before the promises for its new campaign.
+ * Tests a candidate that learns a newer leader's decisions in the middle of phase 1:
+ * 1. Leader A has undecided slots, and sends a catch-up request. We delay the request.
+ * 2. A restarts and sends prepares. We delay the promises.
+ * 3. B becomes leader, decides slots, and answers A's catch-up request.
+ * 4. A receives B's decisions first, and then the promises.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;
@@ -255,7 +252,7 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
       proposer: node.node,
     });
   }
-  // The accept for slot 0 reaches every replica. The accepts for later slots reach only `node` and `friend`.
+  // Let slot 0 be decided. Later slots get votes only from the leader and one other replica.
   walk.deliverAll({
     isDelivered: ({ message, to }) =>
       message.type !== 'slot-accept' ||

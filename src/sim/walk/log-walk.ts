@@ -92,7 +92,7 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
   return `${client.name} sends "${operation}" to ${node.name}. Accept messages reach only ${receivers}`;
 }
 
-/** Picks no replica, one, or all that are reachable. */
+/** Picks at random who receives a message from `node`: nobody, one connected replica, or all connected replicas. */
 function pickReceivers(logWalk: LogWalk, node: ManualProcess): readonly ManualProcess[] {
   const { walk } = logWalk;
   const all = connectedReplicas(logWalk, node);
@@ -127,8 +127,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A follower asks for decisions only if it seems to be behind. A replica without a leader asks even if it seems up
-  // to date. So fire the election timeout until the replica forgets its leader.
+  // Make the replica forget its leader. While it follows one, it asks for decisions only if it knows of a gap.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -178,24 +177,23 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Requests a random membership change. If a member has lost its disk, the request instead removes that member and adds
- * it again.
+ * Requests a membership change. If a member has lost its disk, we remove and re-add that member, so that it can vote
+ * again. Otherwise the change is random.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
   const { newestConfiguration, membersWithoutDisk, isChanging } = voterTracker;
   if (!changesMembership || newestConfiguration === null) return null;
   const [gone] = membersWithoutDisk;
-  // Allow a second concurrent change one time in four, and only if all members have their disks. A member without its
-  // disk cannot vote, so two changes might leave too few voters for a quorum.
+  // If a change is already in progress, we rarely request another. We never do so while a member has lost its disk:
+  // that member cannot vote, so two changes might leave no quorum.
   if (isChanging && (gone !== undefined || !walk.chanceOneIn(4))) return null;
   if (gone !== undefined) return requestOperation(logWalk, node, `members remove ${gone} add ${gone}`);
   const leaver = walk.pick(newestConfiguration.members).node;
   const comers = replicas.filter((each) => newestConfiguration.members.every((member) => member.node !== each.node));
   const { length: size } = newestConfiguration.members;
   const forms: (readonly [change: string, sizeAfter: number])[] = size > 2 ? [[`remove ${leaver}`, size - 1]] : [];
-  // The command includes the replica's current disk id. Otherwise the leader might know only the id from before a wipe,
-  // and add the replica with that old id.
+  // Name the new member's current disk in each "add". The leader might only know the disk from before a wipe.
   for (const { node: comer, disk } of comers) {
     forms.push([`add ${comer}:${disk.id}`, size + 1], [`remove ${leaver} add ${comer}:${disk.id}`, size]);
   }
@@ -279,8 +277,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
 }
 
 /**
- * Ends the session of a random client. With probability 1/2, the reply to that request is lost. If the client has
- * already ended its session, restarts the client instead, which gives it a new session.
+ * Makes a random client send "end-session", and drops the reply half of the time. If that client has no session any
+ * more, restarts it instead, which gives it a new session.
  */
 const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node) => {
   const [, ...others] = clients;

@@ -224,7 +224,8 @@ export class ManualCluster {
           }
         },
         report: (report) => {
-          if (report.type === 'observation') return; // These describe network faults, and there is no network here.
+          // Observations report network faults; we have no network.
+          if (report.type === 'observation') return;
           const { sequence, input, effects, cause } = report;
           onRecord(
             { kind: 'step', node, incarnation, sequence, atMs: this.nowMs, input, effects, cause },

@@ -42,7 +42,7 @@ export class QuickChecker {
   finding: QuickFinding | null = null;
   readonly #slots = new Map<Slot, SlotVotes>();
   readonly #digests = new Map<Slot, number>();
-  /** For each slot, the hash of the history below it. */
+  /** Maps slot n to the hash of everything applied before slot n. */
   readonly #histories = new Map<Slot, number>();
   /**
    * The disk ids of the acceptors whose votes count. Null once the members of a log have changed: from then on, this
@@ -321,7 +321,7 @@ export class QuickChecker {
    */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
-      // This checker can count a log's votes only in the first configuration. Stop counting once the members change.
+      // This checker cannot track quorums across a membership change, so it stops counting votes at the first change.
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;

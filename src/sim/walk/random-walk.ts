@@ -203,7 +203,7 @@ export class RandomWalk {
 export const processNamesOf = (manualProcesses: readonly ManualProcess[]): string =>
   manualProcesses.length === 0 ? 'nobody' : formatList(manualProcesses.map(({ name }) => name));
 
-// Functions for delayed messages, which are not delivered when they are sent, but arrive in a later step.
+// The functions below deliver messages that were delayed in earlier steps of the walk.
 
 const lateDeliveriesPerStepMax = 4;
 const comparedMessagesMax = 4;

@@ -120,8 +120,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Deliver copies of the startup messages much later, to test that a wiped node does not take them for new ones. With
-  // a supervisor this is unnecessary: each message names the receiver's disk, so a wiped node rejects old messages.
+  // Deliver the startup messages again later, to test that they do not mislead a wiped node. Only standalone nodes need
+  // this test. Under a supervisor, a wiped node rejects all messages addressed to its old disk.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // Start a replica's second process only after the bootstrap. Otherwise each of the two processes might create a log.
@@ -132,9 +132,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // The walk normally ends with a liveness check: it stops some nodes, and the rest must still answer requests. We skip
-  // that ending if the walk has bootstrapped a second cluster, because a replica left over from the first cluster might
-  // never finish its work.
+  // Skip the final liveness check if the walk has bootstrapped a second cluster. A replica left over from the first
+  // cluster might never finish its work.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);
@@ -318,12 +317,12 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Heals the network, starts the nodes that are down, and runs until all nodes are quiescent. On a timeout, returns a
- * description of the unfinished work. Returns null on success, and also if a safety violation ends the walk first.
+ * Heals the cluster, and runs until no node has work left. On a timeout, returns a description of the unfinished work.
+ * Otherwise returns null, even if a safety violation ended the walk.
  *
- * @param ask Sends more client requests at the start.
- * @param gone The nodes to stop for good. They are not started again.
- * @param lacks Reports any other unfinished work. The run continues until `lacks` returns null.
+ * @param ask Sends some client requests.
+ * @param gone The nodes to stop for good.
+ * @param lacks An extra check: describes unfinished work, or returns null.
  */
 function runUntilQuiescent(
   walk: RandomWalk,
@@ -338,14 +337,14 @@ function runUntilQuiescent(
   const restartsOneIn = gone.length === 0 ? null : walk.pick([1, 2, 1000]);
   const living = cluster.manualProcesses.filter((manualProcess) => !gone.includes(manualProcess));
   for (const manualProcess of living) {
-    // When we test the loss of nodes, also restart some survivors at random. The cluster must recover from both.
+    // If nodes were stopped for good, also restart some of the survivors, to make the recovery harder.
     if (restartsOneIn !== null && walk.chanceOneIn(restartsOneIn)) cluster.stopProcess(manualProcess);
     if (manualProcess.runner === null) cluster.startProcess(manualProcess);
     cluster.syncDisk(manualProcess);
   }
   const endMs = cluster.nowMs + (gone.length === 0 ? quiescenceTimeoutMs : quiescenceTimeoutAfterLossMs);
   const eventsEnd = walk.eventCount + (gone.length === 0 ? quiescenceEventsMax : eventsAfterLossMax);
-  // Another request is needed, since a node notices a missing slot only when a later slot is decided.
+  // Send new requests, since a node notices a missing slot only when a later slot is decided.
   ask();
   let restSinceMs: number | null = null;
   let lookedAtMs = cluster.nowMs;

@@ -45,8 +45,8 @@ export type ManualWorld = {
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
   /**
-   * The nodes whose disks sync only on a `sync` command. While a node has a pending sync, its value is its incarnation
-   * number. At other times the value is null.
+   * The nodes whose disks sync only on a `sync` command. Maps each node to the incarnation that is waiting for a sync,
+   * or to null if no sync is pending.
    */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
@@ -63,8 +63,8 @@ export type ManualWorld = {
 };
 
 /**
- * A `MessageKey` includes the sender's step number. Forged messages get step numbers from here up, far above any real
- * step.
+ * A message is identified by the number of the step that sent it. Forged messages get made-up numbers, starting here,
+ * far above those of real steps.
  */
 const firstInjectedStep = 1_000_000;
 
@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Selects the messages that go through the network even when a node sends them to itself. A scenario can then choose
- * when they arrive. Other messages from a node to itself arrive at once.
+ * A node's message to itself normally arrives at once. Single-decree messages other than client requests go through the
+ * network instead, so that a scenario can choose when they arrive.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member first asks the other nodes whether a cluster already exists. The loop above did not deliver
-  // those questions, so fire the member's resend timer until it gives up waiting.
+  // If there is only one initial member, it asks the non-members whether a cluster already exists. We never deliver
+  // these messages. Instead we fire the member's resend timer until the member stops asking.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);
@@ -205,7 +205,7 @@ export function deliverMessage(world: ManualWorld, datagram: Datagram): boolean 
   return isHeard;
 }
 
-/** Returns the fault that affects the message now: it is lost or held. Returns null if it is delivered normally. */
+/** Returns whether the fault settings drop the message ('lost') or hold it back ('held'). Null if they do neither. */
 export function faultOnDelivery({ settings }: ManualWorld, { key, from, to, message }: Datagram): DeliveryFault | null {
   const copy = { key: { ...key, from }, to, type: message.type };
   if (drawDeliveryDelays(settings, paces.full, copy).length === 0) return { fate: 'lost', delayMs: 0 };
@@ -221,8 +221,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Held messages live in the receiver's memory, so they are lost when its process exits. Discards the held messages of
- * every node that is down, and of the node that was just `restarted`.
+ * Discards the messages that a `hold` rule kept waiting at a node that is now down or was just `restarted`. They were
+ * only in that node's memory.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

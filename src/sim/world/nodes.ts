@@ -63,8 +63,8 @@ export type WorldOptions = {
    */
   readonly isStandalone?: boolean;
   /**
-   * Simulates load. If this is set, a node handles all waiting messages as one batch, and this function merges the
-   * messages that the batch sends. If absent, each step sends its messages separately.
+   * Set this to simulate high load. A node then handles all waiting messages at once, and uses this function to merge
+   * its outgoing messages.
    */
   readonly joinSends?: typeof joinSends;
 };
@@ -181,7 +181,8 @@ export function startAllNodes(nodes: SimulatedNodes): void {
     ...(protocolCodeDigest === null ? {} : { core: protocolCodeDigest }),
     cluster: nodes.sharedSettings.clusterId,
     startedAt: '1970-01-01T00:00:00.000Z',
-    preset: { ...preset, seed }, // Record the seed in use, which may differ from `preset.seed`.
+    // The seed of this run overrides the preset's own seed.
+    preset: { ...preset, seed },
     url: null,
   });
   nodes.trace.writeSupervisorRecord({ kind: 'faults', settings: { seed, rules: preset.rules, groups: preset.groups } });
@@ -263,7 +264,8 @@ export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, 
     simulatedNode.diskFormatCount++;
     const { isLying, storesBytes } = simulatedNode.disk;
     simulatedNode.disk = formatDisk(hexId(nodes.options.seed, node + 1, simulatedNode.diskFormatCount), storesBytes);
-    setDiskLying(simulatedNode.disk, isLying); // If the old disk faked its syncs, so does the new one.
+    // A disk that only pretends to sync keeps that fault after a wipe.
+    setDiskLying(simulatedNode.disk, isLying);
   }
   startNode(nodes, node);
 }
@@ -306,7 +308,7 @@ export function expireTimer(nodes: SimulatedNodes, node: NodeId, incarnation: nu
   else simulatedNode.process?.handleInput({ type: 'timer', timer });
 }
 
-/** Reports that the batch of this incarnation is durable. */
+/** Makes the node's pending write durable, and notifies the node. Does nothing if the node has restarted since. */
 export function completeSync(nodes: SimulatedNodes, node: NodeId, incarnation: number): void {
   const simulatedNode = simulatedNodeOf(nodes, node);
   const { pendingSync } = simulatedNode;

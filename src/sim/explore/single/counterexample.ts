@@ -131,7 +131,7 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /** The receiver of the message. Usually the same as `node`. When a message is lost, `node` may be its sender. */
+  /** The receiver of the message. Equals `node`, unless the step drops a message sent by an acceptor. */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */

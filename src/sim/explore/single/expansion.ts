@@ -28,11 +28,12 @@ import { createVectorMap, itemOf } from '../intern.js';
 import type { NodeStates } from '../node-states.js';
 
 /**
- * Called for each possible step.
- * - `next` is the resulting state. The array is reused, so copy it to keep it.
- * - `who` is the node that steps.
- * - `what` is the id of the delivered message, or the index of the timer.
- * - `place` is the index of the acceptor involved in the step, or `missingAcceptorIndex` if there is none.
+ * Called once for each step that is possible in a state.
+ *
+ * @param next The state after the step. The array is reused, so copy it to keep it.
+ * @param who The node that takes the step.
+ * @param what The id of the step's message, or the index of its timer.
+ * @param place The index of the acceptor involved in the step, or `missingAcceptorIndex`.
  */
 export type VisitSuccessor = (
   next: Int32Array,
@@ -65,15 +66,12 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Explores the delivery of a message to `to`, a proposer or learner. The bounds allow up to three outcomes:
-   * - The message arrives normally.
-   * - The message arrives, and a duplicate stays in flight.
-   * - The message arrives, and the receiver crashes.
+   * Delivers a message to a proposer or learner in each way that the bounds allow: normally, with a duplicate left in
+   * flight, or with a crash of the receiver.
    *
-   * @param parcel The id of the message's envelope.
-   * @param place The sender's index among the acceptors, or `missingAcceptorIndex` if the sender is not an acceptor.
-   * @param holder The index in the state vector at which the message is stored.
-   * @param without The new value at index `holder` once the message is removed.
+   * @param parcel The id of the message.
+   * @param place The index of the acceptor that sent the message, or `missingAcceptorIndex`.
+   * @param holder Where the state stores the message: `next[holder] = without` removes it from the network.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -204,11 +202,10 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
 
 export type StepCheck = {
   /**
-   * Returns the violations that a step causes.
-   * - `next`: the state after the step.
-   * - `who`: the node that took the step.
-   * - `own`: the violations already found by looking at that node alone.
-   * - `isNews`: whether the step added a promise, vote, proposal or decision to that node's history.
+   * Returns the violations caused by a step of node `who`, which led to the state `next`.
+   *
+   * @param own The violations found by checking that node alone.
+   * @param isNews Whether the node promised, voted, proposed or decided something new.
    */
   findingsOfStep(next: Int32Array, who: NodeId, own: readonly Finding[], isNews: boolean): readonly Finding[];
 };

@@ -1,9 +1,8 @@
 /**
- * The model checker's steps for acceptors.
+ * Computes and caches the steps that the model checker can take from a node's state.
  *
- * An acceptor's possible steps depend only on its state and on the messages in flight to and from it.
- * `AcceptorWithLinks` bundles these (variable names call it a "column"). We compute the steps once for each
- * `AcceptorWithLinks`, and cache them.
+ * An acceptor's steps depend only on its state and on the messages in flight to and from it. Together these form the
+ * cache key, `AcceptorWithLinks`. Variables of that type are named `column`.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -70,7 +69,8 @@ type AcceptorMove = {
 };
 
 /**
- * A step that delivers a message from an acceptor. `nextStateId` identifies the `AcceptorWithLinks` after the delivery.
+ * Delivers a message that an acceptor sent. `nextStateId` is the acceptor's state with that message no longer in
+ * flight.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -253,11 +253,11 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 
 export type ProposerLearnerSteps = {
   /**
-   * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
+   * Delivers a message to a proposer or learner. Returns null if the step would exceed the bounds of the search.
    *
-   * - `state`: the id of the receiver's state.
-   * - `parcel`: the id of the message's `Envelope`.
-   * - `place`: the sender's index among the acceptors, or `missingAcceptorIndex` if the sender is no acceptor.
+   * @param state The id of the receiver's state.
+   * @param parcel The id of the message.
+   * @param place The index of the acceptor that sent the message, or `missingAcceptorIndex`.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
   /** Returns the steps that need no message: timers and crashes. */

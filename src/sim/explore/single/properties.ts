@@ -274,8 +274,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` omits the ballots in which nobody has voted yet. Those ballots are safe if a quorum has promised the
-      // proposal's ballot, because that quorum will never vote in them.
+      // A lower ballot without any votes must be safe too. So a quorum must have promised the proposal's ballot, which
+      // rules out its future votes in all lower ballots.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -170,8 +170,8 @@ type InternedParts = {
 };
 
 /**
- * The lookup tables that go with a batch of states to another thread. A state holds only numeric ids, and these lists
- * hold the nodes and messages behind the ids. Each list is sorted by id, and omits entries sent earlier.
+ * The nodes and messages that the ids in a state stand for. We send them to another thread along with a batch of
+ * states. Each list is in order of id, and continues where the previous batch left off.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];

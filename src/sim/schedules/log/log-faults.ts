@@ -160,8 +160,8 @@ function drawClient({ world, random, preset }: LogFaultContext): NodeId | null {
 }
 
 /**
- * Requests a random membership change: adds, removes or replaces a replica. A replica may also be replaced by itself,
- * with a new disk. Sometimes the request removes several members at once, or also changes the quorum sizes.
+ * Requests a random membership change. The change adds, removes or replaces a replica, or removes a member and adds it
+ * back with its current disk. Sometimes it removes several members, or also changes the quorum sizes.
  */
 function proposeMemberChange(logFaultContext: LogFaultContext): void {
   const { world, random, logSettings, progress } = logFaultContext;
@@ -227,7 +227,7 @@ type LogFaultName =
   | 'split'
   /** Plan a crash at a chosen point. */
   | 'crash'
-  /** A client requests an operation beyond those that the preset plans for it. */
+  /** A client sends an extra request, on top of its workload. */
   | 'operate'
   /** A client requests a membership change. */
   | 'change';

@@ -24,8 +24,8 @@ type ClientProgress = {
   /** Number of extra operations, beyond the workload, that the client has been asked to send but has not sent yet. */
   requestedOperations: number;
   /**
-   * The client's latest counts of sent and answered operations, since its last start. Clients report these counts only
-   * if the trace is too coarse to show each step.
+   * How many operations the client reports as sent and as answered since its last start. Null if the trace records
+   * every step: we then count the operations ourselves.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };
@@ -108,7 +108,7 @@ export class LogProgress {
     return this.#applied.get(node) ?? nothingApplied;
   }
 
-  /** Number of answers that the current incarnation of this client still waits for. */
+  /** Number of operations that this client has yet to complete, including those that it has not sent yet. */
   unansweredOperationCount(node: NodeId): number {
     const client = this.#clients.get(node);
     if (client === undefined) return 0;

@@ -30,10 +30,10 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration, plus any older ones that are still in use.
+ * Returns the configurations that are still in use, including the newest.
  *
- * An old configuration is in use until every member of the newest one has applied the old one's last slot. Members that
- * have lost their disks do not count.
+ * An older configuration stays in use until all current members have applied all of its slots. Members that have lost
+ * their disks are ignored.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
@@ -70,7 +70,7 @@ export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): 
 export type MemberChange = {
   readonly add: readonly NodeId[];
   readonly remove: readonly NodeId[];
-  /** The requested quorum sizes. Null if they follow from the number of members. */
+  /** The new quorum sizes. Null if the request does not set them. */
   readonly quorums?: QuorumSizes | null;
 };
 
