@@ -31,8 +31,8 @@ export type ClusterLayout = {
    */
   readonly log?: LogSettings;
   /**
-   * Settings of an atomic broadcast over IP multicast; absent in other clusters. A broadcast cluster fills all four
-   * lists of roles above, and repeats its acceptors in `log.members`. Node ids are assigned as in groups.ts.
+   * Settings of an atomic broadcast over IP multicast; absent in other clusters. A broadcast also uses the four role
+   * lists above, and `log`, whose members are the acceptors. See groups.ts for its node ids.
    */
   readonly multicast?: MulticastSettings;
   /**
@@ -151,7 +151,7 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
-/** Returns false for a single-decree cluster that has no acceptors, and true for every other cluster. */
+/** Whether the cluster has nodes that vote. Only single-decree clusters are checked; all others count as true. */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
 

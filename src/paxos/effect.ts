@@ -81,9 +81,8 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor process that remembers earlier runs. If all initial
-       * members then lose their disks, they create a second log with the same cluster id. So each replica must check
-       * that its peers have the same log as it does.
+       * Set if users start the nodes by hand, without a supervisor process. Nothing then stops wiped nodes from
+       * creating a second log with the same cluster id. So each replica checks that its peers have the same log.
        */
       readonly byHand?: true;
     }
@@ -108,10 +107,7 @@ export type Input =
   | { readonly type: 'open-decree'; readonly decree: Decree }
   /** Sets the workload that a client of a replicated log generates. Null stops the workload. */
   | { readonly type: 'load'; readonly workload: Workload | null }
-  /**
-   * A dummy input for user-written programs and their clients. It is used when we cannot tell which message or timer
-   * caused a step.
-   */
+  /** A placeholder in the trace for a step with no known cause, such as a user-written program printing a line. */
   | { readonly type: 'act' };
 
 export type Effect =
@@ -232,16 +228,13 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * The cluster's members, as a list of configurations.
+   * The cluster's members.
    *
-   * In a replicated log, an initial member stores the first configuration. A node that joined later stores the
-   * configurations that it received.
+   * Replicated log: the first configuration or, on a node that joined later, the configurations that it received.
    *
-   * In an atomic broadcast, an acceptor stores `[active, latest]` or just `[latest]`:
-   * - `active` is the newest configuration that the acceptor knows to be persisted by a quorum.
-   * - `latest` is the newest configuration that the acceptor has persisted itself.
-   *
-   * On recovery, a record `[latest]` leaves `active` unchanged. Version 0.1.0 wrote only this short form.
+   * Atomic broadcast: `[active, latest]`. `latest` is the acceptor's newest configuration. `active` is the newest one
+   * that it knows a quorum has persisted. The short form `[latest]` leaves `active` unchanged, and is the only form
+   * that version 0.1.0 wrote.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -291,11 +284,11 @@ export type LogEffect =
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * Reports that this node is waiting for `nodes`. An empty list ends the wait. The other fields give the reason:
-   * - Neither is set: the replica needs `nodes` to tell it who the members are.
-   * - `change` is set: the leader cannot propose this membership change, because `nodes` do not respond.
-   * - `leaving` is set: the leader cannot confirm a membership change to the client until `nodes` have caught up.
-   *   Meanwhile, the removed replicas (`leaving`) must keep running.
+   * This node is waiting for `nodes`. An empty list ends the wait. There are three cases:
+   * - With `change`: the leader cannot propose this membership change until `nodes` respond.
+   * - With `leaving`: the leader cannot confirm a membership change to the client until `nodes` have caught up. The
+   *   removed replicas (`leaving`) must keep running until then.
+   * - With neither field: the replica waits for `nodes` to tell it who the members are.
    */
   | {
       readonly type: 'blocked';

@@ -16,13 +16,12 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages that have the same type and receivers. `steps` holds the effects of each step, and is modified.
+ * Merges messages that have the same type and receivers. Modifies `steps`, which holds each step's effects.
  *
- * A merged message is sent by the last step that contributed to it. If an earlier step sent it, the checker would see
- * data leave the node before that data was produced.
+ * A merged message takes the place of its last part, so that the trace never shows data being sent before it exists.
  *
- * Merged messages stay within `wholeBytesMax`, so that IP does not fragment them. Losing one fragment would lose the
- * whole datagram. Client requests and replies are measured in characters, so non-ASCII ones can exceed the limit.
+ * `wholeBytesMax` limits the size of a merged message, to avoid IP fragmentation. Client requests and replies with
+ * non-ASCII text can exceed the limit, because we count their characters instead of their bytes.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
@@ -99,10 +98,7 @@ function payloadBytes(message: LogMessage): number {
   return bytes;
 }
 
-/**
- * Returns the largest payload that is sure to fit in one datagram. The unit is bytes for `slot-accept`, but characters
- * for client requests and replies. `payloadBytes` uses the same units.
- */
+/** Returns the largest payload that fits in a datagram: in bytes for an accept, in characters for other messages. */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;
 

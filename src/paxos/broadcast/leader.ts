@@ -64,11 +64,12 @@ import {
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
-  // Phase 1 skips the slots whose decisions can be fetched from any quorum. Example: 3 of 5 acceptors know all
-  // decisions below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
+  // Phase 1 starts at the first slot whose decision a quorum might lack. Example: 3 of 5 acceptors know all decisions
+  // below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
-  // A new leader must propose every slot from `firstSlot` on again. Lagging acceptors keep `firstSlot` low, which makes
-  // this slow. So we postpone the campaign to let them catch up, but only as long as `firstSlot` keeps rising.
+  // If many acceptors lag far behind, a new leader has to propose many decided slots again, which is slow. So we
+  // postpone the campaign while they catch up. If they have made no progress since the last attempt, we campaign
+  // anyway.
   if ((known[0] ?? firstSlot) - firstSlot > reportedSlotsMax && firstSlot > proposer.postponedCampaignSlot) {
     proposer.postponedCampaignSlot = firstSlot;
     proposer.backOffUntilProbe = proposer.probeCount + 1;

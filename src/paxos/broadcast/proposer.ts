@@ -38,7 +38,7 @@ export type Proposer = {
    * round, even with a new set of acceptors.
    */
   highestRoundUsed: number;
-  /** The highest round that we used or a member reported. Only for the deliberate bug 'reuses-round-of-unseated'. */
+  /** Like `highestRound`, but ignores non-members. Used only by the deliberate bug 'reuses-round-of-unseated'. */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
@@ -64,8 +64,8 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * The slot at which phase 1 would have begun when this proposer last postponed a campaign; initially -1. A proposer
-   * postpones to let lagging acceptors catch up. It stops postponing once this slot no longer rises.
+   * How far the lagging acceptors had caught up when we last postponed a campaign for them; initially -1. We postpone
+   * again only if they have made progress since.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -226,17 +226,15 @@ export type QueuedText = {
 export type ValueRanges = readonly number[];
 
 /**
- * What a non-leading proposer tracks about a client, to decide when to forward the client's values to the leader (see
+ * Tracks a client's resends. If there are many, a non-leading proposer forwards the client's values to the leader (see
  * submissions.ts).
  */
 type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
-  /**
-   * Number of times that the client has resent its oldest value. We count at most one resend per probe interval, so
-   * that a burst counts once. `lastProbe` is the value of `probeCount` at the last counted resend.
-   */
+  /** Number of times that the client has resent its oldest value. Resends in the same probe interval count once. */
   resendCount: number;
+  /** The value of `probeCount` at the last counted resend. */
   lastProbe: number;
   /** We forward this client's values to the leader until `probeCount` reaches this number. */
   forwardUntilProbe: number;
@@ -249,11 +247,10 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of `heard`, a ballot that the acceptor `node` reported. Reports from non-members
- * count too, for two reasons:
- * - A proposer that restarts with an empty disk has forgotten its own ballots, but must not reuse them. A non-member
- *   may be the only acceptor that still reports the highest one.
- * - A non-member may become a member later, and would then reject our ballot if it is lower than `heard`.
+ * Raises `highestRound` to the round of a ballot that an acceptor reported.
+ *
+ * Even reports from non-members count. If we have lost our disk, a non-member may hold the only record of a ballot that
+ * we used and must not reuse. Also, a non-member may become a member later, and would reject lower ballots.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -340,8 +337,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. The result is 0 in rare cases, although nonce 0 means "not a reply to any probe". That
- * is harmless: we treat the reply like one of the statuses that acceptors send periodically.
+ * Returns the nonce for a probe. If it happens to be 0, the reply looks like an acceptor's periodic status, which is
+ * harmless.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -37,8 +37,7 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // Ignores a batch that is invalid or too long. An acceptor may later have to report this batch in a promise, and
-  // `batchLength` ensures that the promise fits in one datagram.
+  // The length is limited because an acceptor may have to report this batch in a promise, which must fit in a datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -120,10 +119,9 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * A proposer stops forwarding a client's values to the leader this many probe intervals after the client's last resend.
- *
- * Stopping is the only way to find out whether the client can reach the leader again. If it cannot, the client resends
- * its values, and forwarding resumes.
+ * How long a proposer keeps forwarding a client's values after the client's last resend, in probe intervals. The
+ * proposer then stops, to test whether the client can reach the leader again. If not, the client's resends restart the
+ * forwarding.
  */
 const forwardingProbesMax = 100;
 /**

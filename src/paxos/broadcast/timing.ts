@@ -28,25 +28,22 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * A proposer that has answers from a quorum waits up to this many probe intervals for the remaining acceptors. It waits
- * before it forms the first configuration, and before it activates a configuration that it has proposed.
+ * A quorum of answers is enough to form the first configuration, or to activate a proposed one. Still, a proposer gives
+ * the remaining acceptors up to this many probe intervals to answer too.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One slow answer raises a proposer's estimate of the round-trip time by at most this many probe intervals.
- *
- * A proposer treats answers that take longer than the estimate as stale. So an inflated estimate would make stale
- * answers look recent. Example: the estimate is 2, and one answer takes 100 intervals. The estimate rises to 22, not to
- * 100. Further slow answers raise it to 42, 62 and so on.
+ * Maximum increase of a proposer's round-trip estimate per answer, in probe intervals. The estimate decides which
+ * answers count as recent. Without this limit, one very slow answer would make stale answers look recent.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A new leader must propose a decided slot again if too few acceptors know the decision. If there are more than this
- * many such slots, a proposer postpones its campaign and lets the acceptors catch up.
+ * A proposer postpones its campaign if it would have to propose more than this many decided slots again. The delay lets
+ * lagging acceptors learn those decisions first.
  */
 export const reportedSlotsMax = 256;
 /**
@@ -62,9 +59,9 @@ export const ticksForProbes = (self: NodeId, lag: number): number =>
 /** A leader probes the acceptors once in this many ticks of its `lead` timer. */
 export const ticksPerProbe = 8;
 /**
- * A learner's timeout, in ticks of its `learn` timer. It has two uses:
- * - No proposal or vote arrives for this long: the learner assumes that the leader is gone, and drops undecided slots.
- * - The learner's own acceptors are silent for this long: it looks for another cluster, unless it has a decision.
+ * A learner's timeout, in ticks of its `learn` timer.
+ * - After this long without a proposal or vote, the learner drops its undecided slots.
+ * - After this long without a message from its acceptors, a learner that has no decision yet looks for another cluster.
  */
 export const silentTicksMax = 20;
 
@@ -118,9 +115,9 @@ export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
 export const valueLengthMax = (multicast: MulticastSettings): number =>
   sizeLimitsFor(multicast).batchLength - (batchLengthMax - operationLengthMax);
 
-// An adaptive retransmission timeout, in ticks. A few overdue answers suggest packet loss, so we simply resend. If most
-// answers are overdue, we assume overload, which resending would make worse. The timeout then grows, and when it can
-// grow no further, the sender reduces its messages in flight.
+// An adaptive retransmission timeout. If only a few messages time out, we assume packet loss and just resend them. If
+// most time out, we assume overload and lengthen the timeout. Once the timeout is at its maximum, the sender reduces
+// the number of messages in flight.
 
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */

@@ -38,8 +38,8 @@ export function textOfBytes(bytes: string): string {
 }
 
 /**
- * A UTF-8 character starts with a byte from `from` to `to`, followed by `follows` continuation bytes. Its code point
- * must be at least `least`, or the encoding is overlong and so invalid. Surrogates are invalid, too.
+ * The four lengths of a UTF-8 character. `from` and `to` bound the first byte. `follows` is the number of continuation
+ * bytes. `least` is the lowest code point that may use this length.
  */
 const leadingBytes = [
   { from: 0x00, to: 0x7f, follows: 0, least: 0 },

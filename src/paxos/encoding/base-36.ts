@@ -42,8 +42,8 @@ export function formatBase36(number: number): string {
 export const lastParsedNumber = { end: 0 };
 
 /**
- * Parses up to eight base-36 digits from index `from` on. The digits must be followed by the delimiter whose code is
- * `character`. Returns NaN for anything else.
+ * Parses a base-36 number of up to eight digits that starts at index `from` and ends at a delimiter. `character` is the
+ * delimiter's character code. Returns NaN if the text has any other form.
  */
 export function parseBase36Until(character: number, text: string, from: number): number {
   const end = Math.min(text.length, from + 9);

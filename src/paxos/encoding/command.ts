@@ -55,10 +55,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /**
-   * `third` is the text between the sequence number and the operation: `.<acknowledgedUpTo>:<length>:`. We rebuild it
-   * only when the operation's length changes.
-   */
+  /** `third` caches the text `.<acknowledgedUpTo>:<length>:` for the latest operation length. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -149,24 +146,18 @@ export function countFittingBatches(
 // Batches are parsed into arrays of numbers. Hot paths read hundreds of thousands of commands a second, and one object
 // per command would be too slow.
 
-/**
- * The commands of a batch as parallel arrays (columns): entry i of each array belongs to command i. The text of a
- * command begins where the previous one ends.
- */
+/** A parsed batch as parallel arrays: entry i of each array belongs to command i. */
 export type CommandArrays = {
   count: number;
   sessions: Uint32Array;
   sequences: Uint32Array;
   acknowledgedUpTo: Uint32Array;
-  /** Start and end of each operation in the text. */
+  /** Start and end of each operation in the text. The next command begins at the end of an operation. */
   operationStarts: Uint32Array;
   operationEnds: Uint32Array;
 };
 
-/**
- * A batch of commands and its parsed form. A leader needs the parsed form twice: when a client sends the batch, and
- * when the batch is decided. So we cache it.
- */
+/** Parsed batches are cached, because a leader reads a batch twice: on arrival, and once it is decided. */
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;
 /**
@@ -248,7 +239,7 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/** Caches the last formatted result: "ok" has the `tail` ":2:ok". Consecutive commands usually have the same result. */
+/** Caches the encoding of the latest result, because consecutive commands usually have the same result. */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {

@@ -167,10 +167,7 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/**
- * A late reply to an earlier pre-vote lengthens the election timeout, because it shows that the network is slow. The
- * reply is ignored if we have started this many pre-votes, or more, since the one that it answers.
- */
+/** Only late replies to this many recent pre-votes count as a sign of a slow network. Older ones are ignored. */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -246,10 +243,8 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records one part of a promise. A long promise is split into several messages (parts). Returns:
- * - false if the promise is still incomplete, or if this part is ignored;
- * - a ballot if the promise is complete and reports a proposal with that ballot, which is higher than ours;
- * - true if the promise is complete and counts towards our quorum.
+ * Records one part of a promise; a long promise takes several messages. Returns true if the promise is now complete and
+ * counts, and false otherwise. If the complete promise reports a ballot higher than ours, returns that ballot instead.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -325,8 +320,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 
 /** Whether a phase-1 quorum has promised, no matter for which slots. */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
-  // Promises have no upper end, so they all cover a very high slot. We avoid `MAX_SAFE_INTEGER` itself, because
-  // `hasPromisesFor` always returns true for it.
+  // Every promise covers all slots from some slot on, so we ask about a very high slot. We subtract 1 because
+  // `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
 
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -508,12 +503,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 /**
  * Lets a leader that stepped down for lack of replies resume with its old ballot, without a new phase 1.
  *
- * It may resume once a phase-2 quorum answers its pre-vote with "I hear no leader, and I have promised no higher
- * ballot". This proves that these members had elected no newer leader when the pre-vote began. A newer leader needs
- * promises from a phase-1 quorum, which would include one of the members that answered.
+ * A phase-2 quorum must answer its pre-vote with "I hear no leader, and I have promised no higher ballot". That quorum
+ * overlaps every phase-1 quorum, so the current members had not elected a newer leader before the pre-vote.
  *
- * Another replica may still be elected afterwards, or by the members of a later configuration. That is harmless,
- * because the acceptors that elected it reject the old ballot.
+ * Resuming is safe even if there is a newer leader, elected since then or by a later configuration. The acceptors that
+ * elected the newer leader reject our old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

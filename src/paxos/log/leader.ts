@@ -126,7 +126,8 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // No batch is ready. If a membership change has yet to take effect, we propose no-ops until we reach its first slot.
+  // No batch is ready. A membership change takes effect only at a later slot, so we fill the slots before it with
+  // no-ops.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
@@ -141,11 +142,10 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has skipped (see
- * `isSkippedOnPurpose`). Any value is safe there: no promise reported a value, and this leader has proposed none.
+ * Fills a slot that this leader skipped (see `isSkippedOnPurpose`), so that later slots can be applied. Called at each
+ * heartbeat. If two calls in a row find the same hole, the leader proposes the next batch there, or a no-op.
  *
- * Called at each heartbeat. If the same hole blocks the log twice in a row, the leader proposes the next batch in the
- * hole. With an empty queue, it proposes a no-op.
+ * Any value is safe in the hole: no promise reported a value for it, and this leader has proposed none.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;
@@ -160,8 +160,8 @@ export function fillHole(replica: Replica, effects: Effect[]): void {
   startCommanders(replica, leader, [{ slot, value, adoptedFrom: null, configuration }], effects);
 }
 
-// Commanders: each runs phase 2 of one slot at one ballot. The commander holds the votes from the members of that
-// slot's configuration (learner.ts counts them), and resends the accept only to members that have not voted.
+// Phase 2. For each slot in flight, the leader keeps a commander: the proposed value and the votes so far. Accepts are
+// resent only to members that have not voted. The votes are counted in learner.ts.
 
 type SlotProposal = {
   readonly slot: Slot;

@@ -144,11 +144,10 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Records on disk that all applied slots are decided. After a crash, this replica may be unable to learn the decisions
- * again: a membership change may have removed the peers that knew them.
+ * Records on disk that all applied slots are decided. After a crash, we cannot rely on peers for these decisions,
+ * because a membership change may have removed the peers that know them.
  *
- * Calling this after every decision would add disk writes and delay clients. So call it only while handling an accept,
- * a heartbeat or a catch-up reply. Those steps usually write to disk or send a reply anyway.
+ * To avoid extra disk writes that delay clients, call this only for an accept, a heartbeat or a catch-up reply.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -258,11 +257,10 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
 }
 
 /**
- * Asks for missing slots if nothing was applied since this timer last fired. A follower asks the leader and another
- * replica in turn, in case the leader is unreachable.
+ * Asks for missing slots if nothing was applied since this timer last fired. A follower alternates between asking the
+ * leader and asking other replicas, in case the leader is unreachable.
  *
- * A replica without a leader asks even if it seems up to date. It gets no heartbeats, so it would not notice that it
- * has missed decisions.
+ * A replica without a leader gets no heartbeats to tell it that it is behind. So it asks even if it seems up to date.
  */
 export function handleCatchUpTimer(replica: Replica, attempt: number, effects: Effect[]): void {
   const { learner, snapshots, replicas, self } = replica;

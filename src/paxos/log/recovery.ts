@@ -20,8 +20,7 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // Restores the decided value from our own vote, unless a `log-decided` record has already supplied the value. We
-    // wrote that record for every slot in which our vote is not enough.
+    // A decided slot without a `log-decided` record has the value that we accepted (see `isRecoverableFromVote`).
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -86,9 +85,8 @@ function raisePromise(replica: Replica, ballot: Ballot): void {
   if (acceptor.promised === null || compareBallots(ballot, acceptor.promised) > 0) acceptor.promised = ballot;
 }
 
-// Dumps the state of a running replica, for a dashboard that attaches after the replica has started. The dump looks as
-// if the replica had just recovered this state from disk, and also says whether the replica leads, campaigns or
-// follows.
+// Dumps the state of a running replica, for a dashboard that attaches late. The dump consists of disk records for the
+// current state, and effects that report the members and the replica's role.
 
 export function dumpReplicaState(replica: Replica, bootstrap: Bootstrap): StateDump {
   const { membership, learner, highestRound, acceptor } = replica;

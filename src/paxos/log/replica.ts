@@ -76,10 +76,7 @@ import { createMembership } from './membership/membership.js';
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
 
-/**
- * A replica's state and its step function, exposed separately so that the model checker can keep and step many states
- * of one replica.
- */
+/** The functions that create and step a replica. The model checker uses them to hold many states of one replica. */
 export type LogNodeFunctions = {
   create(self: NodeId, log: LogSettings, bugs: Bugs): LogNode;
   step(node: LogNode, input: Input): Effect[];
@@ -139,13 +136,12 @@ function step(node: LogNode, input: Input): Effect[] {
 }
 
 /**
- * Applies decided slots, proposes waiting commands, and answers reads. Called after new decisions, and also by the
- * catch-up timer, in case some of this work became possible without a message arriving.
+ * Applies decided slots, proposes waiting commands, and answers reads. Called after new decisions and, as a fallback,
+ * by the catch-up timer.
  */
 function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
-  // A candidate normally checks for a quorum when a promise arrives. But a decision may have changed the members, and
-  // the new members may all have promised already. So the candidate checks here, too.
+  // If the members have just changed, the promises that a candidate already holds may now form a quorum.
   if (replica.leader === null && replica.scout !== null) tryBecomeLeader(replica, replica.scout, effects);
   proposeNext(replica, effects);
   serveReads(replica, effects);
@@ -539,9 +535,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica should adopt the configurations in a `join-reply`. It should in two cases:
- * - It has not received any configurations yet (`membership` is null).
- * - It cannot apply slots because it lacks configuration 0 (see `hasMembers`), and the reply has that configuration.
+ * Whether to adopt the configurations in a `join-reply`. A replica adopts the first reply that it gets. It adopts a
+ * later reply only to get configuration 0, if it still needs that to apply slots (see `hasMembers`).
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

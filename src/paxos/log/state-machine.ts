@@ -236,7 +236,7 @@ export function sendAnswers(
   }
 }
 
-// The app. A `RunningApp` wraps an app together with its state, so callers need not know the state's type.
+// A `RunningApp` is an app bundled with its state, so that callers need not know the state's type.
 
 export type RunningApp = {
   execute(operation: string): string;
@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * A `ResultRing` grows when two results need the same index, unless it already has more than this many entries per
- * stored result. In that case, the new result goes into the Map `#outliers`.
+ * Keeps a `ResultRing` from wasting memory. A ring that is less than 1/4 full does not grow on a collision; the new
+ * result goes into the Map `#outliers` instead.
  */
 const ringLengthPerResult = 4;
 

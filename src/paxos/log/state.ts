@@ -253,31 +253,25 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /** The last report that new members do not reply (a `blocked` effect), as a string. Used to avoid duplicates. */
+  /** Identifies the last `blocked` effect about silent new members, so that we do not repeat it. */
   lastInactiveMembersReport: string;
   /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /**
-   * The last report that new members have not caught up (a `blocked` effect), as a string. Used to avoid duplicates.
-   */
+  /** Identifies the last `blocked` effect about lagging new members, so that we do not repeat it. */
   lastMissingLogReport: string;
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * After a membership change, the leader needs promises from a quorum of the new members. If `checkQuorum` finds too
-   * few, it stores the configuration's number here; otherwise null. The leader steps down if two checks in a row store
-   * the same number.
+   * The number of the configuration for which the last `checkQuorum` found too few promises, or null. This can happen
+   * after a membership change. If the next check finds the same, the leader steps down.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
   appliedAtLastCheck: Slot | null;
   /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
-  /**
-   * Whether this seems to be the log's first leader: when it was elected, it had applied no slot, and no promise had
-   * reported a proposal.
-   */
+  /** Whether the log looked empty when this leader was elected. Only such a leader obeys the setting `skipSlot`. */
   readonly isFirstLeader: boolean;
   /**
    * The gap in the log that the leader saw at its last heartbeat, or null. If the same gap is still there at the next
@@ -330,10 +324,7 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /**
-   * How many heartbeats the leader had sent when this follower last replied. Used to count the heartbeats that the
-   * follower has missed since.
-   */
+  /** The leader's `heartbeatsSent` at this follower's last reply. Used to count missed heartbeats. */
   readonly heartbeatsAtReply: number;
 };
 
@@ -344,8 +335,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * Before the leader proposes a membership change, it checks with fresh heartbeats that the members are still running.
-   * This is the nonce of the first such heartbeat; replies to older ones do not count. Null until the check begins.
+   * The nonce of the first heartbeat that checks whether the new members are running. Replies to earlier heartbeats do
+   * not count. Null until the check begins.
    */
   readonly heartbeatNonce: number | null;
 };
@@ -372,9 +363,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * A coarse clock that advances each time the catch-up timer fires. We use it to measure how long a client has kept
-   * sending to us despite redirects. The number of redirects would be a poor measure: a client may send many requests
-   * before the first redirect reaches it.
+   * Number of times that the catch-up timer has fired. We count a client's redirects once per tick, because it may send
+   * a burst of requests before the first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -387,7 +377,7 @@ type RedirectedClient = {
   readonly ballot: Ballot;
   /** The last timer tick in which this client was redirected. */
   readonly lastRedirectTick: number;
-  /** The number of ticks in which this client was redirected at least once. */
+  /** Number of redirects, counting at most one per tick. A high count starts the forwarding. */
   readonly redirectTickCount: number;
 };
 
@@ -432,11 +422,8 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members for the next slot that it must apply.
- *
- * A joining node replays the log from slot 0, so it needs the cluster's first configuration (number 0). Knowing only
- * later configurations is not enough. The node must then wait for a snapshot, or for a `join-reply` with configuration
- * 0.
+ * Whether this replica knows the members for the next slot that it must apply. A joining node starts at slot 0, so it
+ * needs either configuration 0 or a snapshot. Later configurations alone are not enough.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -468,9 +455,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns the member ids of `node` with `disk` in all known configurations, latest first. For example, node 3 is
- * removed and added again: the result is [103, 3]. The node's replies count for both ids, because the configuration
- * with member 3 may still be in use.
+ * Returns all member ids of this node and disk, newest first: [103, 3] if node 3 was removed and added again. The old
+ * id still matters while the old configuration is in use.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];

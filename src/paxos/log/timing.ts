@@ -10,7 +10,7 @@ export const logTimerWaits = {
   heartbeat: { minMs: 40, maxMs: 60, growthPercent: 100, ceilingMs: 60 },
   /**
    * The election timeout is several heartbeats long. Its range is wide, so that two replicas rarely campaign at the
-   * same time. It grows when replies to a pre-vote are so slow that the next pre-vote has already begun.
+   * same time. The timeout grows on a slow network, which we detect by late replies to pre-votes.
    */
   electionTimeout: { minMs: 350, maxMs: 700, growthPercent: 150, ceilingMs: 10_000 },
   preVoteTimeout: { minMs: 90, maxMs: 140, growthPercent: 100, ceilingMs: 140 },

@@ -16,11 +16,11 @@ export type App<State> = {
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * An optional, faster `execute` for the operation `text.slice(start, end)`. `text` must be printable ASCII without
-   * double quotes. Returns null if the caller must use `execute` instead.
+   * An optional fast path that executes the operation `text.slice(start, end)`. Returns null to fall back to `execute`.
+   * The caller guarantees that `text` is printable ASCII without double quotes.
    *
-   * `text` can be a large batch of commands, and V8 cannot free it while a substring of it is in use. So if the app
-   * stores substrings of `text`, its next `save` must replace them with copies.
+   * In V8, a stored substring keeps all of `text` in memory, and `text` can be large. An app that stores substrings
+   * must replace them with copies in its next `save`.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

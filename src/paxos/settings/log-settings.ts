@@ -31,19 +31,17 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings on which all nodes must agree, for use in digests and cluster ids. `log.window` is included
- * because it determines the slot at which a membership change takes effect.
+ * Serializes the settings on which all nodes must agree, for use in digests and cluster ids. `log.window` is one of
+ * them, because it determines when a membership change takes effect.
  *
- * The fixed ending "64;1000" keeps us compatible with disks and nodes of version 0.1.0. That version put the batch size
- * and the snapshot interval there, but nodes need not agree on them.
+ * The ending "64;1000" stands in for two settings that version 0.1.0 included. It keeps us compatible with that
+ * version's disks and nodes.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
- * Serializes the broadcast settings on which all nodes must agree, for use in digests and cluster ids.
- *
- * The three fixed numbers at the end keep us compatible with version 0.1.0. That version put the window, the batch size
- * and the snapshot interval there, but nodes need not agree on them.
+ * Serializes the broadcast settings on which all nodes must agree, for use in digests and cluster ids. The three fixed
+ * numbers stand in for settings that version 0.1.0 included, and keep us compatible with that version.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -1,9 +1,8 @@
 /**
- * Runs a user's state machine in place of the built-in apps. Users register it on the command line or through the
- * library API. Presets, recordings and scenarios cannot refer to code.
+ * Runs a user's state machine in place of the built-in apps. Users can supply one only on the command line or through
+ * the library API, not in a preset, recording or scenario.
  *
- * Some processes never load the user's code, such as clients or the checker of a recording. They run a placeholder that
- * returns empty results.
+ * Processes that have not loaded the user's code, such as clients, run a placeholder that returns empty results.
  */
 import type { App } from '../../settings/app.js';
 import { operationLengthMax } from '../../encoding/command.js';

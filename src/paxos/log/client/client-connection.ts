@@ -99,8 +99,8 @@ export function sendOperations(
 }
 
 /**
- * Saves memory by replacing each operation's string with an equal substring of `commands`. The original strings were
- * built by concatenation, so V8 stores each as many small pieces (a rope). That adds up over thousands of operations.
+ * Saves memory. V8 stores a concatenated string as many small pieces, but a substring as one reference. So we replace
+ * each operation's text with the same text cut out of `commands`.
  */
 function sliceOperationTexts(commands: string, written: readonly Operation[], ends: readonly number[]): void {
   for (let index = 0; index < written.length; index++) {
@@ -152,8 +152,8 @@ export function followRedirect(
 }
 
 /**
- * Handles a redirect that says "I know no leader". The sender, `from`, will not answer our operations. So we backdate
- * the operations that we sent to it, which makes the next timer tick resend them.
+ * Handles the redirect "I know no leader". Marks the operations that we sent to `from` as overdue, so that the next
+ * timer tick resends them.
  */
 function recordNoLeader(connection: Connection, from: NodeId, outstanding: OutstandingOperations): void {
   for (const operation of unansweredOperations(outstanding)) {

@@ -166,11 +166,9 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Turns a chat message such as "members are welcome" into "say members are welcome". Without "say", replicas would
- * reject the message as a malformed membership change. Valid membership changes stay as they are.
- *
- * The client must do this. If we changed the replicas instead, old and new versions in one cluster would execute the
- * same command differently.
+ * Adds "say" to a chat message that looks like a malformed membership change, such as "members are welcome". Replicas
+ * would otherwise reject the message. We cannot fix this in the replicas, because all versions must execute a command
+ * the same way.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;

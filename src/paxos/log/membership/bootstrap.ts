@@ -1,29 +1,24 @@
 /**
  * Bootstrap: how a replica finds out who the members are.
  *
- * Every replica sends `join` until it knows the members. `join` only asks for information; it does not make the sender
- * a member. In a new cluster, nobody can answer until the seed node writes the first configuration, which creates the
- * cluster. The seed node is the initial member with the lowest id.
+ * A replica sends `join` until a peer replies with the members. Sending `join` does not make it a member. In a new
+ * cluster, no peer knows the members until the seed node creates the cluster by writing the first configuration. The
+ * seed node is the initial member with the lowest id.
  *
- * The seed node must never create the cluster a second time, even after losing its own disk. So it first checks that
- * all initial members have empty disks:
- * 1. It probes the other initial members, and waits until each has answered `bootstrap-empty` with its disk id.
- * 2. It probes them again. If each gives the same answer with the same disk id, it creates the cluster.
+ * The seed node must never create the cluster twice, even after losing its own disk. So it first probes the other
+ * initial members, in two rounds. In both rounds, each must answer `bootstrap-empty` with the same disk id. A used disk
+ * never becomes empty again, so all the disks were empty at the same moment, between the rounds. One round would not
+ * prove that. Neither would a `join`, which may be an old message.
  *
- * Why two rounds? The answers of one round describe different moments. But a disk that is empty in both rounds was also
- * empty in between, because a used disk never becomes empty again. So between the rounds, the disks of all initial
- * members were empty at once. A `join` cannot replace an answer to a probe, because the `join` may be an old message.
+ * Two special cases:
+ * - A seed node that is the only initial member has nobody to probe. It sends `join` twice to the other replicas
+ *   (`joiners`), and creates the cluster if none answers in time.
+ * - The probes miss an older log that survives on a replica that joined later, or in a delayed `join-reply`. See "Log
+ *   identity" below.
  *
- * The probes cannot rule out an older log that survives elsewhere: on a replica that joined later, or in a delayed
- * `join-reply`. See "Log identity" below.
- *
- * A seed node that is the only initial member has nobody to probe. Replicas that joined later (`joiners` in the
- * settings) may still have the log. So the seed node sends them `join` twice, and creates the cluster only if none of
- * them answers in time.
- *
- * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
- * from a replica, and a `handle...` function for each bootstrap message and timer. The replica begins normal operation
- * once one of these calls returns configurations.
+ * The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message from a replica, and a
+ * `handle...` function for each bootstrap message and timer. It begins normal operation once a call returns
+ * configurations.
  */
 import { logTimerWaits } from '../timing.js';
 import type { NodeId, Slot } from '../../ballot.js';
@@ -80,11 +75,10 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called first at each start of the replica. A replica that does not know the members asks its peers with `join`. So
- * does the seed node (the node that creates the cluster), because the cluster may exist already.
+ * Starts the bootstrap at boot: a replica that does not know the members asks its peers with `join`. Even the seed node
+ * asks, because the cluster may exist already.
  *
- * `canVote` is false if this replica is known to have lost its disk. A seed node then acts like any joining node, so
- * that it cannot create a second cluster.
+ * A seed node that is known to have lost its disk (`canVote` is false) never creates the cluster.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
@@ -119,9 +113,8 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Handles the reply "my disk is empty". A round of probes ends once all other initial members have replied. We create
- * the cluster if each member reported the same disk id as in the previous round. Otherwise we start another round. Two
- * equal rounds prove that all disks were empty at the same moment, between the rounds.
+ * Handles the reply "my disk is empty". Once all other initial members have replied, we start another round of probes.
+ * When two rounds in a row report the same disk ids, we create the cluster. The top of this file explains why.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -163,8 +156,7 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // From the second round of probes on, this timer reports which members have not answered. In the first round,
-  // `handleBootstrapEmpty` reports them.
+  // Reports the members that have not answered. For the first round of probes, `handleBootstrapEmpty` does that.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -180,8 +172,8 @@ const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Records the sender's disk id. Also gives up creating a cluster if the message proves that one exists. A heartbeat is
- * such a proof, for example, because only a replica that knows the members sends one.
+ * Records the sender's disk id. If the message shows that the cluster already exists, as a heartbeat does, the seed
+ * node gives up creating it.
  */
 export function observeReplicaMessage(
   bootstrap: Bootstrap,
@@ -266,8 +258,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect that lists the nodes for which this replica waits. The replica that creates the cluster
- * lists all initial members that have not answered. Other replicas need only one answer, and list only one peer.
+ * Returns a `blocked` effect that says whom this replica is waiting for. The seed node names every initial member that
+ * has not answered. Any other replica names just one peer, because one `join-reply` is all that it needs.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -280,10 +272,9 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 // Log identity. If users start the nodes by hand, two different logs can have the same cluster id. For example, all
 // initial members lose their disks and create a new log, while replicas that joined later still run the old log.
 //
-// We tell the logs apart by configuration 0, which lists the disk ids of the initial members. Each replica keeps that
-// configuration forever and includes it in every `join-reply`. We ignore a peer's ballots, promises, votes and
-// decisions until its `join-reply` shows that it has our log. We check members too, because a user may have added a
-// replica that still runs the old log.
+// Configuration 0 identifies a log, because it lists the disk ids of the initial members. Each replica keeps it forever
+// and sends it in every `join-reply`. We ignore a peer's Paxos messages until its `join-reply` shows that it has our
+// log. This applies even if the peer is a member: a user may have added a replica that still runs the old log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -337,8 +328,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Handles a `join-reply`: records whether its sender has the same log as we do. Until now, we have dropped the sender's
- * messages, and may have missed decisions. So if the log is the same and we dropped a message, we send `catch-up`.
+ * Records whether the sender of a `join-reply` has our log. If it does, we send it `catch-up` to make up for any of its
+ * messages that we dropped while we were unsure.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -363,13 +354,11 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do, or null if we cannot tell. We compare configurations that have the same
- * `number` in both lists. In the same log, they have the same members.
+ * Whether a peer has the same log as we do: configurations with the same `number` must have the same members.
  *
- * There may be nothing to compare, because a disk from version 0.1.0 may lack early configurations. In that case:
- * - If all of the peer's configurations are newer than ours, we return true without proof. That peer may be our only
- *   source for the decisions that we lack.
- * - If not, we return null, and the replica ignores the peer.
+ * The two lists may have no number in common, because disks from version 0.1.0 may lack early configurations. The
+ * result is then null (unknown). As an exception, we trust a peer whose configurations are all newer than ours, because
+ * it may be our only source of the decisions that we lack.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -397,8 +386,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the configurations for a `join-reply`. If users start the nodes by hand, we add configuration 0 (if known).
- * The receiver compares it with its own configuration 0, to check that we both have the same log.
+ * Returns the configurations for a `join-reply`. Nodes that were started by hand also send configuration 0, if they
+ * have it, because it identifies their log (see "Log identity" above).
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -409,12 +398,11 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether this replica, which knows no members yet, may adopt the members in this `join-reply`. An initial member that
- * was started by hand does so only if the reply lists its own sender as a member.
+ * Whether a replica that knows no members yet may adopt this `join-reply`. An initial member that was started by hand
+ * refuses replies from non-members.
  *
- * Example: a user wipes the disks of members r0, r1 and r2 to begin a new log, but leaves non-member r3 running. r3
- * still has the old log, which can never decide again, because all its members are wiped. If r0 adopted r3's reply, r0
- * would be stuck in the old log.
+ * Example: a user wipes all members (r0, r1 and r2) to begin a new log, but leaves the non-member r3 running. If r0
+ * adopted r3's reply, r0 would be stuck in the old log, which has no members left to decide anything.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

@@ -4,10 +4,10 @@
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
  * again, not even to undo the change. So the leader checks first:
- * 1. It waits until a slot is free for the change.
- * 2. It counts the new members that reply to heartbeats sent from then on. Older replies prove nothing: a member may
- *    have gone down during step 1, or while the leader's process was paused.
- * 3. If these members form both a phase-1 and a phase-2 quorum, the leader proposes the change. If not, it drops the
+ * 1. It waits until it has a free slot for the change.
+ * 2. It sends fresh heartbeats, and counts the new members that reply. Replies to earlier heartbeats do not count,
+ *    because a member may have gone down since.
+ * 3. If enough reply for both a phase-1 and a phase-2 quorum, the leader proposes the change. If not, it drops the
  *    change and lists the silent members in a `blocked` effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
@@ -35,8 +35,8 @@ const missedHeartbeatsMax = 4;
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. Clears
- * `leader.pendingChange`, unless the change is still waiting for heartbeat replies.
+ * Returns the pending membership change as a batch if it can be proposed now, otherwise null. A change that is waiting
+ * for heartbeat replies stays in `leader.pendingChange`. In every other case, that field is cleared.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -52,13 +52,13 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one membership change may run at a time: a second one could depend on members that the first one removes.
-  // `hasChangeInProgress` is slow, so we skip it while we are waiting for heartbeat replies.
+  // Only one membership change may run at a time: a second one could depend on members that the first one removes. This
+  // check is slow, so it runs only before and after the wait for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
-  // While a change waits for heartbeat replies, we allow more missed heartbeats than usual. The exception is a `window`
-  // of 1: the waiting change then blocks all other commands, so we want to give up sooner.
+  // We tolerate more missed heartbeats while the change waits for replies. But with a `window` of 1, the wait blocks
+  // all other commands, so we keep the normal limit.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -132,8 +132,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Returns the members for which `holds` is false. Returns an empty list instead if the remaining members form both a
- * phase-1 and a phase-2 quorum.
+ * Returns an empty list if enough members satisfy `holds` for both a phase-1 and a phase-2 quorum. Otherwise returns
+ * the members that do not satisfy it.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -169,9 +169,8 @@ export function recordFollowerStatus(
 }
 
 /**
- * Answers a membership change, or postpones the answer. Suppose that the new configuration starts at slot 20. If a
- * quorum of the new members has applied all slots below 20, we add the answer to `answers`. Otherwise we keep the
- * change in `incompleteChanges`, to be answered later.
+ * Answers an executed membership change if enough new members have caught up. Otherwise stores the change in
+ * `incompleteChanges`, to be answered later.
  */
 export function answerChangeWhenSafe(
   replica: Replica,
@@ -213,8 +212,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the new members that have not yet applied all slots before slot `below`. The leader need not wait for all of
- * them: the list is empty once the up-to-date members form both a phase-1 and a phase-2 quorum.
+ * Returns an empty list if enough new members have applied all slots below `below` to form both a phase-1 and a phase-2
+ * quorum. Otherwise returns the members that are behind.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -36,9 +36,8 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`. The caller has applied all slots below `applied`. Returns null if:
- * - the configuration is so old that this replica has dropped it, or
- * - `slot` is so far ahead that a command which is not applied yet could still change its members.
+ * Returns the configuration that votes on `slot`, or null if it is unknown. Old configurations are dropped, and future
+ * ones are known only for `slotWindow` slots from `applied`, the first unapplied slot.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -275,11 +274,11 @@ export function parseMembershipChange(operation: string): ParsedChange {
 }
 
 /**
- * Replaces node names by numbers in a membership change: `members add r3` becomes `members add 3`. Any other operation
- * is returned unchanged.
+ * Replaces node names by numbers in a membership change: `members add r3` becomes `members add 3`. Other operations are
+ * unchanged.
  *
- * The client does this before it sends the command. Replicas must not do it: older versions reject names, and replicas
- * of all versions must compute the same result for each command.
+ * Only clients may call this. Replicas of all versions must execute a command the same way, and older ones reject
+ * names.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;
@@ -317,9 +316,8 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If node 3's disk id is unknown, `add 3` stays as it is and fails when executed. The leader proposes it anyway, so
- * that the failure is stored as the command's result. Without a stored result, a delayed copy of the request could add
- * node 3 after the client was told that the request failed.
+ * If the disk id is unknown, the leader proposes `add 3` unchanged, and the command fails when executed. Going through
+ * the log makes the failure final: a delayed copy of the request cannot succeed later.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -79,8 +79,8 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 }
 
 /**
- * Returns the requested part of a snapshot. If we do not have that snapshot but have a newer one, returns the first
- * part of our latest snapshot. Returns null if there is nothing to send.
+ * Returns the requested part of a snapshot. If a newer snapshot has replaced the requested one, returns the first part
+ * of the newer one. Returns null if there is nothing to send.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,
@@ -172,8 +172,8 @@ export function recordSnapshotPart(
 }
 
 /**
- * Requests the missing parts of a snapshot again. We give up after `unansweredRequestsMax` attempts in a row without
- * progress. To detect progress, `timer.part` holds the number of parts that had arrived when the timer was set.
+ * Requests the missing parts of a snapshot again. Gives up after `unansweredRequestsMax` attempts in a row bring no new
+ * part. `timer.part` is the number of parts that we had when we set the timer.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

@@ -199,9 +199,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // A checkpoint replaces everything on the disk, so it must include the persisted decisions after the snapshot.
-  // Usually there are none. But suppose that a replica with decisions up to slot 80 restarts with a shorter snapshot
-  // interval. During replay, it may take a snapshot at slot 50. This loop then saves the decisions from 50 to 80.
+  // A checkpoint replaces the whole disk, so it must keep the persisted decisions that come after the snapshot. These
+  // can exist if a replica restarts with a shorter snapshot interval, and takes a snapshot in the middle of its replay.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -215,9 +214,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 /**
  * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk.
  *
- * Suppose that the slot was decided in ballot 3. A vote in ballot 3 or higher is enough, because all proposals from
- * ballot 3 on have the decided value. A vote in ballot 1 is not enough, even if it has the same value. A late accept
- * from ballot 2 could overwrite that vote with another value, which a restart would mistake for the decision.
+ * The vote's ballot must be at least the deciding ballot, because all proposals from that ballot on have the decided
+ * value. An older vote is unsafe even if it has the right value: a delayed accept could still overwrite it with another
+ * value.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -263,10 +262,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot in which we still have a vote. Call this after all records are restored.
- *
- * Disks from older versions of paxos-tui lack `compactedBelow`, and `recoverSnapshot` may then set it too high. Our
- * promises would omit the votes below it.
+ * Lowers `compactedBelow` to our lowest accepted slot, so that promises report all our votes. This is needed for disks
+ * from older versions, where `recoverSnapshot` has to guess `compactedBelow`. Call it after all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -274,14 +271,11 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 
 // Log compaction: which slots an acceptor may drop.
 //
-// Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. The
-// risk is to liveness: if all members dropped a decision, no replica could learn it any more.
+// Dropping a slot is always safe: a promise says which slots were dropped, and no leader proposes in them. But a new
+// leader that lacks those slots needs a snapshot of them to make progress.
 //
-// So an acceptor drops a slot only once every phase-1 quorum has a member whose snapshot on disk covers the slot. With
-// majority quorums, 3 of 5 members need that snapshot.
-//
-// Snapshots on a phase-2 quorum are always enough, because it overlaps every phase-1 quorum. So a cluster that has
-// enough members running to decide can also compact.
+// So an acceptor drops a slot only once enough members have it in a snapshot on disk: at least one member of every
+// phase-1 quorum. Any phase-2 quorum is enough for that, so a cluster that can decide can also compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -299,8 +293,8 @@ export function handleDurableSnapshot(
 }
 
 /**
- * Compacts the log as far as `compactableBelow` allows, but keeps the slots after the older of our two snapshots. A
- * replica that is slightly behind can then fetch those slots instead of a whole snapshot.
+ * Compacts the log as far as `compactableBelow` allows, but not beyond our previous snapshot. The remaining slots let a
+ * replica that is slightly behind catch up without fetching a snapshot.
  */
 function compactLog(replica: Replica, effects: Effect[]): void {
   const { snapshots, membership, acceptor, learner } = replica;
@@ -333,9 +327,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader may need a snapshot of the compacted slots, so one of the members that elect it must have one. For
- * example, if any 3 of 5 members can elect a leader, at most 2 may lack the snapshot. This must hold in the current
- * configuration and in all later ones.
+ * Every phase-1 quorum must include a member with a snapshot of those slots, so that any future leader can fetch it.
+ * For example, with 5 members and quorums of 3, at most 2 may lack the snapshot. We check the current configuration and
+ * all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -353,9 +347,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
   return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
 }
 
-// Divergence check. Whenever a replica takes a snapshot, it sends its `historyHash` (a hash of all applied values) to
-// all others. Hashes for the same slot must be equal. A replica stops if most of the hashes for a slot, counting its
-// own, differ from its own. A tie does not stop it.
+// Divergence check. At each snapshot, a replica sends the hash of all applied values (`historyHash`) to its peers.
+// Hashes for the same slot must be equal. A replica stops if its own hash is in the minority, but not on a tie.
 
 const stateHashSlotsMax = 8;
 
