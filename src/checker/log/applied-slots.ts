@@ -8,7 +8,7 @@
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { readSnapshot, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
-import { digestOfText, extendHistoryHash } from '../../paxos/encoding/digest.js';
+import { digestOfText, extendHistoryHash, isDigestOf } from '../../paxos/encoding/digest.js';
 import {
   type Violations,
   type EvidenceRecord,
@@ -147,7 +147,7 @@ export class AppliedSlots {
   /** Checks a snapshot: its text must match its digest, and it must equal all other snapshots taken at `slot`. */
   #judgeState(slot: Slot, told: ValueWithEvidence<ReportedState>): void {
     const { digest, text: own } = told.value;
-    if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
+    if (told.origin.node !== null && own !== null && !isDigestOf(digest, own)) {
       const who = this.violations.label(told.origin.node);
       const text =
         `${who} has a corrupt snapshot of the slots below ${slot}. ` +

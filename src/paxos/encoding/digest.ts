@@ -11,6 +11,18 @@ export function digestOfText(text: string): number {
 }
 
 /**
+ * Whether `digest` belongs to the text of a snapshot. Also accepts the wrong digest that an earlier version wrote for
+ * some non-ASCII texts of about 65,535 characters: it hashed only the bytes that fit in `encodeBuffer`.
+ */
+export function isDigestOf(digest: number, text: string): boolean {
+  if (digestOfText(text) === digest) return true;
+  const { written } = encoder.encodeInto(text, encodeBuffer);
+  const bytes = encodeBuffer.subarray(0, written);
+  const cutDigest = bytes.reduce((hash, byte) => Math.imul(hash ^ byte, fnvPrime), fnvBasis) >>> 0;
+  return written === text.length && cutDigest === digest;
+}
+
+/**
  * Caches the digest and other `TextProperties` of a text that was just decoded from these bytes. Reading the bytes is
  * faster than reading the string.
  */

@@ -5,6 +5,7 @@ import {
   utf8LengthBound,
   digestOfText,
   isAsciiWithoutQuotes,
+  isDigestOf,
   cacheTextDigest,
 } from '../../../src/paxos/encoding/digest.js';
 
@@ -67,4 +68,13 @@ describe.each([
       expect(isAsciiWithoutQuotes(character)).toBe(isAsciiWithoutQuotes(long));
     },
   );
+});
+
+test('the cut-off digest of an earlier version is accepted only for the texts that got one', () => {
+  const cutDigest = (long: string) => plainDigest(Buffer.from(long).toString('latin1', 0, 65_535));
+  const [affected, longer] = ['é'.padEnd(65_535, 'x'), 'é'.padEnd(65_536, 'x')];
+  expect(isDigestOf(plainDigest(affected), affected)).toBe(true);
+  expect(isDigestOf(cutDigest(affected), affected)).toBe(true);
+  expect(isDigestOf(cutDigest(affected), affected.replace('x', 'y'))).toBe(false);
+  expect(isDigestOf(cutDigest(longer), longer)).toBe(false);
 });

@@ -7,7 +7,7 @@ import type { NodeId, Slot } from '../../ballot.js';
 import type { LogMessage } from '../../message.js';
 import { logTimerWaits } from '../timing.js';
 import { type Effect, send, setTimer } from '../../effect.js';
-import { digestOfText, internText } from '../../encoding/digest.js';
+import { digestOfText, internText, isDigestOf } from '../../encoding/digest.js';
 import type { AppName } from '../../settings/app.js';
 import { type Executor, loadExecutor, saveExecutor } from '../state-machine.js';
 import { loadMembership, type Membership, saveMembership } from '../membership/membership.js';
@@ -227,7 +227,7 @@ function finishFetch({ from, slot, digest, partCount, receivedParts }: SnapshotF
   const ordered: string[] = [];
   for (let part = 0; part < partCount; part++) ordered.push(receivedParts.get(part) ?? '');
   const text = ordered.join('');
-  if (digestOfText(text) === digest) return { fetch: null, effects: [], text };
+  if (isDigestOf(digest, text)) return { fetch: null, effects: [], text };
   const reason = `the snapshot of the slots below ${slot} does not match its digest`;
   return { fetch: null, effects: [{ type: 'ignored', from, reason }], text: null };
 }
