@@ -29,10 +29,11 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Catches the program's messages to its own role, such as from a proposer to all proposers. Null if we use an
-   * inherited socket instead.
+   * Catches the program's messages to its own role, such as from a proposer to all proposers. Null until the program
+   * listens. Stays null if we use an inherited socket instead.
    *
-   * The socket shares the program's port. We let the program bind first, since it may not support port sharing.
+   * The socket shares the program's port. We let the program bind first: unless it enables port sharing, it cannot bind
+   * a port that we already hold.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -299,9 +300,9 @@ type UdpListener = {
 
 /**
  * Options for sharing a port with a program's socket. Our socket needs the same option as the program's, so we set both
- * SO_REUSEADDR and SO_REUSEPORT.
+ * SO_REUSEADDR and SO_REUSEPORT where we can.
  *
- * This is only a fallback for `inheritedSockets`: Node.js supports `reusePort` only from 22.12, and not on macOS.
+ * Node.js supports `reusePort` only from 22.12, and not on macOS. So we prefer `inheritedSockets` if there are any.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

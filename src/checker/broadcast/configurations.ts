@@ -5,8 +5,8 @@
  * - A quorum is a majority of the maximum number of acceptors, even if fewer are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
  * - An acceptor stores configurations in the order of their numbers.
- * - Members are never removed. Once a quorum knows that a configuration is active, its members must appear in every
- *   later active configuration.
+ * - Members are never removed. Once a quorum knows that a configuration is active, every later active configuration
+ *   must include all members of that configuration.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/settings/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';

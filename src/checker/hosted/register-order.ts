@@ -41,7 +41,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** Pairs of `ValueChain`s in a guessed order. ['1', '7'] puts the chain 1 -> 2 before the chain 7 -> 8. */
+  /** Guessed orders of two chains, each named by its first value. ['1', '7'] puts the chain 1 -> 2 before 7 -> 8. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -273,9 +273,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have made the `cas` fail. We need not try every write: if no failed `cas` expected their
-    // values, writes are interchangeable. So we try only the earliest of those (`first`), and all other writes
-    // (`told`).
+    // An unanswered write may have made the `cas` fail. We try:
+    // - each write whose value some failed `cas` expected (`told`);
+    // - only the earliest of the other writes (`first`), since those are interchangeable.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

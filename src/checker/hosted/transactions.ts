@@ -552,8 +552,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, `cycle` is really a path that contradicts real time. For example, the path is A -> B ->
-   * C, but C was answered before A began.
+   * If `isBackInTime` is true, `cycle` is really a path that contradicts real time. For example, the path is
+   * A -> B -> C, but C was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

@@ -33,7 +33,10 @@ type KeyHistory = {
  */
 const reportDelayMaxMs = 1_000;
 
-/** The linearizability search gives up on a key after trying this many operations (see `LinearizabilitySearch`). */
+/**
+ * The linearizability search gives up on a key after trying this many operations. The count starts over whenever no
+ * operation on the key is pending.
+ */
 const triedOperationsMax = 20_000;
 
 /** The linearizability search gives up on a key whose serialised state grows longer than this. */

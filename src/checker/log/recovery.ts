@@ -102,7 +102,7 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
   // A hand-started node sends a fake boot record when a dashboard attaches. That record is built from memory and may
-  // omit data that is on disk, so we skip the check.
+  // omit data that is on disk. We cannot tell it from a real restart, so we skip this check for hand-started nodes.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));

@@ -36,7 +36,7 @@ export class Clocks {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
       // No clock is named, so we infer it. Simulations and bug searches (`hunt`) have no `url`, and use one virtual
-      // clock. Real clusters used the wall clock.
+      // clock. A record with a `url` comes from a real cluster of version 0.1.0, which used the wall clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;

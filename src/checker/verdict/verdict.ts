@@ -140,7 +140,7 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
   return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };
 }
 
-/** Help text: one line for each property name that can appear after "VIOLATED" on the screen. */
+/** Help text: one line for each property of Paxos. These names can appear after "VIOLATED" on the screen. */
 export const propertyHelp = [
   ...Object.entries({ ...logPropertySentences, ...decreePropertySentences }).map(([keys, sentence]) => ({
     keys,

@@ -110,7 +110,7 @@ export class Violations {
   /**
    * Reports a violation: a required event never happened. Call this only after all relevant records have arrived.
    *
-   * The report is ignored if the verdict is already 'unknown', since the event's record may have been lost.
+   * The report is ignored once `addUnknownReason` has been called, since the event's record may have been lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -123,8 +123,8 @@ export class Violations {
   }
 
   /**
-   * Adds a reason why the verdict is 'unknown'. Set `isUnwatched` if the checker attached late and missed the start of
-   * the run.
+   * Adds a reason why the verdict is 'unknown'. Set `isUnwatched` if the reason is only that the checker attached late
+   * and missed the start of the run.
    */
   addUnknownReason(reason: string, isUnwatched = false): void {
     this.#unknownCount++;

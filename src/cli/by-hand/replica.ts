@@ -91,7 +91,7 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
 
 type ReplicaFolders = { readonly diskFolder: string | null; readonly logFolder: string };
 
-/** Returns where a replica stores its disk and its chat log. The defaults are `disks/replicaID` and `logs`. */
+/** Returns the folders for a replica's disk and chat log. By default, the disk is in `disks`, beside the log folder. */
 function resolveFolders({ logDir = 'logs', storage }: ReplicaOptions, id: number): ReplicaFolders {
   const logFolder = path.resolve(logDir);
   if (storage === 'memory') return { diskFolder: null, logFolder };

@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // Time is up or a signal has arrived, so no retry is possible. If slowness could explain the last failure, report no
-  // result instead.
+  // Once time is up or a signal has arrived, no retry is possible. A failure that slowness could explain then counts as
+  // no result.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;

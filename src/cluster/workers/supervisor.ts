@@ -142,8 +142,8 @@ export class Supervisor {
   }
 
   /**
-   * Asks every worker to stop, and kills any that remain after `workerCloseGraceMs`. Resolves when all exits are
-   * recorded.
+   * Asks the running workers to stop, and kills any that remain after `workerCloseGraceMs`. A worker that is paused or
+   * still starting is killed at once. Resolves when all exits are recorded.
    */
   async close(): Promise<void> {
     process.off('SIGCONT', this.#pauseAgain);
