@@ -61,8 +61,8 @@ export type SealedSocket = UdpSocket & {
    */
   notify(bytes: Uint8Array, place: number): void;
   /**
-   * Returns the peers that have recently sent us datagrams, except replicas. Each peer is given as a number, which you
-   * can pass to `send` or `notify`.
+   * Returns all senders that we remember, except replicas. Some may have left long ago. Each sender is given as a
+   * number, which you can pass to `send` or `notify`.
    */
   unknownSenders(): readonly number[];
 };

@@ -224,7 +224,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
       replicas === count
         ? 'one port for each node, including the clients'
         : 'one port for each replica and each client';
-    // Clients need no fixed port. A client always sends first, and the replica replies to the port that it sent from.
+    // The clients of a replicated log need no fixed port. A client always sends first, so the replica learns its port.
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }

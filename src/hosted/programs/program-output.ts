@@ -19,8 +19,8 @@ const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
 /**
- * An error line still counts as the cause of a crash if about this many lines follow it, since programs often print
- * hints after an error.
+ * An error line counts as the cause of a crash only if at most about this many lines follow it. We allow some lines,
+ * since programs often print hints after an error.
  */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;

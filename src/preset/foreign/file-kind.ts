@@ -24,7 +24,7 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/** Returns an error message if the file is not of the `wanted` kind, otherwise null. */
+/** Returns an error message if we recognise the file as another kind than `wanted`. An unrecognised file gives null. */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;

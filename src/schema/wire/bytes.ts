@@ -103,7 +103,10 @@ function readUtf8(reader: ByteReader, length: number, bytesMax: number): string 
 export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
-/** Size of a writer's buffer, which later writers reuse. Any datagram fits. A buffer that had to grow is not reused. */
+/**
+ * Size of a new buffer, large enough for any datagram. Later writers reuse what is left of it. A buffer that has grown
+ * beyond this size is not reused.
+ */
 const spareBufferBytesMax = 0x4_0000;
 /**
  * Output of up to this many bytes is returned as a slice of a shared buffer. Allocating a new buffer would take longer
