@@ -98,7 +98,7 @@ function payloadBytes(message: LogMessage): number {
   return bytes;
 }
 
-/** Returns the largest payload that fits in a datagram: in bytes for an accept, in characters for other messages. */
+/** Returns the largest payload that is sure to fit in a datagram: in bytes for an accept, otherwise in characters. */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;
 

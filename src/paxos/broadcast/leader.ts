@@ -64,8 +64,8 @@ import {
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
-  // Phase 1 starts at the first slot whose decision a quorum might lack. Example: 3 of 5 acceptors know all decisions
-  // below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
+  // Phase 1 skips a slot only if every quorum has a member that knows its decision. Example: 3 of 5 acceptors know all
+  // decisions below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
   // If many acceptors lag far behind, a new leader has to propose many decided slots again, which is slow. So we
   // postpone the campaign while they catch up. If they have made no progress since the last attempt, we campaign

@@ -36,7 +36,7 @@ export const configurationWaitProbes = 3;
 export const backOffProbes = 3;
 /**
  * Maximum increase of a proposer's round-trip estimate per answer, in probe intervals. The estimate decides which
- * answers count as recent. Without this limit, one very slow answer would make stale answers look recent.
+ * answers count as recent. Without this limit, one very slow answer would make even very old answers look recent.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */

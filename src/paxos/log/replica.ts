@@ -535,8 +535,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether to adopt the configurations in a `join-reply`. A replica adopts the first reply that it gets. It adopts a
- * later reply only to get configuration 0, if it still needs that to apply slots (see `hasMembers`).
+ * Whether this replica needs the configurations in a `join-reply`. It does if it has adopted none yet. After that, it
+ * needs only configuration 0, and only if it cannot apply slots without it (see `hasMembers`).
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

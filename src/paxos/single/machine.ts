@@ -356,7 +356,7 @@ function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
   return kept;
 }
 
-/** Whether this node is sending a decision to itself. It needs no message for that: see `shareDecision`. */
+/** Whether a node with a proposer is sending a decision to itself. `shareDecision` makes that message needless. */
 const isReplyToSelf = ({ proposer }: LocalRoles, effect: Effect): boolean =>
   effect.type === 'send' && effect.message.type === 'decision' && effect.to.every((node) => node === proposer?.self);
 

@@ -166,7 +166,7 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 
 /**
  * Resumes the retries for an old decree, by running the timers that were put on hold. An unfinished ballot is continued
- * rather than replaced, so late replies to it still count.
+ * rather than replaced, so late replies to it still count. Only a `back-off` timer starts a higher ballot.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;

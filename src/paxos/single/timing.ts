@@ -41,8 +41,8 @@ export const decisionSendsMax = 6;
  */
 export const queriesBeforeBallot = 4;
 /**
- * The most queries that a proposer ever waits for before it runs a ballot. Queries come at least every 3 seconds, so
- * this takes under a minute if none is lost.
+ * The most queries from one node that an idle proposer waits for before it runs a ballot. A node repeats its query at
+ * least every 3 seconds (`learnQuery`), so this takes under a minute if none is lost.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */

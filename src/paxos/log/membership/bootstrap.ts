@@ -11,8 +11,8 @@
  * prove that. Neither would a `join`, which may be an old message.
  *
  * Two special cases:
- * - A seed node that is the only initial member has nobody to probe. It sends `join` twice to the other replicas
- *   (`joiners`), and creates the cluster if none answers in time.
+ * - A seed node that is the only initial member has nobody to probe. But the other replicas (`joiners`) may still have
+ *   the log. So it sends them `join` twice, and creates the cluster only if none answers in time.
  * - The probes miss an older log that survives on a replica that joined later, or in a delayed `join-reply`. See "Log
  *   identity" below.
  *
@@ -258,8 +258,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect that says whom this replica is waiting for. The seed node names every initial member that
- * has not answered. Any other replica names just one peer, because one `join-reply` is all that it needs.
+ * Returns a `blocked` effect that says whom this replica is waiting for. A seed node that may still create the cluster
+ * names every initial member that has not answered. Any other replica needs only one `join-reply`, and names one peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -399,7 +399,7 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 
 /**
  * Whether a replica that knows no members yet may adopt this `join-reply`. An initial member that was started by hand
- * refuses replies from non-members.
+ * refuses a reply that does not list its own sender as a member.
  *
  * Example: a user wipes all members (r0, r1 and r2) to begin a new log, but leaves the non-member r3 running. If r0
  * adopted r3's reply, r0 would be stuck in the old log, which has no members left to decide anything.

@@ -277,8 +277,8 @@ export function parseMembershipChange(operation: string): ParsedChange {
  * Replaces node names by numbers in a membership change: `members add r3` becomes `members add 3`. Other operations are
  * unchanged.
  *
- * Only clients may call this. Replicas of all versions must execute a command the same way, and older ones reject
- * names.
+ * The client does this before it sends the command. Replicas must not: all versions must execute a command the same
+ * way, and older ones reject names.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;

@@ -348,7 +348,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
 }
 
 // Divergence check. At each snapshot, a replica sends the hash of all applied values (`historyHash`) to its peers.
-// Hashes for the same slot must be equal. A replica stops if its own hash is in the minority, but not on a tie.
+// Hashes for the same slot must be equal. A replica stops if its hash differs from more than half of the hashes that it
+// has for that slot, counting its own.
 
 const stateHashSlotsMax = 8;
 
