@@ -129,7 +129,7 @@ type OlderItemsQuery<Item> = {
   readonly filterKey: string;
   isMatch(item: Item): boolean;
   readonly itemsInMemory: readonly Item[];
-  /** Whether the user has gone back to an earlier point of the run. If so, `itemsInMemory` stays fixed. */
+  /** Whether the user has gone back to an earlier point of the run. If so, the pane receives no new items. */
   readonly isPast: boolean;
 };
 

@@ -129,8 +129,8 @@ export class LogClusterFold implements LogClusterView {
   }
 
   /**
-   * Updates a replica's row in the node table from one event. 'propose' needs no case: the leader accepts its own
-   * proposal, and the 'accepted' event updates the row.
+   * Updates a replica's row in the node table from one event. 'propose' needs no case, since a slot counts only once it
+   * is accepted or decided.
    */
   #foldEvent(node: MutableNode, replica: MutableReplica, event: ReportedEvent): void {
     switch (event.type) {

@@ -165,7 +165,7 @@ export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: numbe
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
-  // A client's cell already contains the word "asks", so its countdown can drop that word.
+  // If nothing fits, "asks in 6 s" shrinks to "in 6 s", and any other countdown to "wait 6s".
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 

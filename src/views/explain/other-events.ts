@@ -258,7 +258,7 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     const copies = lost.filter(({ message }) => message.type === type);
     const from = nodeNames(naming, new Set(copies.map((copy) => copy.from)));
     const to = nodeNames(naming, new Set(copies.map((copy) => copy.to)));
-    // Explain only the consequence. The output of the `drop` command already says that the message is lost.
+    // For a single prepare or accept, explain only the consequence. The `drop` command has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
       const answer = type === 'prepare' ? 'promise' : 'vote in';
       if (from === to) return `Without this ${messageNoun(type)}, ${from} does not ${answer} the ballot yet.`;

@@ -195,8 +195,8 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       ],
     ],
   },
-  // The disk reports writes as saved without saving them. This fault can also be turned on or off while the node is
-  // down.
+  // The disk reports writes as saved without saving them. The fault belongs to the disk, not to the process, so it can
+  // be turned on or off while the node is down.
   'disk-lies': onOffFault({
     on: {
       fault: { type: 'disk-lies', lies: true },

@@ -66,7 +66,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       return info(`wants ${valueWords(input.value)} to be chosen${where}`);
     }
     case 'act':
-      // 'act' occurs only for users' own programs. See hosted-sentences.ts.
+      // 'act' occurs only in runs of users' own programs. See hosted-sentences.ts.
       return null;
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
@@ -332,7 +332,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'start-query':
       return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
     case 'json':
-      return null; // Only users' own programs send JSON. See hosted-sentences.ts.
+      return null; // JSON occurs only in runs of users' own programs. See hosted-sentences.ts.
     case 'query':
       return debug(`asks ${formatNodes(to, label)} what was decided`);
     default:

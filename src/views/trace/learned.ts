@@ -33,8 +33,8 @@ export type LearnedValuesView = {
   linesLearnedBy(node: NodeId): number;
   readonly orderViolation: OrderViolation | null;
   /**
-   * Values that a learner printed, but that no client has submitted so far. The submission may still appear later in
-   * the trace.
+   * Values that a learner printed more often than clients have submitted them so far. The submission may still appear
+   * later in the trace.
    */
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */

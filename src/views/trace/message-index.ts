@@ -14,7 +14,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
   readonly firstIdByStep: Map<number, number>;
-  /** The messages of this step and of all earlier steps have been dropped from the message list. */
+  /** The newest step that has had a message dropped from the message list. */
   lastDroppedStep: number;
 };
 

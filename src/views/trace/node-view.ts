@@ -39,8 +39,8 @@ export type NodeView = {
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
   /**
-   * The proposer's ballot. On a replica, it is the leader's ballot or the replica's own. This field and the next four
-   * refer to the current decree (Paxos instance).
+   * The proposer's ballot. On a replica, it is the leader's ballot or the replica's own. In single-decree Paxos, this
+   * field and the next four refer to the current decree (Paxos instance).
    */
   readonly ballot: Ballot | null;
   /** 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another ballot was decided), or empty. */
@@ -87,7 +87,10 @@ export type Wait = {
   /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
   readonly words: string;
   readonly setAtMs: number;
-  /** The longest time until the timer fires (delays are random). Slow motion is not included. */
+  /**
+   * The longest wait, counted from `setAtMs` and without slow motion. It is the timer's maximum random delay.
+   * For a periodic resend timer it can be twice that (see `isTick` in waits.ts).
+   */
   readonly maxMs: number;
 };
 

@@ -66,7 +66,7 @@ type SpreadingValue = {
 
 /**
  * Whether the record shows an injected fault: a network fault, a pause or a restart. Kills are ignored, because every
- * run ends by killing all programs.
+ * run ends by killing all programs. A kill in the middle of a run counts once the node restarts.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||

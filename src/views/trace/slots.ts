@@ -38,7 +38,7 @@ export type SlotView = {
   } | null;
   /** Replicas that have executed the slot, in the order of their ids. */
   readonly appliedBy: readonly NodeId[];
-  /** Replicas that have a snapshot of the log up to and including this slot. */
+  /** Replicas with a snapshot whose last slot is this one. */
   readonly nodesWithSnapshot: readonly NodeId[];
   /** The configuration that takes effect at this slot; null if there is none. */
   readonly configuration: MemberConfiguration | null;

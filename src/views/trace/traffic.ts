@@ -32,11 +32,11 @@ export type TrafficView = {
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
-  /** Returns the message count and response times. Null unless the nodes are users' own programs. */
+  /** Returns the message count and response times. Measured only in runs with the protocol 'guests'; else null. */
   cost(): RunCost | null;
   /**
-   * False if users' own programs have run without any injected fault, which deserves a warning. Always true for the
-   * built-in protocols.
+   * False if users' own programs (protocol 'guests') have run without any injected fault. The screen then shows a
+   * warning. Always true for the other protocols, including 'course'.
    */
   readonly hadFaults: boolean;
 };

@@ -5,8 +5,8 @@ import { parseMembershipChange, withNodeNumbers } from '../../paxos/log/membersh
 type CommandUsage = { readonly syntax: string; readonly description: string };
 
 /**
- * The commands of each app. Words in capitals are placeholders. KEY and ACCOUNT are auto-completed from names that the
- * user has typed before.
+ * The commands of each app. Words in capitals are placeholders. KEY, ACCOUNT, FROM and TO are auto-completed from
+ * names that the user has typed before.
  */
 export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] } = {
   kv: [

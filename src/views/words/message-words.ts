@@ -251,8 +251,8 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 }
 
 /**
- * Like `datagramRefusalWords`, but with clearer wording for the screen. The original wording cannot change, because
- * scenario files contain it as expected output.
+ * Like `datagramRefusalWords`, but with clearer wording for the screen. The two are separate because scenario files
+ * contain the text of `datagramRefusalWords` as expected output.
  */
 export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
   record.reason === 'not for this disk'

@@ -59,8 +59,8 @@ export function searchByWords<Item extends object>(
 }
 
 /**
- * A match must cover at least this fraction of the query. Rare words count more (see `createWeights`), so a filler word
- * like "what" is not enough.
+ * A match must cover at least this fraction of the query. Rare words count more, and filler words like "what" count
+ * very little (see `createWeights`).
  */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;

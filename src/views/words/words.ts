@@ -70,8 +70,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} caught up with the log`;
-  // A node that rejoins with a new disk is in both `leaving` and `lacking`. Do not ask the user to keep it running as
-  // an old member: its old disk is already gone.
+  // A node that rejoins with a new disk can be in both `leaving` and `lacking`. Do not ask the user to keep it running
+  // as an old member: its old disk is already gone.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
