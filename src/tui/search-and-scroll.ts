@@ -26,9 +26,10 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false if the caller should go on to search the whole run:
+ * Scrolls a pane or searches in it. A search returns false if the caller should go on to search the whole run:
  * - The pane has no match.
- * - The message pane shows a past event. It cannot match "lost" there, for example, if the message is lost later.
+ * - The search is in the message pane, at a past event. It could miss matches there: a message that is lost later still
+ *   reads "in flight".
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -207,7 +208,7 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
-    // Normally `from` has been searched already. At a past event with no message selected, it has not, so include it.
+    // At a past event with no message selected, `from` is the last visible message. It may be the match, so include it.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();

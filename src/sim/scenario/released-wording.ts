@@ -32,7 +32,8 @@ const syntaxErrorOf = (app: AppName, operation: string): string =>
  * Replacements that translate the output of earlier releases to the current wording, so that old scenario files still
  * pass.
  *
- * The entries are applied in order. They are also applied to current output, which they must leave unchanged.
+ * The entries are applied in order. They are also applied to current output, so both wordings must end up as the same
+ * text.
  *
  * Verdicts, refusals and the output of `obstacle` usually need no entry, because we compare only the node names,
  * numbers and values in them (see `factsOf`). Add an entry if the sentence has none of these.
@@ -156,7 +157,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
 
   // Membership:
   //
-  // Earlier releases had no commas in "r0, r1 are running, but ...".
+  // Earlier releases had no commas between the names in "r0, r1 are running, but ...". So we remove those commas.
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot )/g, ''],
   [' but the cluster cannot form until ', ' but the cluster cannot begin work until '],
   [

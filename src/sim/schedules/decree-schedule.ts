@@ -1,6 +1,7 @@
 /**
  * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery. Each
- * recovery must decide the current decree, unless the faults have destroyed the quorum for good.
+ * recovery must decide the current decree, provided that a quorum and a proposer are left, and there is a value to
+ * decide.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';

@@ -222,9 +222,9 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 
 /**
  * Tests a candidate that learns a newer leader's decisions in the middle of phase 1:
- * 1. Leader A has undecided slots, and sends a catch-up request. We delay the request.
+ * 1. Leader A (`node`) has undecided slots, and sends a catch-up request. We delay the request.
  * 2. A restarts and sends prepares. We delay the promises.
- * 3. B becomes leader, decides slots, and answers A's catch-up request.
+ * 3. B (`next`) becomes leader, decides slots, and answers A's catch-up request.
  * 4. A receives B's decisions first, and then the promises.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
@@ -252,7 +252,7 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
       proposer: node.node,
     });
   }
-  // Let slot 0 be decided. Later slots get votes only from the leader and one other replica.
+  // An accept for slot 0 alone reaches every replica. All other accepts reach only the leader and `friend`.
   walk.deliverAll({
     isDelivered: ({ message, to }) =>
       message.type !== 'slot-accept' ||

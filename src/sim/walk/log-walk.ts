@@ -127,7 +127,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // Make the replica forget its leader. While it follows one, it asks for decisions only if it knows of a gap.
+  // Make the replica forget its leader. While it follows one, it asks for decisions only if it seems behind.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });

@@ -361,7 +361,7 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
     'the option "written" (finish all disk writes first) is only for scenarios and the playground. Leave it out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
-  // Leave longer commands such as "crash a2 torn accept" to the parser for planned crashes.
+  // An invalid "crash" may be a mistyped planned crash. Leave it to that parser, whose error lists the crash points.
   // Only "crash a2 written" is rejected here, with a note that it is meant for scenarios.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));

@@ -258,7 +258,7 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
   return leaveRun(state, facts, `start ${targetName(to)}`, { type: 'open', to });
 }
 
-/** Returns the footer hint for the `]` key in the "Questions" section, or null in other runs. */
+/** Returns the footer hint for the `]` key if it leads to a run of the "Questions" section. Otherwise returns null. */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
   if (next?.type !== 'question') return null;

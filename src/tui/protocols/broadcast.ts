@@ -62,8 +62,8 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  // An acceptor's highest slot ("top") is usually decided, so this column repeats the previous one. Narrow screens hide
-  // it.
+  // An acceptor's highest slot ("top") is usually decided, so this column mostly repeats the previous one. Narrow
+  // screens hide it.
   [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],

@@ -108,7 +108,7 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
 type PlayLayout = {
   /** Number of rows for the nodes, including the title; 0 hides the list. */
   readonly nodeListRows: number;
-  /** Number of rows below the node list. They show who has replied to a proposer. */
+  /** Number of rows below the node list. They describe one node, for example who has replied to it. */
   readonly nodeDetailRows: number;
   readonly lists: readonly { readonly pane: PlayList; readonly rows: number }[];
   readonly listColumns: number;

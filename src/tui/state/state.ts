@@ -237,7 +237,7 @@ export type State = {
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
   readonly tourRows: number;
-  /** The steps at which the student resumes the tour, one for each part of the tour. */
+  /** The steps at which the student resumes the tour, one for each part that is begun but not completed. */
   readonly reachedTourSteps: readonly string[];
   /**
    * The current screen. 'opening' is shown until the processes have started, and 'closing' until they have ended.

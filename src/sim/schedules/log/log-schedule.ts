@@ -1,6 +1,7 @@
 /**
  * A randomized fault test ("schedule") for a replicated log. It alternates between faults and recovery. First, random
- * faults happen while clients send requests. Then the faults end, except on a few replicas that no quorum needs.
+ * faults happen while clients send requests. Then the faults end. Sometimes one or two replicas stay faulty, if the
+ * others can form quorums without them.
  *
  * The test passes if:
  * - every client gets its answers,

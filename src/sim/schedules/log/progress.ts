@@ -24,8 +24,8 @@ type ClientProgress = {
   /** Number of extra operations, beyond the workload, that the client has been asked to send but has not sent yet. */
   requestedOperations: number;
   /**
-   * How many operations the client reports as sent and as answered since its last start. Null if the trace records
-   * every step: we then count the operations ourselves.
+   * How many operations the client reports as sent and as answered since its last start. Null before the first
+   * report. Always null if the trace records every step: we then count the operations ourselves.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };
