@@ -139,7 +139,7 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided yet, but this preset needs a full ${secondsText(withinMs)} without a decision`,
+      text: `nothing is decided so far. The expected outcome is that nothing gets decided for ${secondsText(withinMs)}`,
     };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}` };
 }

@@ -239,7 +239,8 @@ export class CounterChecker extends FinalReadChecker {
     const wrong = [...this.finalReads.values()].flatMap((read) => {
       const value = counterValueOf(read);
       if (value === null || sums.has(value)) return [];
-      const open = this.#open.size === 0 ? '' : '. Add requests with an unknown outcome cannot explain the difference';
+      const open =
+        this.#open.size === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
       const sum = `the successful add requests sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;

@@ -119,7 +119,7 @@ export class KafkaChecker implements WorkloadChecker {
         const who = this.#label(poll.node);
         const what =
           wrong === 1
-            ? `${who} answered a read of Kafka log "${key}" from offset ${from} on, but started too early, at`
+            ? `a client asked for Kafka log "${key}" from offset ${from} on, but the answer of ${who} starts at`
             : `${who} returned Kafka log "${key}" in the wrong order: offset ${offsets[wrong - 1]} came before`;
         const text = `${what} offset ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);

@@ -367,7 +367,7 @@ export class ValidityChecker {
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
-        `a client must have submitted ${value} in decree ${decree}, but the recording does not show whether one did`,
+        `the recording does not show whether a client submitted ${value} in decree ${decree}`,
       );
       return;
     }

@@ -181,7 +181,7 @@ export async function loadAllEntries(
       words,
       teaches: [
         answer,
-        'Press Enter to see an example run. There, the "]" key shows what goes wrong without a rule of Paxos.',
+        'Press Enter to see an example run. Then press "]" to see what goes wrong if the nodes break a rule.',
       ],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),

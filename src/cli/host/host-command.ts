@@ -218,7 +218,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors run. "4/5" means a cluster of five with one down; "2" is short for "2/3"',
+        'with --course: how many acceptors run. "4/5" means four out of five. A single number is out of three',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

@@ -63,7 +63,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'leave out --loss. With "--duplicate any", each message may already arrive any number of times, or never';
+    return 'leave out --loss: "--duplicate any" already includes the loss of messages';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `the bug "${ofLog}" occurs only in a replicated log; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));

@@ -31,8 +31,8 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(
-      `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        'It must first turn the run into a scenario, and that scenario did not reproduce the violation',
+      `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. The violation did not ` +
+        'occur when the run was replayed as a scenario',
     );
     return exitCodes.propertyViolated;
   }
@@ -92,9 +92,7 @@ const runSizeText = ({ events, nodes }: ShrunkSeed['before']): string =>
 function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
-    notes.push(
-      'the shortened run may span several decrees (instances of Paxos): one alone did not reproduce the violation',
-    );
+    notes.push('the violation did not occur with just one decree (instance of Paxos), so --shrink used all decrees');
   if (keptPart === 'election')
     notes.push('--shrink had to keep the leader election: without those steps, the violation did not occur');
   if (!isMinimal) notes.push('--shrink reached its limit of attempts, so a shorter scenario may exist');

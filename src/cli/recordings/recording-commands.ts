@@ -125,8 +125,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running, such as 4/5 for four out of five. A plain 2 means 2/3 ' +
-        '(default: all were running)',
+      'with --course: how many acceptors were running, such as 4/5 for four out of five. A single number is out of ' +
+        'three (default: all were running)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

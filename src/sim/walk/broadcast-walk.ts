@@ -66,7 +66,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const except = few.length === 0 ? '' : `, except those sent to ${processNamesOf(few)}`;
-    const reached = isToFew ? `. The network drops its updates to the list of acceptors${except}` : '';
+    const reached = isToFew ? `. All updates to the list of acceptors are lost${except}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(`${cutOff}${start}${node.name} asks which acceptors are running${reached}`);
@@ -133,7 +133,7 @@ function continueLeadingAs(
     turns++;
     walk.deliverAll({ lostTypes });
   }
-  return turns === 0 ? null : `${node.name} sends any heartbeats and retries that are due${lostTypesText(lostTypes)}`;
+  return turns === 0 ? null : `${node.name} runs its timers for heartbeats and resends${lostTypesText(lostTypes)}`;
 }
 
 const lostTypesText = (types: readonly MessageType[]): string =>

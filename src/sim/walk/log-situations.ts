@@ -103,8 +103,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks ${processNamesOf(strangers)} for missed decisions. Any decisions in a reply date from ` +
-      `before the members lost their disks, so ${behind.name} must not copy them into the new log`,
+    `${behind.name} asks ${processNamesOf(strangers)} for missed decisions. But the cluster has started a new log, ` +
+      `so ${behind.name} must not copy decisions of the old one`,
   );
   return true;
 }

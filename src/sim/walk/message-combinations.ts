@@ -133,9 +133,9 @@ function combinationNameOf(code: number): string {
 
 const ballotOrderDescriptions: { readonly [text: string]: string } = {
   [ballotOrders.none]: ', when either the message or the receiver had no ballot',
-  [ballotOrders.older]: " with a ballot below the receiver's current ballot",
-  [ballotOrders.same]: " with the receiver's current ballot",
-  [ballotOrders.newer]: " with a ballot above the receiver's current ballot",
+  [ballotOrders.older]: ' with a lower ballot than it had',
+  [ballotOrders.same]: ' with the same ballot as it had',
+  [ballotOrders.newer]: ' with a higher ballot than it had',
 };
 
 /**

@@ -141,7 +141,7 @@ export class QuickChecker {
             this.#histories,
             (effect.decree + 1) as Slot,
             effect.history,
-            'replicas disagree about which commands were executed before this slot',
+            'two replicas that reached this slot had executed different commands',
           )
         );
       case 'snapshot':

@@ -178,8 +178,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
-  if (node.replica === null)
-    return `y explains a slot, not ${node.label}. Press 4 to list the slots, select one, and press y.`;
+  if (node.replica === null) return 'Select a slot first: press 4 to list the slots, pick one, and press y again.';
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no command ${yetText(facts)}.`;
 }

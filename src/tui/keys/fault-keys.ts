@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' d still works, but the new key is 2.'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press 2 to duplicate a message.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -167,7 +167,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = "Nothing to undo. The u key also opens the run's details; Esc closes them.";
+  const text = "Nothing to undo. Showing the run's details instead (Esc closes them).";
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

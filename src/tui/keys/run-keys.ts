@@ -66,7 +66,7 @@ const mayKillAll: Permission = (state, facts) => {
 /** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
-    ? 'You can restart or switch runs only after you open a run from the home screen. Press P to go there.'
+    ? 'This run cannot be restarted or switched from here. Press P, and open a run from the home screen.'
     : null;
 
 export const openNextDecree: ScreenCommand = {

@@ -96,10 +96,9 @@ export const broadcastScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: null,
-    whyNoLoad:
-      'You cannot make these clients send nonstop: that works only in a replicated log. Press p to submit one value.',
+    whyNoLoad: 'The load generator is not available for an atomic broadcast. Press p to submit one value.',
     whyNoNextDecree:
-      '"next decree" is not needed here: new values go into new slots automatically. Press p to submit a value.',
+      'There is nothing to start: each new value gets a new slot automatically. Press p to submit a value.',
     whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,

@@ -129,7 +129,7 @@ export const logScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: null,
     whyNoNextDecree:
-      '"next decree" is not needed here: new commands go into new slots automatically. Press p to propose a command.',
+      'There is nothing to start: each new command gets a new slot automatically. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,

@@ -52,8 +52,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   }
   if (!hasEvent(step.record, 'began-round')) {
     const own = statusBefore.requestedValues.get(record.node);
-    const kept =
-      own === undefined || own === value ? '' : `, and still wants ${valueWords(own)} from an earlier request`;
+    const kept = own === undefined || own === value ? '' : `, and keeps its earlier value ${valueWords(own)}`;
     return [
       `${self} is asked to propose ${valueWords(value)}, but already has a ballot in progress. ` +
         `So ${self} starts no new ballot${kept}.`,

@@ -181,7 +181,7 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'only clients of a replicated log can be made to send nonstop; press p to submit one value',
+    workloadProblem: 'the load generator is available only for a replicated log; press p to submit one value',
   },
 };
 

@@ -368,7 +368,7 @@ export function blockedSentence(
     const operation = context.operationText(change);
     return info(
       labels.length === 0
-        ? `stops delaying "${operation}", because a quorum of the future members is now reachable`
+        ? `goes ahead with "${operation}", because it can now reach a quorum of the new members`
         : memberChangeBlockedText(operation, labels),
     );
   }

@@ -131,8 +131,8 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
     leaveRatio === 0 ? 'never ends' : `lasts for about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
   const lost = lossRatio === 1 ? 'all' : formatRatio(lossRatio);
   return (
-    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of starting ` +
-    `a burst. A burst ${length}. During a burst, ${lost} of these messages are lost`
+    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of ` +
+    `starting a burst. A burst ${length}. During a burst, ${lost} of the messages are lost`
   );
 }
 

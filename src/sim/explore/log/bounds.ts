@@ -88,7 +88,7 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     `Each run is limited to ${formatList(limits)}`,
     ...(crashes === 0 ? ['No replica crashes'] : []),
     catchUps === 0
-      ? 'Replicas may not fetch decisions that they missed'
+      ? 'Replicas never fetch decisions that they missed'
       : `Replicas may fetch missed decisions at most ${times} per run`,
     `Ballots go up to round ${rounds}`,
     'A message may be lost, or arrive any number of times',

@@ -76,7 +76,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     duplicates === 'any'
       ? 'The network may duplicate any number of messages'
       : `The network duplicates ${duplicates === 0 ? '' : 'at most '}${some(duplicates, 'message')}`,
-    `Any message may be lost${loss ? ', and the search also tries steps that drop a message' : ''}`,
+    `Any message may be lost${loss ? ', and each loss is a step of its own' : ''}`,
   ].join('. ');
 }
 
