@@ -316,8 +316,8 @@ export class LogBlockedReason {
       });
       const slot = Math.max(next, from);
       return (
-        `because of ${barrierText(faultSettings)}, no member can gather a quorum for slot ${slot} ` +
-        `(${needed} of ${members.length} members, counting itself): ${each.join('; ')}`
+        `because of ${barrierText(faultSettings)}, no member can gather a quorum for slot ${slot}. ` +
+        `A quorum needs ${needed} of the ${members.length} members, but ${each.join('; ')}`
       );
     }
     const leader = this.leader;

@@ -77,7 +77,7 @@ export class HostedAnswerTracker {
     if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', text };
     const problem = this.#problemOfEnd(label) ?? this.#problemOfShare(configuration.guests?.availability);
     return problem === null
-      ? { state: 'held', text }
+      ? { state: 'held', text: refused === 0 ? text : `${text} (some errors are allowed)` }
       : { state: 'failed', text: `${problem}. In the whole run, ${text}` };
   }
 

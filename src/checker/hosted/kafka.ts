@@ -103,8 +103,8 @@ export class KafkaChecker implements WorkloadChecker {
     const [before, now] = [first, seen].map(({ message }) => shortenedText(message));
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const text =
-      `${other} reported the value ${now} at offset ${seen.offset} of Kafka log "${key}". ` +
-      `But ${one} had already reported the value ${before} at the same offset`;
+      `two values got the same position (offset ${seen.offset}) in the log named "${key}". ` +
+      `First ${one} reported the value ${before} there, then ${other} reported the value ${now}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 

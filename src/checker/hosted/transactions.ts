@@ -289,7 +289,8 @@ export class TransactionChecker implements WorkloadChecker {
         consistencyModels.indexOf(one.model) - consistencyModels.indexOf(other.model),
     );
     if (anomaly === undefined || this.#reported.has(anomaly.model)) return;
-    const { model, sentence, transactions, keys } = anomaly;
+    const { model, transactions, keys } = anomaly;
+    const sentence = `${anomaly.sentence}. The consistency model "${model}" forbids this`;
     this.#reported.add(model);
     const [first, second, ...more] = transactions.map((transaction, place) =>
       evidence(
@@ -311,12 +312,12 @@ export class TransactionChecker implements WorkloadChecker {
       if (!keys.has(key)) return [];
       if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to ${this.#keyText(key)}`;
       const isRepeated = steps.slice(0, place).some((earlier) => earlier.key === key && !earlier.isWrite);
-      const found = this.hasLists && value !== null ? `(last item: ${shown})` : `and gets ${shown}`;
-      return `reads ${this.#keyText(key)}${isRepeated ? ' again' : ''} ${found}`;
+      const found = this.hasLists && value !== null ? `and gets a list that ends with ${shown}` : `and gets ${shown}`;
+      return `reads key ${key.name}${isRepeated ? ' again' : ''} ${found}`;
     });
-    const result = { done: 'reported as committed', failed: 'aborted', open: 'never answered' }[outcome];
-    const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
-    return `(sent ${route}) ${told.join(', then ')}. The transaction is ${result}`;
+    const result = { done: 'it was reported as committed', failed: 'it was aborted', open: 'its outcome is unknown' };
+    const sent = `${this.violations.label(client)} sent this transaction to ${this.violations.label(node)}`;
+    return `${told.join(', then ')}. ${sent}, and ${result[outcome]}`;
   }
 
   #keyText({ name }: KeyHistory): string {

@@ -238,7 +238,7 @@ export function judgeVote(
   const accepted = history.acceptors.get(node)?.accepted ?? null;
   const first =
     accepted === null
-      ? evidence(origin, `the recording does not show that ${violations.label(node)} stored any vote`)
+      ? evidence(origin, `no record of ${violations.label(node)} storing a vote`)
       : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.proposalText(accepted.value)}`);
   const text = `${violations.label(node)} announces that it accepted ${what}, but has not stored this vote on its disk`;
   violations.addMissingEvent(
@@ -365,7 +365,7 @@ const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: Evid
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ballot ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `the recording does not show that ${labelOfOrigin(violations, origin)} stored any promise`);
+  evidence(origin, `no record of ${labelOfOrigin(violations, origin)} storing a promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

@@ -28,7 +28,5 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
-  throw new InvalidArgumentError(
-    'expected running/total, such as 4/5 if four of five acceptors run. You may leave out the total only if it is 3',
-  );
+  throw new InvalidArgumentError('expected a value such as "2" (2 of 3 acceptors run) or "4/5" (4 of 5 run)');
 }

@@ -320,7 +320,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     const batch = decided.get(slot);
     decided.delete(slot);
     if (batch === noOp) return [noOpLine(slot, slot)];
-    const lines = batch === undefined ? [] : [`slot ${slot}: ${printable(batchWords(batch))}`];
+    const lines = batch === undefined ? [] : [`slot ${slot}: "${printable(batchWords(batch))}"`];
     return (slot + 1) % slotsPerHistoryHash === 0 ? [...lines, historyLine(slot, history)] : lines;
   };
   return {

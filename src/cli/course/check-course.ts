@@ -82,7 +82,7 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
   return [
     ...theirs.flatMap((each) => courseCheckLines(each, width)),
     '',
-    'extra checks, which the course does not require:',
+    'extra checks, beyond the three rules of the university assignment:',
     ...own.flatMap((each) => courseCheckLines(each, width)),
     '',
     ...(causes.length === 0 ? [] : ['the checks probably failed because the files differ in format:']),

@@ -39,7 +39,7 @@ export function addCourseCommands(
     });
   program
     .command('course-kit')
-    .description('create a folder with a ready-made solution of the course project (Paxos over IP multicast)')
+    .description('create a folder with a ready-made solution of a university assignment (Paxos over IP multicast)')
     .argument('<folder>', 'an empty or new folder')
     .addHelpText('after', kitHelpText)
     .action(async (folder: string) => {

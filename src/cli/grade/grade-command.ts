@@ -1,7 +1,7 @@
 /** The command `grade`, which runs the same tests on many submissions. */
 import { type Command, Option } from 'commander';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
-import { createConsistencyOption, parseNodeCount } from '../host/host-command.js';
+import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host/host-command.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
@@ -33,6 +33,8 @@ folders instead, use --bin to say which file to run in each folder.
 
 The test "calm" injects no faults. The tests "delay", "loss", "partition",
 "pause" and "kill" each inject the fault that they are named after.
+
+${workloadsHelpText}
 
 Reading the table of results:
 
@@ -79,10 +81,9 @@ export function addGradeCommand(
     .description("test each student's submission, and print a table of the results")
     .argument('[submissions...]', 'the folders or program files to grade (see below)')
     .addOption(
-      new Option(
-        '-w, --workload <name>',
-        'the kind of requests that clients send (see "Grading single programs" below)',
-      ).choices(hostedWorkloads),
+      new Option('-w, --workload <name>', 'the kind of requests that clients send (see "Workloads" below)').choices(
+        hostedWorkloads,
+      ),
     )
     .option('--bin <file>', 'with -w: which file to run, if the submissions are folders')
     .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)

@@ -18,6 +18,27 @@ import { parseRatioText } from '../basics/ratio.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 
+/** Explains the values of -w and --consistency-models. The help of `hunt` and `grade` includes it too. */
+export const workloadsHelpText = `Workloads (-w), and what your nodes must do in each:
+  echo             send each request's content back
+  unique-ids       hand out ids, never the same one twice
+  broadcast        spread each message to all nodes
+  g-set            keep a shared set that only grows
+  g-counter        keep a shared counter that only grows
+  pn-counter       keep a shared counter that goes up and down
+  lin-kv           keep a key-value store in which reads see the latest write
+  kafka            keep append-only logs, and give each entry a position
+  txn-list-append  run transactions that read lists and append to them
+  txn-rw-register  run transactions that read and write single values
+  consensus        agree on one of the values that clients propose
+
+Consistency models for the txn workloads, from weakest to strongest:
+  read-uncommitted     writes take effect in one consistent order
+  read-committed       also, reads never see aborted or half-finished work
+  snapshot-isolation   also, each transaction sees the data of a single moment
+  serializable         transactions behave as if they ran one at a time
+  strict-serializable  also, their order agrees with real time`;
+
 const helpText = `
 Writing a program:
   Each node runs one copy of your program. The program reads messages from
@@ -38,8 +59,7 @@ Services that your program can send requests to:
   lww-kv   a key-value store in which the last write wins
   lin-tso  a timestamp oracle: it hands out increasing timestamps
 
-Workloads:
-  -w chooses the workload: the kind of requests that clients send to your nodes.
+${workloadsHelpText}
 
 Faults:
   --nemesis chooses the faults to inject, such as partition or kill.
@@ -53,11 +73,11 @@ Output without a dashboard:
   what they print there.
 
 Testing a course project (--course):
-  --course tests a student project that implements atomic broadcast with Paxos.
   The project's folder must contain acceptor.sh, proposer.sh, learner.sh and
-  client.sh (or src/main.py, in the 2025 edition of the course). The programs
-  are started as in the course's own tests. Network faults affect the clients
-  too.
+  client.sh. paxos-tui starts each script like this: ./acceptor.sh ID CONFIG
+  Instead of the four scripts, the folder may contain src/main.py. paxos-tui
+  then runs: python3 src/main.py -r ROLE -p ID
+  Network faults affect the clients too.
 
 Examples:
   # Test a course project:
@@ -128,7 +148,7 @@ export function addHostCommand(
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .option('--bin <file>', 'your program: a file, or a command in PATH')
     .addOption(
-      new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
+      new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked (see below)')
         .choices(hostedWorkloads)
         .default('lin-kv'),
     )
@@ -201,10 +221,17 @@ export function addHostCommand(
     .option('--log-stderr', 'with --headless: show what the nodes print on standard error (like --log-level info)')
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
-    .option('--test-count <n>', "ignored; accepted so that Maelstrom's command lines work")
+    .option(
+      '--test-count <n>',
+      'has no effect; lets you reuse commands written for Maelstrom, another tester of distributed systems',
+    )
     .option('--cwd <folder>', 'run all nodes in the given folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
-    .option('--course <folder>', 'test the atomic broadcast project in the given folder (no --bin is needed)')
+    .option(
+      '--course <folder>',
+      'test a course project: a university assignment in which students build atomic broadcast with Paxos ' +
+        '(no --bin is needed)',
+    )
     .option(
       '--config <file>',
       'with --course: file with the multicast addresses (default: paxos.conf in the project folder or its parent)',
@@ -218,7 +245,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors run. "4/5" means four out of five. A single number is out of three',
+        'with --course: how many acceptors to start. Examples: "2" starts 2 of 3 acceptors, "4/5" starts 4 of 5',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
@@ -276,7 +303,7 @@ const parseCount = wholeNumberParser(1, 1_000_000);
 export const createConsistencyOption = (): Option =>
   new Option(
     '--consistency-models <names>',
-    `consistency model that must hold for transactions: ${consistencyModels.join(', ')}`,
+    'for the txn workloads: how strictly transactions are checked (see "Consistency models" below)',
   )
     .argParser(parseConsistencyModels)
     .default('strict-serializable');

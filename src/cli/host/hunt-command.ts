@@ -7,7 +7,7 @@ import { hostedWorkloads, type HuntFault, huntFaults } from '../../schema/hosted
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
-import { createConsistencyOption, parseNodeCount } from './host-command.js';
+import { createConsistencyOption, parseNodeCount, workloadsHelpText } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
 
 const helpText = `
@@ -31,8 +31,10 @@ Each node runs in its own folder. A killed node keeps its files but loses its
 memory. If your program does not save its state in files, use "--faults loss".
 Then messages are lost, but no node is killed.
 
+${workloadsHelpText}
+
 Exit codes:
-  0  no schedule violated a property
+  0  no violation was found (also if no schedule finished in time)
   1  a property is violated
   2  bad usage, or no such program
   3  the nodes do not start or answer
@@ -49,7 +51,7 @@ export function addHuntCommand(
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .requiredOption('--bin <file>', 'your program: a file, or a command in PATH')
     .addOption(
-      new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
+      new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked (see below)')
         .choices(hostedWorkloads)
         .default('consensus'),
     )

@@ -134,14 +134,23 @@ async function search(
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
-    if (signal !== 'SIGPIPE') printNotice(`no violation so far: ${tried}`);
+    const soFar = scheduleCount === 0 ? 'stopped before any schedule had finished' : `no violation so far: ${tried}`;
+    if (signal !== 'SIGPIPE') printNotice(soFar);
     return reportInterruption(signal);
   }
-  const text = `no property was violated: ${tried}\na schedule is a sequence of message deliveries and faults\n`;
+  const outcome =
+    scheduleCount === 0
+      ? `nothing was tested: no schedule finished within ${own.timeLimit} s (seed ${seed})`
+      : `no property was violated: ${tried}`;
+  const text = `${outcome}\na schedule is a sequence of message deliveries and faults\n`;
   process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
-    printNotice(`a rare bug may show up only after thousands of tries; to search longer, use ${longer}`);
+    const why =
+      scheduleCount === 0
+        ? 'the search needs more time to finish a schedule'
+        : 'a rare bug may show up only after thousands of tries';
+    printNotice(`${why}; to search longer, use ${longer}`);
   }
   return exitCodes.success;
 }

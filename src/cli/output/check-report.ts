@@ -4,7 +4,7 @@ import { escapeXml } from '../../recording/diagram/svg-element.js';
 import type { TraceLevel } from '../../schema/preset.js';
 import type { RunCost } from '../../schema/run-cost.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
-import { batchWords } from '../../views/words/log-words.js';
+import { quotedBatchWords } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
 import { notCheckedReason, nothingCheckedText, violatedText } from './verdict-lines.js';
 
@@ -164,12 +164,13 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
   }
   if (decided.length === 0) return 'nothing was decided';
   const isOfLog = properties.some(({ property }) => property === 'total-order');
-  const words = (value: string): string => (isOfLog ? batchWords(value) : value);
+  const words = (value: string): string => (isOfLog ? quotedBatchWords(value) : value);
   const shown = decided
     .slice(0, decreesShownMax)
     .map(({ decree, values }) => `${isOfLog ? 'slot' : 'decree'} ${decree} = ${values.map(words).join(' and ')}`);
   const rest = decided.length - shown.length;
-  return `decided: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+  const heading = isOfLog ? 'decided' : 'decided (each decree is a separate instance of Paxos)';
+  return `${heading}: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
 }
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {

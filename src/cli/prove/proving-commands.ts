@@ -172,7 +172,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
     .option(
       '--strokes',
-      'test with random steps ("strokes"), such as elections and restarts (see "Testing with random steps" below)',
+      'pick every step at random, instead of simulating a clock and a network (see "Testing with random steps" below)',
     )
     .option('--small', 'for a replicated log: use a small cluster and a short log, which makes rare cases more likely')
     .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')

@@ -199,7 +199,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 /** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
-const unreachableGoalHint = 'some situations may be impossible in this cluster; for example, some need two proposers';
+const unreachableGoalHint = 'some edge cases may be impossible in this cluster; for example, some need two proposers';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -218,8 +218,8 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `in total there were ${formatThousands(events)} events and ${formatThousands(decrees)} ${slotWord}` +
       (slotWord === 'decrees' ? ' (instances of Paxos)' : ''),
     repeatedSeedsText(seeds, repeated),
-    `these runs tested ${sights.length - unseen.length} of ${sights.length} rare ` +
-      `situations${unseen.length === 0 ? '' : '. These were not tested:'}`,
+    `these runs reached ${sights.length - unseen.length} of the ${sights.length} edge cases of Paxos that paxos-tui ` +
+      `tracks${unseen.length === 0 ? '' : '. Not reached:'}`,
     ...[...missing, ...more].map((goal) => `  - ${goal}`),
     ...(isTame ? [unreachableGoalHint] : []),
   ];

@@ -262,8 +262,9 @@ function printTraceSize(
   { json }: RunOptions,
 ): void {
   const size =
-    `${formatThousands(events)} events, ${formatThousands(records)} ` + `records, ${formatQuantity(decrees, place)}`;
-  (json === true ? process.stderr : process.stdout).write(`${size}; trace hash ${hash}\n`);
+    `${formatThousands(events)} events, ${formatThousands(records)} ` +
+    `trace records, ${formatQuantity(decrees, place)}`;
+  (json === true ? process.stderr : process.stdout).write(`${size}; trace hash ${hash} (equal for identical runs)\n`);
 }
 
 /** Prints the lines, and pauses whenever stdout signals backpressure. */

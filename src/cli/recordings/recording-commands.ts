@@ -38,8 +38,7 @@ For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
 Checking the output of your own Paxos (--course):
-  Give the files that your learners wrote. As in a university course on atomic
-  broadcast, paxos-tui checks three rules:
+  Give the files that your learners wrote. paxos-tui checks three rules:
   1. All learners must write the same values in the same order.
   2. A learner must write only values that were proposed.
   3. Each learner must write every value that was proposed.
@@ -55,8 +54,8 @@ Exit codes:
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  this version of paxos-tui made the recording, but a replay of the steps
-     does not match the recording
+  5  replaying the recorded steps gave different results (not used for
+     recordings from other versions of paxos-tui, which may behave differently)
 `;
 
 const whyHelpText = `
@@ -121,12 +120,16 @@ export function addRecordingCommands(
     .description('check that a recorded run was safe, or check what your own learners printed (--course)')
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
-    .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
+    .option(
+      '--course <file...>',
+      'check a course project: a university assignment in which students build atomic broadcast with Paxos. ' +
+        'Give one file per learner, with one learned value per line',
+    )
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running, such as 4/5 for four out of five. A single number is out of ' +
-        'three (default: all were running)',
+      'with --course: how many acceptors ran. Examples: "2" if 2 of 3 acceptors ran, "4/5" if 4 of 5 ran ' +
+        '(default: all ran)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

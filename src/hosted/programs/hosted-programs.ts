@@ -48,8 +48,8 @@ export type StartFailure = { readonly reason: string; readonly problem: 'no such
 export function summarizeFailures(results: readonly (StartFailure | null)[]): StartFailure | null {
   const [first, ...others] = results.filter((failure) => failure !== null);
   if (first === undefined || others.length === 0) return first ?? null;
-  const more = formatQuantity(others.length, 'more program');
-  return { ...first, reason: `${first.reason}. ${more} failed to start, too` };
+  const more = formatQuantity(others.length, 'other program');
+  return { ...first, reason: `${first.reason}. In addition, ${more} failed to start` };
 }
 
 export function exitEvent(program: Program, { code, signal }: ProgramExit): ProcessEvent {
