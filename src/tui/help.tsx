@@ -121,8 +121,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'START',
     text:
-      'a setup message, not part of Paxos. The node marked E first gives each node its role, and then sends START to ' +
-      'tell all nodes to begin',
+      'a setup message, not part of Paxos. At startup, one elected node hands out the roles. Then it sends START, ' +
+      'and all nodes begin',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -138,7 +138,7 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: '?', text: 'the dashboard has not heard from this node yet' },
   {
     keys: 'acceptor?',
-    text: 'a role with a question mark is only planned: the cluster is still starting',
+    text: 'the node will get this role, but has not received it yet: the cluster is still starting',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages were lost on their way to this node' },
@@ -170,9 +170,10 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'the node passed on a token: a message that names a candidate, here node 10. Tokens elect the node that sets ' +
-      'up the cluster before Paxos begins (see E)',
+      'the node passed on the id 10 in the startup election, where the highest id wins. This election only picks ' +
+      'the node that hands out the roles',
   },
+  { keys: 'cas A 9 10', text: 'compare-and-set: a command that sets the key A to 10, but only if its value is 9' },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
   {
@@ -304,9 +305,7 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'leave 25%',
-    text:
-      'sets how soon a burst of losses ends. With "burst 5% leave 25%", a burst has a 25% chance to end after each ' +
-      'message, so it lasts about 4 messages',
+    text: 'after each message, a burst of losses has a 25% chance to end. So a burst lasts about 4 messages',
   },
   {
     keys: 'lose 80%',
@@ -455,7 +454,7 @@ const typingHelp: HelpSection = {
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
-  pages: 'On a page',
+  pages: 'On a page of details',
   evidence: 'While a violation is shown',
   guide: 'In a lecture or example run',
 };

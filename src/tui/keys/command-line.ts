@@ -206,8 +206,8 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [
     membersUsage,
-    'changes which replicas vote, as in "members add r3". In "quorums 2+2", the first number is the quorum size of ' +
-      'phase 1, and the second that of phase 2',
+    'changes which replicas vote, as in "members add r3". With "quorums 3+2", phase 1 needs 3 replicas and ' +
+      'phase 2 needs 2',
   ],
 ]);
 

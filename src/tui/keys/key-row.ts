@@ -93,7 +93,7 @@ export const requiresOpenRun: Permission = (_state, facts) => (facts.kind === nu
 
 /** Checks whether this dashboard can change the run now. */
 export const mayControl: Permission = (state, facts) => {
-  if (state.screen === 'opening') return 'The run is still starting.';
+  if (state.screen === 'opening') return 'The run is still starting. Try again in a moment.';
   if (facts.kind === null) return 'No run is open.';
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {

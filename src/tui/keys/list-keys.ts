@@ -89,7 +89,7 @@ const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
 
 function mayShowDetails(state: State, facts: RunFacts): string | null {
-  if (state.screen === 'opening') return 'The run is still starting.';
+  if (state.screen === 'opening') return 'The run is still starting. Try again in a moment.';
   if (isAtGuideStep(state)) return null;
   if (isDiagramFocused(state)) {
     return facts.selectedRow === null ? 'No row of the diagram is selected. Select one with Up or Down.' : null;

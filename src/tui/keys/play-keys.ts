@@ -213,7 +213,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'deliver same kind',
+        hint: 'deliver same type',
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -245,7 +245,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'D',
-        hint: 'drop same kind',
+        hint: 'drop same type',
         label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,

@@ -78,7 +78,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
 }
 
-const leaveKeyLabel = 'close the page. If the page is about an event, also jump to that event';
+const leaveKeyLabel = 'close the page. If it shows an event or a violation, the dashboard jumps there';
 const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [

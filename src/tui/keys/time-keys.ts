@@ -19,7 +19,7 @@ import type { KeySection, Permission } from './key-row.js';
 
 /** Checks whether the run has past events. */
 const maySeek: Permission = (state, facts) => {
-  if (state.screen === 'opening') return 'The run is still starting.';
+  if (state.screen === 'opening') return 'The run is still starting. Try again in a moment.';
   if (facts.kind === null) return 'No run is open.';
   return facts.events.total === 0 ? 'Nothing has happened yet.' : null;
 };

@@ -28,7 +28,7 @@ export function Header({ state, facts, rows, glyphs }: Props) {
   const sentence = headerSentence(state, facts);
   const isOneRow = rows === 1 || (rows === 2 && (sentence.isUrgent || isViolated));
   const lines = isOneRow
-    ? [oneRowHeaderSegments(state, facts)]
+    ? [tightenedToFit(oneRowHeaderSegments(state, facts), state.columns)]
     : [runSegments(state, facts), resultSegments(facts, state.columns)];
   const alarm = isViolated ? looks.alarm : null;
   const sentenceSize = { columns: state.columns - 1, rowsMax: rows - lines.length };
@@ -72,7 +72,7 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
     ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null && facts.kind !== 'recorded'
       ? [{ text: `${facts.pace} pace`, look: looks.plain }]
       : []),
-    ...(decree === null ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
+    ...(decree === null || decree === 0 ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
     ...(facts.viewedEvent === null ? [{ text: timeText(facts), look: looks.plain }] : []),
     // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
     { text: cluster.preset.title.endsWith(`: ${name}`) ? '' : cluster.preset.title, look: looks.dim },
@@ -81,9 +81,16 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
 
 function resultSegments(facts: RunFacts, width: number): readonly Segment[] {
   const whole = verdictFaultsAndOutcome(facts, false);
-  const columns = whole.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), 0);
-  return columns - 2 <= width ? whole : verdictFaultsAndOutcome(facts, true);
+  return fitsInRow(whole, width) ? whole : tightenedToFit(verdictFaultsAndOutcome(facts, true), width);
 }
+
+const fitsInRow = (segments: readonly Segment[], width: number): boolean =>
+  segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), 0) - 2 <= width;
+
+const tightenedToFit = (segments: readonly Segment[], width: number): readonly Segment[] =>
+  fitsInRow(segments, width)
+    ? segments
+    : segments.map(({ text, tightText, look }) => ({ text: tightText ?? text, look }));
 
 /** The faults come before the outcome, so that a narrow screen never hides them. */
 function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Segment[] {
@@ -134,7 +141,7 @@ function stuckSegments(facts: RunFacts): readonly Segment[] {
 }
 
 function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
-  if (kind === 'recorded') return [{ text: 'recording', look: looks.accent }];
+  if (kind === 'recorded') return [{ text: 'replay', look: looks.accent }];
   if (kind === 'simulated') return [{ text: `simulation, seed ${cluster.preset?.seed}`, look: looks.accent }];
   return kind === 'live' && !mayControl ? [{ text: 'view only', look: looks.accent }] : [];
 }

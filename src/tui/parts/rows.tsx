@@ -66,7 +66,12 @@ export const Row = memo(function Row({ text }: { readonly text: string }) {
   return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>;
 });
 
-export type Segment = { readonly text: string; readonly look: Look };
+export type Segment = {
+  readonly text: string;
+  /** Replaces `text` in the header if the row is too wide. */
+  readonly tightText?: string;
+  readonly look: Look;
+};
 
 type Props = {
   readonly segments: readonly Segment[];

@@ -149,8 +149,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         node.isLeader
           ? 'won. Before Paxos begins, the winner tells each node its role, such as acceptor. The election is only ' +
               'for setup, and is not part of Paxos'
-          : 'not elected, which makes no difference in Paxos. The elected node only tells each node its role at ' +
-              'startup',
+          : 'not elected. The startup election only picks the node that hands out the roles; it is not part of Paxos',
       ),
       pageRow('disk', disk),
     ],

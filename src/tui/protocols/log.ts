@@ -129,7 +129,7 @@ export const logScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: null,
     whyNoNextDecree:
-      'There is nothing to start: each new command gets a new slot automatically. Press p to propose a command.',
+      'You need not start the next slot: each command gets one automatically. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,

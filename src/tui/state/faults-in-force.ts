@@ -144,7 +144,7 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
     }
     case 'delay': {
       const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);
-      return `delay of ${span} ${types === null ? place : `for ${what}`}${note}`;
+      return `delay of ${span}${note} ${types === null ? place : `for ${what}`}`;
     }
     case 'duplicate':
       return `${percentText(effect.ratio)} of ${what} arrive twice`;

@@ -38,7 +38,7 @@ export const looks = {
 } satisfies { readonly [meaning: string]: Look };
 
 /** Turns an outcome of the run into a piece of styled text. */
-export const outcomeSegment = ({ text, tone }: Outcome) => ({ text, look: looks[tone] });
+export const outcomeSegment = ({ tone, ...texts }: Outcome) => ({ ...texts, look: looks[tone] });
 
 /** The look of a node. A node has the same colour everywhere on the screen. */
 export const nodeLook = (node: NodeId): Look => colouredLook({ color: `ansi256(${nodeColour(node)})` });

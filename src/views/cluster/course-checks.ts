@@ -53,7 +53,8 @@ function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutpu
     };
   }
   const learners = liveLearners(view);
-  if (learned.orderedLineCount === 0) return { name, state: 'OK', text: 'no values to compare yet' };
+  if (learned.orderedLineCount === 0)
+    return { name, state: 'OK', text: 'nothing to compare: no value was learned yet' };
   const shared = Math.min(...learners.map(({ node }) => learned.linesLearnedBy(node)));
   if (learners.length < 2)
     return { name, state: 'OK', text: `${formatQuantity(learned.orderedLineCount, 'line')} of one learner` };

@@ -12,7 +12,7 @@ import {
   slotsBehind,
 } from '../trace/node-view.js';
 import { plainResult } from '../words/recorded-words.js';
-import { formatProposal, formatThousands } from '../words/words.js';
+import { formatCount, formatProposal, formatThousands } from '../words/words.js';
 
 /** The state of the run at the shown event. */
 export type ShownRun = { readonly cluster: ClusterView };
@@ -188,7 +188,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
  */
 const answerLengthMax = 400;
 
-/** Returns a text such as `16 pending, 1,204 answered, last answer "ok"`. */
+/** Returns a text such as `1,204 requests done, 16 pending; last answer "ok"`. */
 function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number.POSITIVE_INFINITY): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
@@ -196,13 +196,13 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   // The load generator pads values with dots, which would make the answer look truncated. Show "+ 40 dots" instead.
   const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const pending = `${formatThousands(open)} pending`;
-  const counts = `${pending}, ${formatThousands(client.answeredOperations)} answered`;
-  if (client.answeredOperations === 0) return counts;
+  if (client.answeredOperations === 0) return `${formatCount(open, 'request')} pending`;
+  const counts = `${formatCount(client.answeredOperations, 'request')} done${open === 0 ? '' : `, ${pending}`}`;
   const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
   const last = `last ${quoted}`;
-  const whole = `${counts}, ${last}`;
+  const whole = `${counts}; ${last}`;
   // Use the first of these forms that fits:
-  // 1. 16 pending, 1,204 answered, last answer "ok"
+  // 1. 1,204 requests done, 16 pending; last answer "ok"
   // 2. 16 pending, last answer "ok"
   // 3. 16 pending, answer "ok"
   // If nothing is pending, forms 2 and 3 show only the answer.

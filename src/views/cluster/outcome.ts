@@ -10,7 +10,12 @@ import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { nodeInGroup } from '../../paxos/settings/groups.js';
 
 /** A short text. `tone` says whether it is good or bad news. */
-export type Outcome = { readonly text: string; readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent' };
+export type Outcome = {
+  readonly text: string;
+  /** A shorter form of `text`, for a row that is too wide. */
+  readonly tightText?: string;
+  readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent';
+};
 
 type DecidingRun = ShownRun & {
   /**
@@ -120,7 +125,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
-    { text: `${learned}${isShort ? '' : ' values'} learned`, tone: 'accent' },
+    { text: `${learned} values learned`, ...(isShort ? { tightText: `${learned} learned` } : {}), tone: 'accent' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),
   ];
@@ -132,6 +137,7 @@ function courseChecksOutcome({ cluster }: ShownRun): Outcome {
   if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
   const failed = checks.filter(({ state }) => state === 'Failed');
   if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
+  if (cluster.learnedValues?.orderedLineCount === 0) return { text: 'no output yet', tone: 'dim' };
   if (checks.some(({ state }) => state === 'open')) return { text: 'output OK so far', tone: 'accent' };
   return { text: 'output OK', tone: 'good' };
 }

@@ -14,7 +14,7 @@ import {
 import type { Message } from '../../paxos/message.js';
 import { shortHostedMessageWords } from '../words/hosted-words.js';
 import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
-import { messageWords, isRoutineMessage } from '../words/message-words.js';
+import { messageName, messageWords, isRoutineMessage } from '../words/message-words.js';
 import type { MessageState, MessageView } from '../trace/messages.js';
 import { formatFirstValues, formatList, formatQuantity, valueWords } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
@@ -283,18 +283,20 @@ const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
 };
 
 const lossWordsByState: { readonly [state in MessageState]?: string } = {
-  lost: 'the message is lost on the way to',
-  refused: 'the message is refused by',
-  held: 'the message is held back on the way to',
-  'no receiver': 'the message does not reach',
+  lost: 'is lost on the way to',
+  refused: 'is refused by',
+  held: 'is held back on the way to',
+  'no receiver': 'does not reach',
 };
 
 /** Describes the messages that did not arrive, grouped by their fate. */
 function lostMessageTexts(messages: readonly MessageView[], { label }: DiagramNames): readonly string[] {
   const found = new Map<string, Set<string>>();
   for (const { state, to, message } of messages) {
-    const words = isRoutineMessage(message) ? undefined : lossWordsByState[state];
-    if (words !== undefined) found.set(words, (found.get(words) ?? new Set()).add(label(to)));
+    const fate = isRoutineMessage(message) ? undefined : lossWordsByState[state];
+    if (fate === undefined) continue;
+    const words = `the ${message.type === 'json' ? '' : `${messageName(message.type)} `}message ${fate}`;
+    found.set(words, (found.get(words) ?? new Set()).add(label(to)));
   }
   return [...found].map(([words, names]) => `${words} ${formatList([...names])}`);
 }

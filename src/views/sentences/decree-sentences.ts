@@ -126,7 +126,10 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(`wins startup election ${effect.election}, because it has the highest id of all reachable nodes`);
+      return info(
+        `has the highest id of all reachable nodes, so it wins startup election number ${effect.election}. ` +
+          'The election only picks the node that hands out the roles',
+      );
     case 'started':
       // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
       // line is at level info.
@@ -346,10 +349,10 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `forwards ${token} back to ${next}`;
+    return `returns ${next}'s id to ${next}, in the election that only picks who hands out the roles`;
   }
   return candidate === self
-    ? `sends its id (an "election token") to ${next}. The nodes are electing one node to assign the Paxos roles`
+    ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`
     : `forwards ${token} to ${next}`;
 }
 

@@ -47,6 +47,9 @@ export const isPrepareInput = (input: Input): boolean =>
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
 
+const decidedValuesText = (lastSlot: number): string =>
+  lastSlot === 0 ? 'the decided value of slot 0' : `the decided values up to slot ${lastSlot}`;
+
 /** Describes the state that a node's disk contained at its start. The text is empty for an empty disk. */
 export function recoveredLogWords(recovered: readonly DiskEvent[], ballotText: BallotFormatter): string {
   let promised: string | null = null;
@@ -59,8 +62,8 @@ export function recoveredLogWords(recovered: readonly DiskEvent[], ballotText: B
     if (event.type === 'saved-snapshot') snapshot = `a snapshot of the slots below ${event.end}`;
   }
   const parts = [promised, snapshot].filter((part) => part !== null);
-  if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
-  if (decided >= 0) parts.push(`the decided values up to slot ${decided}`);
+  if (accepted >= 0) parts.push(accepted === 0 ? 'its vote in slot 0' : `its votes up to slot ${accepted}`);
+  if (decided >= 0) parts.push(decidedValuesText(decided));
   if (parts.length === 0 && recovered.some(({ type }) => type === 'saved-members')) return 'the list of members';
   return formatList(parts);
 }
@@ -179,7 +182,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'catches up',
         String(message.from),
-        `asks ${receivers} for missed decisions, starting at slot ${message.from}`,
+        `asks ${group === undefined ? receivers : `all ${group}`} for missed decisions, starting at slot ${message.from}`,
       );
     case 'snapshot-request':
       return once(
@@ -252,12 +255,14 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   }
   if (holes.length > 0) {
     const where = holes.length === 1 ? 'that slot' : 'those slots';
-    const whySafe = logTracker.lacksRule ? '' : `. This is safe, since no promise reported a vote in ${where}`;
+    const whySafe = logTracker.lacksRule ? '' : `. This is safe, because phase 1 found no vote in ${where}`;
     const fills = `fills ${slots(holes)} with ${noOps(holes)}`;
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
+    const why = logTracker.lacksRule
+      ? ''
+      : '. The membership change starts at a later slot, and all earlier slots must be filled first';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -436,7 +441,7 @@ function protocolEventSentence(
   switch (event.type) {
     case 'booted': {
       const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
-      const slots = event.applied === 0 ? 'no decisions' : `the decided values up to slot ${event.applied - 1}`;
+      const slots = event.applied === 0 ? 'no decisions' : decidedValuesText(event.applied - 1);
       return info(`starts; its disk contains ${held} and ${slots}`);
     }
     case 'promised':

@@ -25,7 +25,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
-        ? `its disk has the id ${event.disk}`
+        ? `its disk has the id ${event.disk} (a wiped disk gets a new id)`
         : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }
@@ -78,10 +78,10 @@ export function faultsSentence(
   return texts.length === 0 ? 'all network faults have ended' : `the network ${texts.join('. It also ')}`;
 }
 
-/** Returns a text such as "splits the nodes into the groups {p0} and {p1}". Empty if there are no groups. */
+/** Returns a text such as "loses all messages between the groups {p0} and {p1}". Empty if there are no groups. */
 function groupsText(groups: FaultSettings['groups'], label: (node: NodeId) => string): string {
   if (groups.length === 0) return '';
-  return `splits the nodes into ${formatGroups(groups, label)}`;
+  return `loses all messages between ${formatGroups(groups, label)}`;
 }
 
 /**

@@ -223,7 +223,10 @@ function clientReplySentence(
     /^members ([\d, ]+) (from slot \d+ on)$/,
     (_, ids: string, from: string) => `${from}, the members are ${formatList(ids.split(', ').map((id) => `r${id}`))}`,
   );
-  return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${answer}`);
+  const [, length] = (operation.startsWith('append ') && /^ok, (\d+) characters$/.exec(answer)) || [];
+  const mark = answer.includes('"') ? "'" : '"';
+  const shown = length === undefined ? `${mark}${answer}${mark}` : `"ok" (the value now has length ${length})`;
+  return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${shown}`);
 }
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */

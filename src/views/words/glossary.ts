@@ -41,7 +41,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'The header shows the current decree. Press d to start the next one',
+    screenLocation: 'Press d to start the next decree. From decree 1 on, the header shows the number',
   },
   {
     word: 'ballot',
@@ -238,7 +238,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'lag',
     text:
       'A replica with lag 3 is behind: it has yet to execute 3 decided slots. In an atomic broadcast, a learner with ' +
-      'lag 3 has yet to print 3 submitted values.',
+      'lag 3 has yet to learn 3 of the values that clients have sent.',
     screenLocation: 'See the "lag" column of the node table',
   },
   {

@@ -105,6 +105,7 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
 export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
+  if (!hasActed && timer === 'operation-retry') return 'checks for overdue requests, and resends nothing this time';
   return hasActed ? firedTimerTexts[timer] : 'has nothing to do when its timer goes off';
 }
 

@@ -33,7 +33,9 @@ export function timerActionText(words: string): string {
   const [ballot = '', repeating = ''] = rest;
   switch (type) {
     case 'phase-resend':
-      return repeating === 'decision' ? 'will send the decision again' : `will send ${repeating} ${ballot} again`;
+      return repeating === 'decision'
+        ? 'will resend the decision as proposer'
+        : `will send ${repeating} ${ballot} again`;
     case 'back-off':
       return `will try a ballot above ${ballot}`;
     case 'learn-query':
@@ -41,9 +43,9 @@ export function timerActionText(words: string): string {
     case 'request-due':
       return 'will submit the value';
     case 'request-retry':
-      return 'will submit the value again';
+      return 'will resend its request to a proposer';
     case 'decision-resend':
-      return 'will announce the decision again';
+      return 'will resend the decision as learner';
     default:
       return words;
   }
