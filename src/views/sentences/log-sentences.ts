@@ -182,7 +182,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'catches up',
         String(message.from),
-        `asks ${group === undefined ? receivers : `all ${group}`} for missed decisions, starting at slot ${message.from}`,
+        `asks ${group === undefined ? receivers : `all ${group}`} for missed decisions, ` +
+          `starting at slot ${message.from}`,
       );
     case 'snapshot-request':
       return once(
