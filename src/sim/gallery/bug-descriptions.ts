@@ -83,8 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, gives a cure for a lost disk. The replica does not vote until it ' +
-      'has watched the others decide one new slot, from start to finish.',
+    'In Paxos Made Live (2007), section 5.1, a replica that lost its disk waits until the others have started and ' +
+      'decided a new slot. It votes only after that, so that it cannot break a forgotten promise for an older slot.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -113,7 +113,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'proposes-own-value': describeBug(
     'safe-at',
-    'Bug: a proposer proposes the value of its own client, even if a promise reports an accepted value.',
+    'Bug: a proposer proposes its own value, even if a promise reports that another value was already accepted.',
   ),
   'adopts-first-report': describeBug(
     'safe-at',
@@ -127,8 +127,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A ballot is a round number plus a node id. Bug: a proposer compares the node ids first, instead of the ' +
-      'rounds. So it may adopt an old accepted value instead of the newest.',
+    'If promises report several votes, a proposer must adopt the value with the highest ballot. Bug: it compares ' +
+      'ballots by node id first, instead of by round. So it may adopt an outdated value.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
@@ -233,9 +233,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A new leader proposes nothing for slots that were decided and then deleted from a log. Bug: a restarted ' +
-      'replica reports a slot as deleted too early, when no other replica knows the decision. If the restarted ' +
-      'replica crashes, the leader waits forever.',
+    'Bug: a restarted replica tells a new leader to skip a decided slot, although no other replica knows the ' +
+      'decision. Then this replica crashes for good. Now nobody can tell the leader the decision, so it waits ' +
+      'forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -267,20 +267,18 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader proposed x for a slot, and then learns that a newer leader got y chosen. Bug: the old leader ' +
-      'does not step down. It tells its followers only "the slot is decided", so a follower that accepted x ' +
-      'executes x.',
+    'A leader proposes x for a slot, but learns that a newer leader got y chosen. Bug: it keeps leading, and ' +
+      'announces that the slot is decided without naming the value. Its followers assume that x won.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader proposed x for a slot, but a newer leader got y chosen. Bug: the old leader loads a snapshot ' +
-      'that covers the slot, and does not step down. It tells its followers only "the slot is decided", so a ' +
-      'follower that accepted x executes x.',
+    'A leader proposes x for a slot, but a newer leader gets y chosen. The old leader sees from a snapshot only ' +
+      'that the slot is decided. Bug: it keeps leading and announces this, so its followers assume that x won.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'While a replica tries to become leader, it learns that a ballot higher than its own has decided a slot. ' +
-      'Bug: the replica becomes leader anyway, and proposes a different value for that slot.',
+    'A replica is trying to become leader. It learns that y was chosen for a slot, in a ballot higher than its ' +
+      'own. Bug: the replica becomes leader anyway, and proposes another value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -327,9 +325,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'Replicas vote on several slots at once, so a membership change must wait a fixed number of slots. Bug: ' +
-      'the change applies to the very next slot. A removed replica may already have voted there, and its vote ' +
-      'may count.',
+    'A membership change must not affect the next few slots, because voting on them may have begun. Bug: the ' +
+      'change applies to the very next slot. So a quorum for that slot may include a replica that is no longer a ' +
+      'member.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -337,8 +335,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'All members of a cluster lose their disks and start a new log. One replica outside the new cluster ' +
-      'still runs with the old log. Bug: a member copies old decisions from that replica into the new log.',
+    'All members of a cluster lose their disks and start a new log. A replica that is not a member still has a ' +
+      'copy of the old log. Bug: a member copies old decisions from that replica into the new log.',
   ),
 };
 
@@ -348,8 +346,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'founds-alone': {
     breaks: 'membership',
     sentence:
-      'Before a new cluster starts, a quorum of acceptors must store the list of members. Bug: the cluster starts as ' +
-      'soon as one acceptor has stored the list.',
+      'A new cluster may start only when a quorum of acceptors has agreed on who its members are. Bug: one acceptor ' +
+      'is enough. So the other acceptors could start a second cluster.',
     known: null,
   },
   'believes-any-table': {
@@ -362,17 +360,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'The cluster was set up again from scratch, but one acceptor kept its old disk. Bug: this acceptor is ' +
-      'allowed to join. In phase 1 it reports a value from the old cluster, and that value can replace a chosen ' +
-      'one.',
+      'A cluster starts over, but one acceptor still has old votes on its disk. Bug: this acceptor may join. It ' +
+      'reports an old vote in phase 1, so a leader proposes the old value for a slot that is already decided.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'Bug: an acceptor restarts and forgets that a proposed membership change never took effect. It then ' +
-      'rejects every proposer that has the correct members. If a quorum needs this acceptor, no leader can be ' +
-      'elected.',
+      'Bug: after a restart, an acceptor uses a list of members that was only proposed. It rejects every proposer ' +
+      'that uses the real list. If a quorum needs this acceptor, no leader can be elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -385,9 +381,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors tell a new leader that a slot is decided, but do not save this fact to disk. The leader ' +
-      'skips the slot, and the acceptors restart. Now no node announces the decision or proposes the value ' +
-      'again, so the learners never get it.',
+      'A new leader proposes nothing for a slot if the acceptors say that it is decided. Bug: the acceptors do not ' +
+      'save the decision to disk. After they restart, no node knows the decision, so the learners never get the ' +
+      'value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -400,9 +396,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer has forgotten its ballots, so it asks the acceptors. Bug: it ignores a recently ' +
-      'added acceptor, which may be the only one to report its last ballot. The proposer may then reuse that ' +
-      'ballot for a different value.',
+      'A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores the answer of a ' +
+      'recently added acceptor. So the proposer may use the same ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {
