@@ -25,7 +25,7 @@ test.each([
   [['progress', 'agreement'], 'safety is VIOLATED: 2 violations'],
 ] as const)('violations of %j are summed up as "%s"', (properties, summary) => {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  const evidence = { node: 0, incarnation: 1, sequence: 1, atMs: 0, text: 'a step' };
+  const evidence = { node: null, incarnation: 1, sequence: 1, atMs: 0, text: 'a step' };
   const violations = properties.map((property) => ({
     property,
     text: 'what happened',

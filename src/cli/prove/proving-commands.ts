@@ -118,9 +118,9 @@ Commands for a replicated log (replicas agree on a sequence of operations):
                            Client c4 sends the operation "put a x", which stores
                            x under the key a.
   deliver everything       Delivers messages of all types, until none is left.
-  campaign r2 with r1      Makes r2 start an election. Its supporter r1 stops
-                           waiting for the old leader. The prepare messages of
-                           r2 stay in flight until you deliver them.
+  campaign r2 with r1      Makes r2 start an election, and makes r1 give up on
+                           the old leader. The prepare messages of r2 stay in
+                           flight until you deliver them.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
