@@ -80,15 +80,15 @@ const page = (rows: ReadonlyMap<string, string>): string => `# How soon each bro
 
 The gallery has broken versions of Paxos, each with one wrong rule. Commands and presets call a broken version a
 *quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` writes this page. The page shows how soon
-random runs expose each bug. Each seed gives one run. Each bug is tested with a cluster and faults that are likely to
-trigger it (\`src/sim/gallery/bug-setups.ts\`).
+random runs expose each bug. Each seed gives one run. For each bug, we chose the cluster and the faults so as
+to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
 
 - *Property* is the safety or progress property that the broken version violates.
 - *Seeds until violated* is the number of seeds that we tried until a run violated that property.
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
-- *Shrunk to* is the length, in events, of the first failing run once it is cut down to a short scenario. The property
-  that this scenario violates is in parentheses, and may differ from the *Property* column. A dash means that the
-  column does not apply.
+- *Shrunk to* is the number of events left after we cut the first failing run down to a short scenario. The
+  parentheses name the property that the scenario violates. This is not always the one listed under *Property*.
+- A dash means that we did not measure this number. For example, a run that only gets stuck cannot be shrunk.
 
 We search for each bug ${beginnings.length} times, and show the median number of seeds. A search tries up to ${seedsMax} consecutive seeds.
 The searches begin at the seeds ${beginnings.join(', ')}.
@@ -101,11 +101,11 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-Few of these bugs make a log decide two values, so this table omits the column *seeds until two values*.
+This table has no column *seeds until two values*, because few of these bugs lead to two decisions for one slot.
 
-- The column *commands* counts the commands in the bug's scenario, which \`npx paxos-tui gallery NAME\` plays.
-- *No scenario* means that a random run exposed the bug, but could not be turned into a scenario.
-- If random runs hardly ever find a bug, we did not count seeds. The column *seeds until violated* then shows a dash.
+- *Commands* is the length of the bug's scenario (a scripted run). To play it, run \`npx paxos-tui gallery NAME\`.
+- *No scenario* means that a random run exposed the bug, but we could not turn that run into a scenario.
+- A dash under *seeds until violated* means that random runs hardly ever find the bug, so we did not measure it.
 
 | quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
