@@ -173,7 +173,7 @@ describe('lost reports', () => {
     const ofP0 = script.records.filter((record) => record.node === p0) as StepRecord[];
     expect(verdictOf(without(script, asked, ...ofP0))).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording does not show whether any client submitted x in decree 0'],
+      unknown: ['the recording does not show whether a client submitted x in decree 0'],
     });
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });
@@ -232,7 +232,7 @@ describe('gaps', () => {
     const note = script.records.at(-1);
     script.supervisor({ kind: 'note', level: 'info', text: 'kept' });
     expect(verdictOf(script.records.filter((record) => record !== note)).unknown).toEqual([
-      'the recording is missing step 1 of the supervisor, the process that starts the nodes',
+      'the recording is missing step 1 of the supervisor, which reports when nodes start and stop',
     ]);
   });
 

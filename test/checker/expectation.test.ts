@@ -57,7 +57,7 @@ describe('no decision is expected', () => {
     expect(stateOf(expecting('undecided'), 999).state).toBe('open');
     expect(stateOf(expecting('undecided'), 1000)).toEqual({
       state: 'held',
-      text: 'nothing was decided for 1 s, as expected',
+      text: 'nothing was decided for 1 s',
     });
   });
 

@@ -192,7 +192,9 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'in decree 0, a proposer proposes y in ballot 2.p1, although x was chosen in the lower ballot 1.p0',
+      text:
+        'in decree 0, a proposer proposes y in ballot 2.p1. ' +
+        'This is unsafe, because x was chosen in the lower ballot 1.p0',
     });
   });
 
@@ -226,7 +228,7 @@ describe('rules for proposers', () => {
     script.proposes(script.promises(a2, prepared, '1.0', null), '1.0', 'x', null);
     expect(broken(script)).toEqual(['safe-at']);
     expect(verdictOf(script.records).violations[0]?.text).toContain(
-      'but does not have the required quorum of promises',
+      'This is unsafe, because p0 does not have a quorum of promises',
     );
   });
 

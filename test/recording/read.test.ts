@@ -114,7 +114,7 @@ describe('an invalid recording is refused in one sentence', () => {
     [
       'a second run',
       `${lines[0]}\n${lines[1]}\n${lines[0]}\n`,
-      'FILE:3: a second run begins here, but a recording holds only one',
+      'FILE:3: a second run begins here, but a recording may hold only one run',
     ],
   ])('%s', async (_, text, reason) => {
     expect(await reasonOf(write(text ?? ''))).toEqual(reason);

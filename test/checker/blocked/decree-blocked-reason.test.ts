@@ -82,7 +82,7 @@ describe('why nothing is decided', () => {
   test('no client has a value', () => {
     const preset = presetOf(small, { clients: [{ node: c6, value: null, proposerIndex: 0, afterMs: 0 }] });
     expect(stuck(started(preset))).toBe('no client has a value to submit: press p to propose one');
-    expect(stuck(started(preset).exits(c6))).toBe('no client has a value to submit: c6 is down');
+    expect(stuck(started(preset).exits(c6))).toBe('no client has a value to submit, because c6 is down');
     expect(stuck(started())).toBeNull(); // Its client is about to submit a value.
   });
 
@@ -149,19 +149,21 @@ describe('after a value is chosen', () => {
   test('if no running node knows it, a quorum is needed to find it again', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
-      'x is chosen, but no running node has learned that; a2 and a3 are down. ' +
+      'no running node has learned the chosen value x yet, and a2 and a3 are down. ' +
         'Only 1 of 3 acceptors can vote, but a quorum needs 2',
     );
   });
 
   test('the nodes that cannot learn it are named', () => {
     expect(stuck(chosen().process(c6, { type: 'paused' }))).toBe(
-      'x is chosen, but some nodes cannot learn it: c6 is paused',
+      'some nodes cannot learn the chosen value x, because c6 is paused',
     );
     expect(stuck(loses(chosen(), null))).toBe(
-      'x is chosen, but some nodes cannot learn it: all messages are lost (loss 100 %)',
+      'some nodes cannot learn the chosen value x, because all messages are lost (loss 100 %)',
     );
-    expect(stuck(loses(chosen(), c6))).toBe('x is chosen, but some nodes cannot learn it: c6 is cut off (loss 100 %)');
+    expect(stuck(loses(chosen(), c6))).toBe(
+      'some nodes cannot learn the chosen value x, because c6 is cut off (loss 100 %)',
+    );
   });
 });
 
@@ -201,7 +203,7 @@ describe('partitions and cut links', () => {
     [
       'the clients are cut off',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, only p0 and p1 can reach a quorum, but the clients are cut off from those proposers',
+      'because of the partition, only p0 and p1 can reach a quorum. But no client can reach those proposers',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [
@@ -256,7 +258,7 @@ test('nodes on the other side of a partition cannot learn the chosen value', () 
       [l5, c6],
     ],
   });
-  expect(stuck(late)).toBe('x is chosen, but the nodes that know this cannot reach l5 and c6');
+  expect(stuck(late)).toBe('l5 and c6 cannot hear from any node that has learned the chosen value x');
 });
 
 describe('messages that are held', () => {

@@ -55,8 +55,8 @@ describe('why a log makes no progress', () => {
     [
       'a partition leaves no member with a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
-      'slot 1 needs 2 of 3 members to work together, which is impossible with the partition. r0 reaches nobody; ' +
-        'r1 reaches nobody; r2 reaches nobody',
+      'because of the partition, no member can gather a quorum for slot 1. ' +
+        'A quorum needs 2 of the 3 members, but r0 reaches nobody; r1 reaches nobody; r2 reaches nobody',
     ],
     [
       'cut links keep a client from every replica',
@@ -182,9 +182,8 @@ describe('why a log makes no progress', () => {
         [r2, other],
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1 is stuck, because r1 and r2 are unable to vote (disk lost). That leaves ' +
-          '1 of 3 members, but a quorum ' +
-          'needs 2 votes. Too many disks are lost, so this log cannot continue: start a new cluster',
+        'slot 1 is stuck, because r1 and r2 are unable to vote (disk lost). That leaves 1 of 3 members, ' +
+          'but a quorum needs 2 votes. Too many disks are lost to ever form a quorum again. Start a new cluster',
       );
     });
   });
@@ -206,9 +205,7 @@ describe('why a log makes no progress', () => {
     script.acts(r0, { type: 'blocked', nodes: [r1, r2] });
     const last = script.records.at(-1);
     if (last === undefined) throw new Error('no records');
-    expect(obstaclesIn([...before, last]).reasonText()).toBe(
-      'the cluster has not started: r0 waits to hear from r1 and r2',
-    );
+    expect(obstaclesIn([...before, last]).reasonText()).toBe('the cluster cannot start until r0 hears from r1 and r2');
   });
 });
 

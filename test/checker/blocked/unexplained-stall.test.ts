@@ -67,7 +67,7 @@ describe('a client waits and nothing happens', () => {
     const script = up().process(r1, { type: 'disk-lies', lies: true }).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('the disk of r1 reported data as saved but then lost it; the cluster may need that data');
+    expect(stuck).toBe('the cluster may be stuck because r1 lost data that its disk had reported as saved');
     expect(violations).toEqual([]);
   });
 

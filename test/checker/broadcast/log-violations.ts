@@ -114,8 +114,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'configuration 1 took effect too early. A quorum must first save this list of acceptors to disk, ' +
-      'but a1, a2 and a3 had not done so',
+      'a new list of acceptors (configuration 1) was used too early. ' +
+      'A quorum of them must first save the list to disk, but a1, a2 and a3 had not',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {
@@ -123,8 +123,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
-      'A new configuration must keep every earlier acceptor',
+      'the list of acceptors (configuration 1) is invalid. It drops or replaces a3, listed in configuration 0. ' +
+      'In an atomic broadcast, acceptors may only be added',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -132,8 +132,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
-      'A new configuration must keep every earlier acceptor',
+      'the list of acceptors (configuration 1) is invalid. It drops or replaces a3, listed in configuration 0. ' +
+      'In an atomic broadcast, acceptors may only be added',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -144,15 +144,17 @@ export const logViolations: readonly Case[] = [
     rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
     text:
-      'its quorums are too small (1 promise and 1 vote). ' +
-      'Each quorum must contain more than half of the 3 acceptors, so that any two quorums overlap',
+      'It allows a decision with only 1 promise and 1 vote. ' +
+      'The cluster can grow to 3 acceptors, so each quorum needs at least 2 to overlap with every other',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
     property: 'membership',
     rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
-    text: 'a1 replaces configuration 0 (its list of acceptors) with configuration 1, which leaves out a2 and a3',
+    text:
+      'a1 changes its list of acceptors from configuration 0 to configuration 1. ' +
+      'The new list leaves out a2 and a3',
     breaks: (script) => {
       const other = tableOf([a1], { number: 1 });
       script.acts(a1, persist({ type: 'log-members', configurations: [other] }));
@@ -239,7 +241,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise omits a vote of its acceptor',
     levels: steps,
-    text: 'a2 accepted "7" for slot 0 in ballot 1.p1, but does not report this vote in its promise for ballot 2.p2',
+    text: 'a2 omits an earlier vote from its promise for ballot 2.p2. It had accepted "7" for slot 0 in ballot 1.p1',
     breaks: (script) =>
       script.leads('2.22', [
         [a2, []],
@@ -250,7 +252,9 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader treats one promise as a quorum',
     levels: both,
-    text: 'p2 becomes leader in ballot 2.p2 (for slots 0 and higher) with only 1 promise, but a quorum needs 2',
+    text:
+      'p2 becomes leader for slots 0 and higher in ballot 2.p2. ' +
+      'This is unsafe: it has only 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {

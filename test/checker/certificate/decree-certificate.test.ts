@@ -84,7 +84,7 @@ describe('the certificate of an uncontested value', () => {
   test('is formatted as plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
-        'The value x was chosen in decree 0 at 0.008 s. ' +
+        'The value x was chosen in decree 0 (one instance of Paxos) at 0.008 s. ' +
           'By then, a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
         'a2 accepted x in ballot 1.p0 at 0.007 s. a2 had promised no higher ballot.',
         'a3 accepted x in ballot 1.p0 at 0.008 s. a3 had promised no higher ballot.',
@@ -124,9 +124,8 @@ describe('the certificate of an adopted value', () => {
   test('names the reported vote that forced the proposer to adopt it', () => {
     expect(sentencesOf(adopted())[0]).toEqual(
       expect.arrayContaining([
-        expect.stringMatching(
-          /^Ballot 2\.p1: p1 proposed x .* because a3 reported a vote for x in ballot 1\.p0\. .* from a3 and a4\.$/,
-        ),
+        'Ballot 2.p1: p1 received promises from a3 and a4. In these, a3 reported a vote for x in ballot 1.p0. ' +
+          'So p1 proposed x at 0.013 s.',
         expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so p0 was free to propose any value\.$/),
         expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*\. a4 had promised no higher ballot\.$/),
       ]),
@@ -161,8 +160,9 @@ test('a chain of three ballots also shows the lower reported votes that were not
   const [certificate] = certify(script.records).certificatesOf(decree);
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
-    expect.stringMatching(
-      /because a4 reported a vote for x in ballot 2\.p1\. a3 reported .* ballot 1\.p0, but .* the highest/,
+    expect.stringContaining(
+      'a4 reported a vote for x in ballot 2.p1 and a3 reported a vote for x in ballot 1.p0. ' +
+        'The vote with the highest ballot wins. So p0 proposed x',
     ),
   );
 });
@@ -193,8 +193,8 @@ describe('certificates of broken or incomplete runs', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
-      'A node treated x as decided in decree 0, but only 1 of 3 acceptors accepted this value in ballot 1.p0. ' +
-        'A quorum needs 2 votes.',
+      'A node treated x as decided in decree 0 (one instance of Paxos), in ballot 1.p0. ' +
+        'A quorum needs 2 votes in that ballot, but only 1 of 3 acceptors accepted this value.',
     );
   });
 
@@ -239,10 +239,12 @@ describe('certificates of broken or incomplete runs', () => {
     script.restarts(a3, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     const sentences = sentencesOf(script)[0];
-    expect(sentences?.[0]).toMatch(/^The value x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
+    expect(sentences?.[0]).toMatch(
+      /^The value x was chosen in decree 0 \(one instance of Paxos\) before \d.* in ballot 1\.p0\.$/,
+    );
     expect(sentences).toContainEqual(
       expect.stringMatching(
-        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 read the vote from disk after a restart\.$/,
+        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found this vote on its disk after a restart\.$/,
       ),
     );
   });

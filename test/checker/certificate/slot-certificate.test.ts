@@ -38,8 +38,8 @@ test('a command that a second leader adopted is traced back to its client', () =
     '  r0 did not accept the value in ballot 2.r1.',
     '',
     'Where the value comes from, ballot by ballot',
-    '  Ballot 2.r1: r1 proposed "put a 2" at T because r1 reported a vote for "put a 2" in ballot 1.r0. ' +
-      'The promises came from r1 and r2.',
+    '  Ballot 2.r1: r1 received promises from r1 and r2. ' +
+      'In these, r1 reported a vote for "put a 2" in ballot 1.r0. So r1 proposed "put a 2" at T.',
     '  Ballot 1.r0 (earlier): r0 proposed "put a 2" at T, after receiving promises from r0 and r1. ' +
       'No promise reported a vote, so r0 was free to propose any value.',
     '  c3 submitted "put a 2" at T.',

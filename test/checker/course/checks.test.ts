@@ -158,7 +158,7 @@ const controls: readonly Control[] = [
       'only-proposed': ['learn2, line 7: "1" was never proposed; this line has no line break, so it may be incomplete'],
       'all-learned': ['learn2 lacks "12" (prop1, line 4)'],
       'as-often': [],
-      'whole-lines': ['learn2, line 7: "1" has no line break, so it may be incomplete'],
+      'whole-lines': ['learn2, line 7: the last line "1" may be cut off (no line break)'],
     },
   },
   {
@@ -166,7 +166,7 @@ const controls: readonly Control[] = [
     learn2: whole.join('\n'),
     found: {
       'same-order': ['line 7 ends with a line break in learn1, but not in learn2'],
-      'whole-lines': ['learn2, line 7: "12" has no line break, so it may be incomplete'],
+      'whole-lines': ['learn2, line 7: the last line "12" may be cut off (no line break)'],
     },
   },
 ];

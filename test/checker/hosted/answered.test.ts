@@ -33,7 +33,7 @@ test.each<[string, readonly Exchange[], string]>([
       [last, answer],
       [last, refusal],
     ],
-    '1 of 2 requests succeeded, 1 got an error',
+    '1 of 2 requests succeeded, 1 got an error (some errors are allowed)',
   ],
   [
     'a node was down, but answers at the end',

@@ -63,8 +63,8 @@ test('counts how often clients found a lower committed offset than before', () =
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
   expect(judge.verdict().limits).toEqual([
-    "on 1 occasion, a client's committed offset (how far it has read a log) moved backwards, " +
-      'so some messages might be read twice',
+    "on 1 occasion, a client's saved reading position in a Kafka log moved backwards. " +
+      'This is allowed, but messages may be read twice',
   ]);
 });
 
@@ -72,8 +72,8 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: in log "k", two entries share position 5. ' +
-        'Node n1 reported the value 1 at that position, but n2 reported the value 2',
+      'unique-offsets: at 0.004 s, two values got the same position (offset 5) in the log named "k". ' +
+        'First n1 reported the value 1 there, then n2 reported the value 2',
     ],
     [
       [
@@ -85,13 +85,13 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
-        'But a read at n2 skipped position 6 and jumped to 7',
+      'nothing-skipped: at 0.008 s, n2 answered a read of Kafka log "k" and jumped over offset 6 to offset 7. ' +
+        'But n1 confirmed that it stored the value 3 at the skipped offset',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
-        'But a read at n2 skipped position 6 and jumped to 7',
+      'nothing-skipped: at 0.004 s, n2 answered a read of Kafka log "k" and jumped over offset 6 to offset 7. ' +
+        'But n1 confirmed that it stored the value 3 at the skipped offset',
     ],
     [
       [
@@ -102,26 +102,27 @@ describe('wrong answers', () => {
           [5, 1],
         ]),
       ],
-      'growing-offsets: n1 returned log "k" in the wrong order: position 7 came before position 5',
+      'growing-offsets: at 0.006 s, n1 returned Kafka log "k" in the wrong order: offset 7 came before offset 5',
     ],
     [
       [send(1, 5), poll(6, [[5, 1]])],
-      'growing-offsets: n2 was asked to read log "k" starting at position 6, but its answer starts at position 5',
+      'growing-offsets: at 0.004 s, a client asked for Kafka log "k" from offset 6 on, ' +
+        'but the answer of n2 starts at offset 5',
     ],
     [
       [poll(0, [[5, 1]])],
-      'nothing-invented: n1 says that log "k" has the entry 1 at position 5. ' +
-        'But no client had added that entry in this run',
+      'nothing-invented: at 0.002 s, n1 reported the value 1 at offset 5 of Kafka log "k". ' +
+        'But no client had added that value to that log in this run',
     ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that log "k" is committed (marked as read) up to position 6. ' +
-        'But no client had committed a position above 4',
+      'committed-offsets: at 0.006 s, n1 claimed that Kafka log "k" is marked as read up to offset 6. ' +
+        'But no client had marked it beyond offset 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that log "k" is committed (marked as read) up to position 1. ' +
-        'But no client had committed any position in that log',
+      'committed-offsets: at 0.002 s, n1 claimed that Kafka log "k" is marked as read up to offset 1. ' +
+        'But no client had marked any of it as read',
     ],
     [
       [

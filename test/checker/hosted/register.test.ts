@@ -84,7 +84,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read of a value that was never written',
       '1w3@1-2 2r7@3-4',
-      'c2 read the value 7 from key k, but nobody had written that value in this run',
+      'c2 read the value 7 from key k, but nobody had written the value 7 in this run',
       1,
     ],
     [
@@ -96,8 +96,8 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3's compare-and-set reported that key k did not hold the value 4. Later c3 found 4 at that key, " +
-        'but no write in between explains the change',
+      'key k changed to the value 4, but no write explains the change. ' +
+        "First c3's compare-and-set did not find that value. Later c3 did find it",
       4,
     ],
     [

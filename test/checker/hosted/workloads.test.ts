@@ -102,7 +102,7 @@ describe('wrong answers', () => {
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
       'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had stored. ' +
-        'The missing value is 5; n1 had confirmed that this value was stored',
+        'The value 5 is missing, although n1 had confirmed storing it',
     ],
     [
       'broadcast',
@@ -114,13 +114,13 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: the checker cannot tell whether n1 kept its data, ' +
-        'because its final read failed: the program does not run',
+      'nothing-lost: the checker cannot tell whether n1 kept its data. ' +
+        "A client's attempt to read it at the end of the run failed: the program does not run",
     ],
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: at the end of the run, the counter at n2 is 4, but the confirmed additions sum to 5',
+      'right-sum: at the end of the run, the counter at n2 is 4, but the successful add requests sum to 5',
     ],
     [
       'g-counter',
@@ -147,7 +147,7 @@ describe('wrong answers', () => {
         [{ type: 'write', key: 1, value: 5 }, ok('write')],
         [{ type: 'read', key: 1 }, ok('read', { value: 4 })],
       ],
-      'linearizability: c2 read the value 4 from key 1, but nobody had written that value in this run',
+      'linearizability: c2 read the value 4 from key 1, but nobody had written the value 4 in this run',
     ],
     [
       'consensus',
@@ -216,15 +216,16 @@ test('the verdict is unknown if a node does not answer its final read', () => {
   ]);
   expect(state).toBe('unknown');
   expect(unknown[0]).toMatch(
-    /cannot tell whether n\d kept its data, because its final read failed: "?no answer within 5 s/,
+    /cannot tell whether n\d kept its data\. A client's attempt to read it at the end of the run failed: /,
   );
+  expect(unknown[0]).toMatch(/the run failed: "?no answer within 5 s/);
 });
 
 test('the verdict is unknown if the run has no final reads', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
   expect({ state, unknown }).toEqual({
     state: 'unknown',
-    unknown: ['the run was stopped before any node had returned its final data'],
+    unknown: ['the run was stopped before clients could read back what each node had stored'],
   });
 });
 

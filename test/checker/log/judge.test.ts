@@ -286,8 +286,8 @@ const cases: readonly Case[] = [
     rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
-      'r2 restarts with a snapshot of the slots below 9, but never took or received that snapshot. ' +
-      'Its last snapshot before the restart covered only the slots below 0',
+      'r2 skips slots when it restarts: it claims to have a snapshot of the slots below 9. ' +
+      'But it never took or received a snapshot that covers slot 0 or higher',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
@@ -314,8 +314,8 @@ const cases: readonly Case[] = [
     levels: both,
     settings: { joiners: [r4] },
     text:
-      'slot 1 was applied, although too few members of the cluster had voted for its value. r4 voted, ' +
-      "but is not on that slot's member list (configuration 0)",
+      'slot 1 was applied without a quorum. ' +
+      'The vote of r4 does not count, because only members may vote (those of configuration 0)',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };
@@ -339,7 +339,8 @@ const cases: readonly Case[] = [
     rule: 'all replicas report a configuration that no command in the log created',
     levels: ['steps'],
     text:
-      'the cluster gets a new member list (configuration 1) at slot 8, ' + 'but no command in the log made this change',
+      "the cluster's member list changes at slot 8 (to configuration 1). " +
+      'Only a command in the log may change it, and no command did',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -361,8 +362,8 @@ const cases: readonly Case[] = [
     rule: 'both parts of a split promise omit a vote',
     levels: ['steps'],
     text:
-      'r1 accepted "put a 1" for slot 0 in ballot 1.r0, ' +
-      'but does not report this vote in its promise for ballot 2.r1',
+      'r1 omits an earlier vote from its promise for ballot 2.r1. ' +
+      'It had accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
       const part = (each: number): Effect => {
         const rest = { from: slot(0), compactedBelow: slot(0), stateVersion: 1, parts: 2, pvalues: [] };
@@ -376,8 +377,8 @@ const cases: readonly Case[] = [
     rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
-      "r1's promise for ballot 2.r1 leaves out the votes for the slots below 1. " +
-      'But r1 has no snapshot that replaces those votes',
+      'r1 omits the votes for the slots below 1 from its promise for ballot 2.r1. ' +
+      'That is safe only with a snapshot of all those slots, which r1 lacks',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -446,7 +447,8 @@ const cases: readonly Case[] = [
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
     text:
-      'two different commands in the log have the same request id: first "put a 1", ' + 'and then "put a 7" in slot 1',
+      'the command "put a 7" in slot 1 reuses the request id of the earlier command "put a 1". ' +
+      'A client never sends two commands with the same id',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

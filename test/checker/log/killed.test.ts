@@ -32,9 +32,7 @@ describe('records that are lost with a killed process', () => {
   test.each(both)('a lost vote makes the verdict unknown at level %s, not violated', (level) => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
-    expect(verdict.unknown).toEqual([
-      expect.stringContaining('r1 may have voted in steps that are missing from the recording'),
-    ]);
+    expect(verdict.unknown).toEqual([expect.stringContaining('the recording may be missing votes from r1')]);
   });
 
   test.each(both)('a lost vote is recovered from the disk at the restart, at level %s', (level) => {

@@ -33,6 +33,6 @@ test('the checker waits for late votes', () => {
 test('the verdict is unknown if more slots wait for their votes than the checker keeps', () => {
   expect(verdictWithLateVotes(pendingQuorumsMax + 1)).toMatchObject({
     state: 'unknown',
-    unknown: [expect.stringContaining('the checker skipped some slots')],
+    unknown: [expect.stringContaining('before their votes were recorded, so the checker skipped some of them')],
   });
 });

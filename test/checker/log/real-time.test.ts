@@ -95,7 +95,7 @@ describe('operations of two clients are no violation', () => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
     expect(doubts[0]).toMatch(
-      /\. This may be a false alarm: the system clock may have been adjusted between the two operations$/,
+      /^a possible violation depends on the system clock, which may have been adjusted during the run\. /,
     );
   });
 

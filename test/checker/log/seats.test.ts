@@ -34,7 +34,8 @@ test("a promise from a disk that is not the member's disk does not count for a p
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
     expect.stringContaining(
-      'r0 proposes "put a 2" for slot 1 in ballot 2.r0, but does not have the required quorum of promises',
+      'r0 proposes "put a 2" for slot 1 in ballot 2.r0. ' +
+        'This is unsafe, because r0 does not have a quorum of promises',
     ),
   );
 });
@@ -47,7 +48,8 @@ test('promises that cover only later slots do not allow a proposal in an earlier
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
     expect.stringContaining(
-      'r1 proposes "put a 2" for slot 1 in ballot 2.r1, but does not have the required quorum of promises',
+      'r1 proposes "put a 2" for slot 1 in ballot 2.r1. ' +
+        'This is unsafe, because r1 does not have a quorum of promises',
     ),
   );
 });
@@ -63,7 +65,9 @@ test('parts with different state versions do not make a complete promise', () =>
     }
     script.proposesLog('2.1', 1, [x]);
     return verdictOf(script.told()).violations.filter(({ text }) =>
-      text.includes('"put a 2" for slot 1 in ballot 2.r1, but does not have the required quorum of promises'),
+      text.includes(
+        '"put a 2" for slot 1 in ballot 2.r1. This is unsafe, because r1 does not have a quorum of promises',
+      ),
     );
   };
   expect(proposesAfter([7, 7])).toEqual([]);
