@@ -69,21 +69,21 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'two lines too many for f',
     `${config}localhost 21003\nlocalhost 21004\n`,
     1,
-    ':5: the file lists 5 replicas, but a cluster that survives 1 failure (f = 1) has 2f+1 = 3 replicas. ' +
+    ':5: the file lists 5 replicas, but with f = 1 it must list exactly 3 (2f+1 replicas survive f failures). ' +
       'Remove replicas, or use f = 2',
   ],
   [
     'too few lines',
     config,
     2,
-    ':3: the file lists 3 replicas, but a cluster that survives 2 failures (f = 2) has 2f+1 = 5 replicas. ' +
+    ':3: the file lists 3 replicas, but with f = 2 it must list exactly 5 (2f+1 replicas survive f failures). ' +
       'Add replicas, or use f = 1',
   ],
   [
     'an even number of lines',
     `${config}localhost 21003`,
     1,
-    ':4: the file lists 4 replicas, but a cluster that survives 1 failure (f = 1) has 2f+1 = 3 replicas. ' +
+    ':4: the file lists 4 replicas, but with f = 1 it must list exactly 3 (2f+1 replicas survive f failures). ' +
       'Remove replicas',
   ],
   [
@@ -122,7 +122,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'an id in only one line',
     config.replace('localhost 21001', '1 localhost 21001'),
     1,
-    ':2: this line has an id, but line 1 has none. Give an id on every line, or on no line',
+    ':2: this line has an id, but line 1 has no id. Give an id on every line, or on no line',
   ],
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];

@@ -112,7 +112,7 @@ test.each([
   [
     'one group',
     { partition: [[0, 1]] },
-    'expected at least two groups of nodes with "|" between them, such as 0 3 | 1 4 5',
+    'a partition needs at least two groups of nodes. Put "|" between them, as in "0 3 | 1 4 5"',
   ],
   [
     'a node in two groups',
@@ -138,7 +138,7 @@ test.each([
   [
     'a cut of three nodes',
     { faults: [{ at: '1s', cut: '0 1 -> 3' }] },
-    'faults[0].cut: expected a text such as "0 -> 3"',
+    'faults[0].cut: expected a sender and a receiver, such as "0 -> 3"',
   ],
   ['a cut to an unknown node, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'this cluster has no node'],
   [

@@ -55,16 +55,24 @@ describe('a file that is loaded as a preset', () => {
     [
       'run.sh',
       harness,
-      /^run.sh: paxos-tui cannot run this script. To run it with bash, .*\nstep 1: run "paxos-tui course-kit paxos"/,
+      /^run.sh: paxos-tui cannot open this script, .* with bash\nto prepare, run "paxos-tui course-kit paxos"/,
     ],
     ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this script starts one client, not a whole cluster/],
     [
       'driver.py',
       'import argparse\n',
-      /^driver.py: this file is a program, not a description of a cluster. .* "paxos-tui config.txt"$/,
+      /^driver.py: expected a file that describes a cluster, found a Python program. .* "paxos-tui config.txt"$/,
     ],
-    ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this file is a program, .* "paxos-tui run.sh"$/],
-    ['mine.py', 'print(1)\n', /^mine.py: this file is a program, .* with "paxos-tui host --bin .*mine.py -w echo"$/],
+    [
+      'condriver.py',
+      '#!/usr/bin/env python3\n',
+      /^condriver.py: expected .*, found a Python program\. .* "paxos-tui run.sh"$/,
+    ],
+    [
+      'mine.py',
+      'print(1)\n',
+      /^mine.py: expected .*, found a Python program\. .* with "paxos-tui host --bin .*mine.py -w echo"$/,
+    ],
     ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: paxos-tui cannot open Jupyter notebooks. .* "paxos-tui play"$/],
     ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another Paxos program\. /],
     ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another Paxos program/],

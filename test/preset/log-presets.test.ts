@@ -107,7 +107,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting needs replicas, but the preset has proposers. ' +
+    'log: this setting works only with replicas, but this preset has proposers instead. ' +
       'Remove the setting, or use replicas, as in "nodes: {replicas: 3}"',
   ],
   [
@@ -119,7 +119,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'an f that does not fit',
     { f: 2, nodes: { replicas: 3 } },
-    'nodes.replicas: "f: 2" means 5 replicas (2f+1), but "replicas" is 3. ' +
+    'nodes.replicas: with f = 2, the number of replicas must be 5 (2f+1), not 3. ' +
       'Set "replicas" to 5, or change or remove the setting "f"',
   ],
   [
@@ -131,7 +131,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'quorums that need not overlap',
     { f: 2, log: { quorums: { phase1: 3, phase2: 2 } } },
     'log.quorums: the quorum sizes 3 (phase 1) and 2 (phase 2) are too small. ' +
-      'The quorums must overlap, so the sizes must add up to more than 5, the number of replicas',
+      'For the quorums to overlap, the sizes must add up to more than the number of replicas (5)',
   ],
   [
     'malformed quorums',
@@ -154,19 +154,19 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'lanes and load',
     { f: 1, clients: [{ lanes: [['a']], load: {} }] },
-    'clients[0]: a client sends either your own operations ("lanes") or random ones ("load"); ' +
-      'remove one of the two settings',
+    'clients[0]: a client cannot have both "lanes" (a list of operations to send) and "load" (random ' +
+      'operations). Remove one of the two settings',
   ],
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: the settings "keys", "times" and "pause" work only if you list the operations to send. ' +
-      'Add a line such as "lanes: [[put A 9, get A]]"',
+    'clients[0]: this client has no list of operations for "keys", "times" or "pause" to apply to. ' +
+      'To send "put A 9" and then "get A", add "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
     { f: 1, clients: [{ lanes: [[]] }] },
-    'clients[0].lanes[0]: expected at least one operation, found',
+    'clients[0].lanes[0]: this list of operations is empty. Add an operation such as "put A 9"',
   ],
   [
     'a lane that is no list',
@@ -176,7 +176,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'an operation of two lines',
     { f: 1, clients: [{ lanes: [['a\nb']] }] },
-    'clients[0].lanes[0][0]: expected an operation on one line, at most 15900 characters, found "a\\nb"',
+    'clients[0].lanes[0][0]: expected an operation on one line, found "a\\nb"',
   ],
   [
     'operations after the end of the session',
@@ -186,8 +186,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: this client would send "end-session" 2 times, but may send it only once. ' +
-      'The settings "times" and "keys" repeat every operation',
+    'clients[0].lanes: a session can end only once, but this client would send "end-session" 2 times. ' +
+      'The settings "times" and "keys" repeat the whole list of operations',
   ],
   [
     'too many operations',
@@ -202,7 +202,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a whole percentage, found 0.5%',
+    'clients[0].load.reads: expected a percentage without decimals, found 0.5%',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [
@@ -264,7 +264,7 @@ describe('--set on the preset stress', () => {
 
   test.each([
     ['clients=65', '--set clients=65: expected at most 64 clients, found a list of 65 items'],
-    ['clients=many', '--set clients=many: expected a list of clients, found "many"'],
+    ['clients=many', '--set clients=many: expected a list of client settings, such as [{count: 2}], found "many"'],
     ['f=many', '--set f=many: expected a whole number from 0 to 31, found "many"'],
     ['skip-slot=x', '--set skip-slot=x: log.skip-slot: expected a whole number from 0 to 1000000000, found "x"'],
     ['skip=3', '--set skip=3: unknown key'],

@@ -123,8 +123,8 @@ describe('a mistake is refused in one sentence', () => {
       'a node that is started twice',
       'kill: a3 }',
       'start: a3 }\n  - { at: 2s, start: a3 }',
-      '13: faults[1].start: "faults" has two "start" entries for this node, but only one is allowed. ' +
-        'To bring the node back after it has stopped, use "restart"',
+      '13: faults[1].start: node a3 already has a "start" entry in "faults". To start the node a second time, ' +
+        'use "restart"',
     ],
     [
       'an address that is not a multicast group',
@@ -149,14 +149,15 @@ describe('a mistake is refused in one sentence', () => {
       'a log',
       'clients:\n',
       'f: 1\nclients:\n',
-      '4: f: remove the setting "f". It is only for replicas, and a cluster that uses multicast has no replicas',
+      '4: f: this setting works only with replicas, but a preset that uses multicast must have proposers, ' +
+        'acceptors and learners instead. Remove the setting',
     ],
     [
       'acceptors-max below the number of acceptors',
       'transport:',
       'broadcast: { acceptors-max: 2 }\ntransport:',
       '8: broadcast.acceptors-max: the preset has 3 acceptors, but "acceptors-max" allows only 2. ' +
-        'Set it to 3 or more',
+        'Set "acceptors-max" to 3 or more',
     ],
     ['a line break in a value', 'one,', '"o\\nne",', '5: clients[0].values[0]: expected a value on one line'],
     ['too many clients', 'count: 2', 'count: 19', '4: clients: expected at most 19 clients in total, found 21'],

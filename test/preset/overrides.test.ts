@@ -83,7 +83,11 @@ const refusals: readonly [override: string, reason: string][] = [
       '"nodes.acceptors" or "clients.0.value") before "="',
   ],
   ['rules=[{', '--set rules=[{: the value after "=" is not valid YAML; check its brackets and quotation marks'],
-  ['clients[3].value=x', '--set clients[3].value=x: clients[3]: this index is too high. The next free index is 2'],
+  [
+    'clients[3].value=x',
+    '--set clients[3].value=x: clients[3] does not exist. Entries count from 0, ' +
+      'and the next one that you can add is clients[2]',
+  ],
   [
     'faults=[{at: 1s}]',
     expect.stringMatching(

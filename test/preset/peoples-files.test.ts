@@ -210,13 +210,15 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a client as a node',
     'clidriver.py 3 210 0',
     'condriver.py 3',
-    ':16: process 3 is a client (marked "cli" in line 11), so it must be started with clidriver.py',
+    ':16: this line starts process 3 with condriver.py, but line 11 of the script lists the process as a client. ' +
+      'Use clidriver.py instead',
   ],
   [
     'a node as a client',
     'condriver.py 2',
     'clidriver.py 2 7 0',
-    ':15: process 2 is a node (marked "con" in line 10), so it must be started with condriver.py',
+    ':15: this line starts process 2 with clidriver.py, but line 10 of the script lists the process as a node. ' +
+      'Use condriver.py instead',
   ],
   [
     'a bad line of hosts',
@@ -229,8 +231,8 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: the numbers of proposers, acceptors and learners add up to 5, ' +
-      'but the file lists 3 nodes (lines that end in "con")',
+    ':10: the counts PROPOSERS, ACCEPTORS and LEARNERS add up to 5, ' +
+      'but the file lists 3 nodes for these roles. Write one line for each node, such as "localhost 10000 con"',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -300,28 +302,29 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'a node after a client',
     '10000 con',
     '10000 cli',
-    ':5: this consensus node ("con") is listed after a client ("cli"). Move all "con" lines above the "cli" lines',
+    ':5: this line lists a proposer, acceptor or learner after a client. ' +
+      'Move the clients (the lines that end in "cli") to the end of the list',
   ],
   [
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: the numbers of proposers, acceptors and learners add up to 3, ' +
-      'but the file lists 2 nodes (lines that end in "con")',
+    ':5: the counts PROPOSERS, ACCEPTORS and LEARNERS add up to 3, ' +
+      'but the file lists 2 nodes for these roles. Write one line for each node, such as "localhost 10000 con"',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: the numbers of proposers, acceptors and learners add up to 3, ' +
-      'but the file lists 4 nodes (lines that end in "con")',
+    ':7: the counts PROPOSERS, ACCEPTORS and LEARNERS add up to 3, ' +
+      'but the file lists 4 nodes for these roles. Write one line for each node, such as "localhost 10000 con"',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [
     'a count twice',
     'ACCEPTORS 1',
     'PROPOSERS 1',
-    ':2: the number of proposers is given twice. Expected the number of acceptors here, as in "ACCEPTORS 3"',
+    ':2: expected the number of acceptors, as in "ACCEPTORS 3", found a second PROPOSERS line',
   ],
   [
     'a count that is no number',

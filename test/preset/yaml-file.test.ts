@@ -195,8 +195,8 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'an alias',
     'Something',
     '&a x\nlesson: *a',
-    '3: YAML reads *a as an alias (a reference to another value), and presets cannot use aliases. ' +
-      'Write out that value. If you meant plain text, put it in quotes',
+    '3: YAML reads *a as a reference to another value (an alias). Presets cannot use aliases. ' +
+      'Write the value itself. If you meant plain text, put it in quotes',
   ],
   [
     'a lone surrogate',

@@ -33,8 +33,8 @@ test('with one of three acceptors, no decision is expected and none is made', as
     outcome: {
       state: 'held',
       text:
-        'no decision was required in this run: ' +
-        'either too few nodes were still running, or no client had a value to propose',
+        'the cluster did not finish deciding. That is allowed when too few nodes are running, ' +
+        'or when no client has a value to propose',
     },
     decrees: 0,
   });

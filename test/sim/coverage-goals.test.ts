@@ -33,6 +33,6 @@ test('a run without faults or competing proposers reaches no coverage goal excep
 
 test('the report describes a combination of a walk as an event', () => {
   expect(describeCoverageGoal('slot-accept of an older ballot at a leader')).toBe(
-    'a leader that received the message "accept" with a ballot lower than its own',
+    'a leader that received the message "accept" with a lower ballot than it had',
   );
 });

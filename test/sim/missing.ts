@@ -96,7 +96,8 @@ function hurt(world: World, { configuration }: Preset, random: Random): FaultSet
 /** Repairs only what the sentence names: restarts or resumes the named nodes, or heals the network. */
 function remedyOf(sentence: string, { view }: BlockedReason, world: World, faults: FaultSettings): string {
   const reason = sentence.replace(/^.* is chosen, but /, '');
-  if (/partition|cut links|network|can(?:not)? reach/.test(reason) && faults.rules.length + faults.groups.length > 0) {
+  const blamesNetwork = /partition|cut links|network|can(?:not)? reach|cannot hear from any node/.test(reason);
+  if (blamesNetwork && faults.rules.length + faults.groups.length > 0) {
     world.setFaults([], []);
     Object.assign(faults, { rules: [], groups: [] });
     return 'the network is whole again';

@@ -59,7 +59,7 @@ test('a load is allowed only for clients of a log, with at least one pending ope
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
   expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe(
-    'the clients would send nothing: set "outstanding" (parallel operations per client) to 1 or more',
+    '"outstanding" (the number of pending operations per client) must be 1 or more',
   );
   expect(problem(ofDecrees, null, load)).toBe(
     'only clients of a replicated log can generate load, and this cluster has no log',

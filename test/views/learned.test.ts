@@ -119,8 +119,8 @@ describe('the three checks', () => {
   test('hold, with counts, once both learners have printed all submitted values', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
-      'same order: OK (no value was learned yet)',
-      'only proposed: OK (no value was learned yet, so none can be wrong)',
+      'same order: OK (nothing to compare: no value was learned yet)',
+      'only proposed: OK (nothing to check: no value was learned yet)',
       'all learned: open (l1 has 0 of 3 values, l2 has 0)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');
@@ -156,7 +156,7 @@ describe('the three checks', () => {
 
   test('a missing or unsubmitted value keeps "all learned" open, and it fails at the end', () => {
     const run = new Run().submits('7', '7').acknowledges(2).prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
-    expect(learnedExpectationState(run.view, 1, 1000).text).toBe('1 of 3 values still to be submitted');
+    expect(learnedExpectationState(run.view, 1, 1000).text).toBe('the clients still have to submit 1 of 3 values');
     run.submits('9');
     expect(run.ends().checks[2]).toBe('all learned: Failed (l1 has 2 of 3 values, l2 has 2, "9" is missing)');
   });
@@ -181,7 +181,7 @@ describe('the three checks', () => {
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
       text:
-        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values are not required, ' +
+        'l1 and l2 learned 2 of 3 submitted values, in the same order. The missing values need not be learned, ' +
         'because their clients exited before getting an answer',
     });
   });

@@ -81,7 +81,7 @@ test('the polling requests of a chat client are not logged at level info', () =>
   ask('history 3', 2);
   expect(logOf(script.records).slice(length)).toEqual([
     'c4 submits "history 3"',
-    expect.stringMatching(/^c4 gets an answer to "history 3" after .* ms: x$/),
+    expect.stringMatching(/^c4 gets an answer to "history 3" after .* ms: "x"$/),
   ]);
 });
 

@@ -17,7 +17,7 @@ describe('faults that the user sets', () => {
     const script = new TraceScript();
     const faults = (groups: readonly (readonly NodeId[])[]) =>
       lastOf(script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups } }));
-    expect(faults([[a3, p0], [a2]])).toBe('the network splits the nodes into the groups {p0, a3} and {a2}');
+    expect(faults([[a3, p0], [a2]])).toBe('the network loses all messages between the groups {p0, a3} and {a2}');
     expect(faults([])).toBe('all network faults have ended');
   });
 
@@ -41,7 +41,7 @@ describe('faults that the user sets', () => {
     expect(logOf(script).slice(-3)).toEqual([
       'a2 will not crash: the planned crash is cancelled',
       'a2 has a lying disk now: a crash erases data that the disk reported as saved',
-      'a2 has an honest disk again: saved data survives a crash',
+      'a2 has an honest disk again: it no longer just pretends to save data',
     ]);
   });
 });

@@ -170,7 +170,7 @@ describe('late messages', () => {
       fold(script.records).messages.find(({ to, message }) => to === p0 && message.type === 'promise'),
     ).toMatchObject({
       state: 'late',
-      stateDetail: 'ballot 1.p0 was given up',
+      stateDetail: 'reply to old ballot 1.p0',
     });
   });
 
@@ -257,7 +257,7 @@ describe('messages of a log', () => {
     script.hears(r0, late);
     expect(seen(script, 'slot-accepted')).toEqual([
       ['delivered', ''],
-      ['late', 'ballot 1.r0 was given up'],
+      ['late', 'reply to old ballot 1.r0'],
     ]);
   });
 

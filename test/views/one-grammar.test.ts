@@ -41,7 +41,8 @@ function inHunt(line: string): string {
 }
 
 const notAtPrompt = (line: string): string =>
-  `"${line}" does not work here: only scenarios understand the word "written". Leave that word out.`;
+  `"${line}" does not work here: the option "written" (finish all disk writes first) ` +
+  'is only for scenarios and the playground. Leave it out.';
 const notInHunt = (line: string): string =>
   `"${line}" does not work here: "paxos-tui hunt" can only kill and restart nodes`;
 const invalidStep = expect.stringContaining('is not a valid step; the steps are');

@@ -40,13 +40,14 @@ test('the number of a refused read is named as a request', () => {
 });
 
 test.each([
-  ['a saved state has no field at character 3 of 9', 'a part of it is damaged (at character 3 of 9)'],
-  ['a saved bank holds 9 where 10 was expected', 'its bank accounts add up to 9, but must add up to 10'],
-  ['a saved register has 2 fields where one was expected', 'it has 2 values, but the register app stores only one'],
+  ['a saved state has no field at character 3 of 9', 'is damaged at character 3 of 9'],
+  ['a saved bank holds 9 where 10 was expected', 'of the bank app is damaged. The accounts add up to 9 instead of 10'],
+  [
+    'a saved register has 2 fields where one was expected',
+    'holds 2 values, but the app of this cluster (register) stores only one value',
+  ],
 ])('an unreadable snapshot is explained: %s', (recorded, shown) => {
-  expect(plainIgnoredReason(`a snapshot that cannot be read: ${recorded}`)).toBe(
-    `the received snapshot cannot be read: ${shown}`,
-  );
+  expect(plainIgnoredReason(`a snapshot that cannot be read: ${recorded}`)).toBe(`the received snapshot ${shown}`);
 });
 
 test('an invalid list of members is reported without its raw text', () => {

@@ -57,6 +57,6 @@ test('all times are rounded, and values that never spread are named', () => {
   const cost = fold.cost();
   expect(cost?.answers).toEqual({ medianMs: 6, p95Ms: 6, p99Ms: 6, maxMs: 6 });
   expect(cost && runCostLines(cost, fold.spreadingCount)).toContain(
-    '  not yet seen on all nodes when the run ended: 1 write',
+    '  1 write had not been seen on all nodes when the run ended',
   );
 });

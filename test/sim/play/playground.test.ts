@@ -46,8 +46,9 @@ const clusters = fc.constantFrom(
 /** Matches the explanations of steps that no correct node takes. */
 const blames = new RegExp(
   [
-    'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks the promise|as if it|believes',
-    '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|fails to write|has forgotten the',
+    'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks that promise',
+    'wrongly promises|as if it|believes|has forgotten (?:it|both)',
+    '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|fails to write',
   ].join('|'),
 );
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;
@@ -216,7 +217,7 @@ describe('an injected message', () => {
     const votes = ['inject a2->l5 accepted 1.0 = x', 'inject a3->l5 accepted 1.0 = x', 'deliver all accepted'];
     expect(verdictOf(...votes)).toMatchObject({
       state: 'unknown',
-      text: expect.stringMatching(/your forged message may be the cause/),
+      text: expect.stringMatching(/Your forged message may be the cause/),
     });
   });
 

@@ -64,7 +64,7 @@ test('a timer is described by what the node does when it fires', () => {
   expect(sentences).toEqual([
     'r0 sends its next heartbeat.',
     'r1 has received nothing from a leader for a while.',
-    'c3 has nothing to do when its timer goes off.',
+    'c3 checks for overdue requests, and resends nothing this time.',
     'c3 got no answer and sends its request again.',
   ]);
 });

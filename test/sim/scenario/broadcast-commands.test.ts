@@ -73,7 +73,7 @@ describe('lead', () => {
     );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe(
-      'a3 sees no need for a new leader: it believes that the current leader is alive',
+      'cannot start an election, because a3 still believes that the leader is alive',
     );
   });
 });
@@ -125,10 +125,11 @@ describe('a proposer that is started twice', () => {
   });
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
-    const noSecondProcess =
-      /cannot run two copies of \w+; "start NODE again" works only for a proposer in "cluster broadcast"$/;
-    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(noSecondProcess);
-    expect(failure(cluster, 'start a1 again')).toMatch(noSecondProcess);
+    const noSecondProcess = (node: string): string =>
+      `"again" would start a second process with the same id as ${node}. ` +
+      'That works only for proposers, in a scenario that begins with "cluster broadcast"';
+    expect(failure('cluster replicas=3', 'start r0 again')).toBe(noSecondProcess('r0'));
+    expect(failure(cluster, 'start a1 again')).toBe(noSecondProcess('a1'));
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 is already running');
   });
@@ -183,7 +184,11 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
 test.each([
   ['replicas=3', 'replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N,'],
   ['window=0', 'window=0', 'expected a positive whole number of at most 5 digits, as in "window=3"'],
-  ['acceptors=3 acceptors-max=2', 'broadcast acceptors=3 acceptors-max=2', 'acceptors-max must be at least 3,'],
+  [
+    'acceptors=3 acceptors-max=2',
+    'broadcast acceptors=3 acceptors-max=2',
+    'acceptors-max limits the number of acceptors, so it must be at least 3',
+  ],
   ['proposers=20', 'broadcast proposers=20', 'each role can have at most 19 nodes'],
 ])('cluster broadcast %s is refused', (settings, quoted, reason) => {
   const start = `"${quoted}" is not valid; ${reason}`;
@@ -212,7 +217,7 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 could not set up the cluster: too few acceptors confirmed the list of members',
+    'p1 could not set up the cluster, because too few acceptors agreed to be its members',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
     'this command works only in a scenario that begins with "cluster broadcast"',

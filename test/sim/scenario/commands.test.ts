@@ -54,7 +54,7 @@ describe('fault commands accept the syntax of the dashboard and that of version 
   });
 
   test('an error message has no final full stop, since it becomes part of a sentence', () => {
-    expect(failure('cut p0 -> a9').reason).toMatch(/^There is no node a9\. Choose from .*[^.]$/);
+    expect(failure('cut p0 -> a9').reason).toMatch(/^There is no node a9\. Valid names: .*[^.]$/);
   });
 });
 
@@ -208,7 +208,7 @@ describe('commands for processes and disks', () => {
       '  a2 -> p0 promise 1.p0',
     ]);
     expect(failure(...held, 'crash a2', 'sync a2').reason).toBe(
-      'a2 has no disk write to finish. Use "hold-disk a2" first, to pause its next write',
+      'a2 has no paused disk write to finish. To pause its next write, use "hold-disk a2"',
     );
   });
 
@@ -283,7 +283,7 @@ describe('an invalid command fails with its line number', () => {
     ['destroy a2', 'unknown command "destroy", expected one of cluster, '],
     ['deliver p0->a2 prepare', 'no message matches "p0->a2 prepare"; in flight: nothing'],
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
-    ['deliver all from=a9', 'no node is called "a9"'],
+    ['deliver all from=a9', 'no message matches, because no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
     ['timer p0 back-off', 'p0 has no timer running'],
     ['crash a9', 'no node is called "a9", expected one of p0, p1, '],
@@ -303,21 +303,21 @@ describe('an invalid command fails with its line number', () => {
       '"observers=5" is not valid; expected proposers=N, ' +
         'acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
         'For an atomic broadcast, write "cluster broadcast". ' +
-        'The other options (friends, quorum, storage, late, quirk, crash) are explained in docs/scenarios.md',
+        'See docs/scenarios.md for more options',
     ],
     [
       'cluster friends=5',
-      '"5" in "friends=" is not valid; expected a letter, then up to 11 letters, digits, "-" or "_"',
+      'the name "5" in "friends=" is not valid. Use up to 12 letters, digits, "-" or "_", and start with a letter',
     ],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in "friends="'],
-    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3 needs 3 nodes, but "friends=" names only 2'],
+    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3 needs 3 names, but "friends=" lists only 2'],
     [
       'cluster friends=Amy crash=Ben:before-send:promise:1',
-      '"crash=Ben:before-send:promise:1" is not valid; expected crash=NODE:POINT:MESSAGE-TYPE:COUNT.',
+      '"crash=Ben:before-send:promise:1" is not valid; expected crash=NODE:WHEN:MESSAGE-TYPE:COUNT.',
     ],
     [
       'cluster crash=a2:now:promise:1',
-      '"crash=a2:now:promise:1" is not valid; expected crash=NODE:POINT:MESSAGE-TYPE:COUNT.',
+      '"crash=a2:now:promise:1" is not valid; expected crash=NODE:WHEN:MESSAGE-TYPE:COUNT.',
     ],
   ])('%s', (command, reason) => {
     const { line, reason: told } = failure(command);

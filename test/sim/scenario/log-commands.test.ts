@@ -45,13 +45,14 @@ describe('lead', () => {
 
   test('fails if the replica cannot be elected, or the command is malformed', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe(
-      'r2 sees no need for a new leader: it believes that the current leader is alive',
+      'cannot start an election, because r2 still believes that the leader is alive',
     );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 could not start phase 1. Too few replicas agreed that the leader is gone (pre-vote)',
+      'r0 could not start phase 1. ' +
+        'It first asked the other replicas whether a new leader is needed (a pre-vote), and too few said yes',
     );
     expect(failure('lead r3 with r1,r2')).toBe(
-      'r3 did not start an election; choose a running member that is not already a leader or candidate',
+      'r3 did not start an election. Choose a replica that is running, is a member of the cluster, and is a follower',
     );
     expect(failure('lead r7')).toMatch(/^no node is called "r7", expected one of r0, r1, r2, r3, c4$/);
     expect(failure('lead r0 by r1')).toBe('expected "r0 with NODE,NODE"');
@@ -61,7 +62,7 @@ describe('lead', () => {
     const replay = replayScenario('cluster proposers=1 acceptors=3\n\nlead p0', createMachine);
     expect(replay).toMatchObject({
       ok: false,
-      reason: 'this command works only in a replicated log or an atomic broadcast',
+      reason: 'this command needs a scenario that begins with "cluster replicas=N" or "cluster broadcast"',
     });
   });
 });
@@ -102,7 +103,7 @@ test('filled= pads an operation to the given length', () => {
 
 test('inject accepts a no-op as the value of a slot, but no operation', () => {
   expect(lastSaid('inject r0->r1 p2a 1.r0 slot 3: no-op')).toEqual(['r0 -> r1 accept 1.r0 slot 3: no-op']);
-  expect(failure('inject r0->r1 p2a 1.r0 slot 3: put a 1')).toContain('accept BALLOT slot N: no-op');
+  expect(failure('inject r0->r1 p2a 1.r0 slot 3: put a 1')).toContain('accept <ballot> slot <number>: no-op');
 });
 
 test.each(['below', 'to'])('inject reads a heartbeat with "decided %s"', (word) => {

@@ -68,7 +68,7 @@ test('an output that contains a blank line fails with its line number', () => {
   expect(replayScenario(parted, createMachine)).toMatchObject({
     ok: false,
     line: 4,
-    reason: expect.stringContaining('no blank line in between'),
+    reason: expect.stringContaining('no blank lines in between'),
   });
 });
 

@@ -75,7 +75,7 @@ test('a duel is logged in the terms of the Paxos paper', () => {
     'c6 submits y to p1',
     'p1 prepares ballot 2.p1: it asks a2, a3 and a4 for promises',
     'a3 promises ballot 2.p1, and reports its vote for x in ballot 1.p0',
-    'a3 rejects the prepare message for ballot 1.p0, having promised the higher ballot 2.p1',
+    'a3 rejects the prepare message for ballot 1.p0, because it has promised the higher ballot 2.p1',
     'p0 sees that its ballot 1.p0 is pre-empted by the higher ballot 2.p1. It will wait, and then try a new ballot',
     'a4 promises ballot 2.p1, and reports no earlier vote',
     'p1 has a quorum of promises for ballot 2.p1 (from a3 and a4). ' +
@@ -100,18 +100,20 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 enters the startup election, and sends its election token to p0',
+      'l5 sends its id (an "election token") to p0. The election only picks the node that hands out the roles',
       'p0 sends token-ack 5 of election 1 to l5',
       "p0 forwards l5's election token to p1",
-      'p0 enters the startup election, and sends its election token to p1',
-      "p1 does not forward p0's election token, because p1 has a higher id, and the highest id wins",
+      'p0 sends its id (an "election token") to p1. The election only picks the node that hands out the roles',
+      "p1 does not forward p0's election token: the highest id wins the election, and p1 has a higher id than p0",
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins startup election 1, because it has the highest id of all reachable nodes',
+      'p1 has the highest id of all reachable nodes, so it wins startup election number 1. ' +
+        'The election only picks the node that hands out the roles',
       'p1 assigns roles to p0',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
       "p0 forwards l5's election token to p1",
-      'p1 wins startup election 1, because it has the highest id of all reachable nodes',
+      'p1 has the highest id of all reachable nodes, so it wins startup election number 1. ' +
+        'The election only picks the node that hands out the roles',
       'p1 assigns roles to p0',
     ]);
   });
@@ -123,7 +125,10 @@ describe('the election', () => {
     script.hears(c6, said, { type: 'started', election: 1, leader: l5 });
     script.acts(l5, send([p0], start));
     const sentence = 'knows the role of each node: proposers p0 and p1; acceptors a2, a3 and a4; learner l5';
-    expect(logOf(script.records).slice(1)).toEqual([`l5 ${sentence}`, 'l5 tells p0 and c6 to start Paxos']);
+    expect(logOf(script.records).slice(1)).toEqual([
+      `l5 ${sentence}`,
+      'l5 has assigned the roles, and tells p0 and c6 to start Paxos',
+    ]);
     expect(logOf(script.records, 'debug')).toContain(`c6 ${sentence}`);
   });
 
@@ -145,7 +150,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 that x is decided', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['has not received the result of the startup election, so it asks a2 for the result', { type: 'start-query' }],
+    ['is still waiting for the signal to start Paxos, and asks a2 for it', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -180,11 +185,11 @@ describe('restarts and exits', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts, and finds its last round number (3), ' +
-        'its promise for ballot 1.p0 and its vote for x in ballot 1.p0 on its disk',
+      'a2 restarts. Its disk holds its last round number (3), ' +
+        'its promise for ballot 1.p0 and its vote for x in ballot 1.p0',
     );
     script.restarts(a3, []);
-    expect(lastOf(script)).toBe('a3 restarts, and finds nothing on its disk');
+    expect(lastOf(script)).toBe('a3 restarts. Its disk holds nothing');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
       'a4 restarts without its disk. It has forgotten its promises and ballots, ' + 'so it no longer votes or proposes',
@@ -249,7 +254,8 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order. It also loses accept messages in bursts. ' +
-        'Each message has a 5 % chance to start a burst, and a burst drops about 4 messages in a row. ' +
+        'Each message has a 5 % chance of starting a burst. A burst lasts for about 4 messages. During a burst, ' +
+        'all of the messages are lost. ' +
         'It also holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },

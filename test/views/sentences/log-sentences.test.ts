@@ -85,8 +85,8 @@ describe('a read', () => {
       script.acts(r0, { type: 'read-served', session: 77, sequence: 10, index: slotOf(3) });
     });
     expect(lines).toEqual([
-      `r0 delays c4's read "get x" until a quorum confirms that r0 still leads`,
-      'r0 answers a read from its data as of slot 2. The answer is up to date, ' +
+      'r0 delays the read "get x" from c4 until a quorum confirms that r0 still leads',
+      'r0 answers a read after executing the log up to slot 2. The answer is up to date, ' +
         'because a quorum has confirmed that r0 still leads',
     ]);
   });
@@ -98,7 +98,8 @@ describe('a read', () => {
       'preset' in record ? { ...record, preset: { ...record.preset, quirks: ['reads-unconfirmed'] } } : record,
     );
     expect(linesOf(records as TraceRecord[]).at(-1)).toBe(
-      `r0 handles c4's read "get x" without waiting for a quorum to confirm that r0 still leads`,
+      'r0 wrongly handles the read "get x" from c4 without waiting for a quorum to confirm that r0 still leads. ' +
+        'The answer may be out of date',
     );
   });
 
@@ -128,8 +129,8 @@ describe('a replica that restarts', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts, and finds its promise for ballot 1.r0, ' +
-        'its votes up to slot 5 and decisions up to slot 4 on its disk',
+      'r1 restarts. Its disk holds its promise for ballot 1.r0, ' +
+        'its votes up to slot 5 and the decided values up to slot 4',
     ]);
   });
 
@@ -150,7 +151,7 @@ test('a join reply is worded differently for a joining node and for initial memb
   });
   expect(lines).toEqual([
     'r0 tells r1 and r2 which replicas are members of the cluster',
-    'r0 lets r3 copy the log, but r3 cannot vote until you add it with "members add"',
+    'r0 lets r3 copy the log. To let r3 vote too, use "members add"',
   ]);
 });
 
@@ -179,7 +180,7 @@ test('an operation of a user is logged at level info, and one of a load is not',
     script.acts(c4, { type: 'invoke', session: 77, sequence: 2, operation: 'get x' });
     script.acts(c4, { type: 'respond', session: 77, sequence: 2, result: '1' });
   });
-  expect(lines).toEqual(['c4 submits "put x 1"', 'c4 gets an answer to "put x 1" after 1.0 ms: ok']);
+  expect(lines).toEqual(['c4 submits "put x 1"', 'c4 gets an answer to "put x 1" after 1.0 ms: "ok"']);
 });
 
 test('a promise that is persisted without a message is not logged', () => {
