@@ -50,7 +50,7 @@ test('the client prints each answer, completes a known key on tab, and exits on 
   const terminal = openClient('--app', 'kv');
   await terminal.until(/^kv>/m);
   terminal.press('put apple 5\r');
-  await terminal.until(/^ok {3}\(answer to "put apple 5"; replica \d, \d+ ms\)$/m);
+  await terminal.until(/^ok {3}\(replica \d answered "put apple 5" in \d+ ms\)$/m);
   terminal.press('g');
   await terminal.until(/^kv> g$/m);
   terminal.press('\t');
@@ -60,7 +60,7 @@ test('the client prints each answer, completes a known key on tab, and exits on 
   terminal.press('\t');
   await terminal.until(/^kv> get apple ?$/m);
   terminal.press('\r');
-  await terminal.until(/^5 {3}\(answer to "get apple"; replica \d, \d+ ms\)$/m);
+  await terminal.until(/^5 {3}\(replica \d answered "get apple" in \d+ ms\)$/m);
   terminal.press('\u0004');
   expect(await terminal.exited).toBe(0);
 });
@@ -73,7 +73,7 @@ test('a chat message appears at other clients without disturbing what they are t
   bob.press('half a sen');
   await bob.until(/^Bob> half a sen$/m);
   ann.press('hello\r');
-  await ann.until(/^message 1 {3}\(answer to "Ann: hello"; replica \d/m);
+  await ann.until(/^message 1 {3}\(replica \d answered "Ann: hello"/m);
   await bob.until(/^Ann: hello\nBob> half a sen$/m);
   bob.press('tence\r');
   await ann.until(/^Bob: half a sentence$/m);
@@ -90,6 +90,6 @@ test('without replicas the client reports its retries, and exits on ctrl-c', asy
   await terminal.until(/^replica 0 does not answer; trying replica 1 instead$/m);
   await terminal.until(/^1 request still unanswered after \d s; is a majority of the replicas running\?$/m);
   terminal.press('\u0003');
-  await terminal.until(/^exited with 1 request unanswered; the cluster may still execute it$/m);
+  await terminal.until(/^exited without an answer to 1 request; the cluster may still execute it$/m);
   expect(await terminal.exited).toBe(130);
 });

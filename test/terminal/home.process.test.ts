@@ -67,7 +67,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     terminal.press('P');
     await isHome();
     open('a-new-leader-fills-holes-with-no-ops');
-    await terminal.until(/a-new-leader-fills-holes-with-no-ops · recording/);
+    await terminal.until(/a-new-leader-fills-holes-with-no-ops · replay/);
     terminal.press('P');
     await isHome();
   });
@@ -76,7 +76,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     terminal.press('/kept.ndjson');
     await terminal.until(/Recordings +› run3, today/);
     terminal.press('\r');
-    await terminal.until(/kept\.ndjson · recording/);
+    await terminal.until(/kept\.ndjson · replay/);
     terminal.press('P');
     await isHome();
   });

@@ -65,7 +65,9 @@ describe('run2 --sim --seed 6', () => {
 
   test('y shows the certificate of the selected node', async () => {
     terminal.press('y');
-    await terminal.until(/Why \d+ was chosen in decree 0, as of event \d+[\s\S]*was chosen in decree 0 at \d/);
+    await terminal.until(
+      /Why \d+ was chosen in decree 0, as of event \d+[\s\S]*was chosen in decree 0 \(one instance of Paxos\) at \d/,
+    );
     terminal.press('\u001b');
     await terminal.untilNot(/Why \d+ was chosen/);
   });

@@ -82,7 +82,7 @@ describe('a recording of run in a terminal', () => {
     const file = join(folder, 'run.ndjson');
     execFileSync(process.execPath, [mainPath, 'run', '--headless', '--record', file], { stdio: 'ignore' });
     terminal = openProgram(['replay', file], { columns: 80, rows: 24 });
-    await terminal.until(/recording · 0\/4 up[\s\S]*decided 210/);
+    await terminal.until(/replay · 0\/4 up[\s\S]*decided 210/);
   });
   afterAll(async () => {
     await terminal?.close();

@@ -127,21 +127,21 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
 
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
-    expect(textOf(stateAt(80, 24), two)).toContain("don't erase acceptor disks");
-    expect(pageText(a1, two)).toMatch(/warning +if you wipe one more disk/);
+    expect(textOf(stateAt(80, 24), two)).toContain('unsafe to wipe an acceptor');
+    expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
     expect(asked('R', now)).toMatch(
-      /^Restart a2 with its disk wiped\? .* a whole quorum .* could overwrite a decision/,
+      /^Restart a2 with its disk wiped\? This is unsafe\. .* could form a quorum and overwrite a decision/,
     );
     expect(asked('r', inMemory(now))).toMatch(
-      /^Restart a2 without its memory\? .* a whole quorum .* could overwrite a decision/,
+      /^Restart a2 without its memory\? This is unsafe\. .* could form a quorum and overwrite a decision/,
     );
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
-    expect(textOf(stateAt(132, 40))).not.toContain("don't erase");
-    expect(pageText(a1)).not.toContain('if you wipe one more disk');
+    expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
+    expect(pageText(a1)).not.toContain('if one more acceptor loses its data');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe(
       'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it will ' +
@@ -150,7 +150,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
     const wipe = { atMs: 59_500, request: { type: 'restart', node: a2, wipe: true } } as const;
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(
-      "don't erase acceptor disks",
+      'unsafe to wipe an acceptor',
     );
   });
 });
@@ -185,9 +185,9 @@ describe('p', () => {
 
   test('is suggested when the user presses the key for load or for the next decree', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
-    expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
+    expect(said('b')).toBe('The load generator is not available for an atomic broadcast. Press p to submit one value.');
     expect(said('d')).toBe(
-      'There is no next decree to start: the leader fills new slots automatically. Press p to submit a value.',
+      'You need not start the next slot: each new value gets one automatically. Press p to submit a value.',
     );
   });
 });

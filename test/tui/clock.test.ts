@@ -237,7 +237,7 @@ describe('the page that explains a decision (y)', () => {
     const { title, lines } = page(open(run)) ?? expect.fail('no page');
     expect(title).toMatch(/^Why \d+ was chosen in decree 0$/);
     expect(lines?.join('\n')).toMatch(
-      /was chosen in decree 0 at [\s\S]*in\s+ballot\s[\s\S]*Where the value comes from/,
+      /was chosen in decree 0 \(one instance of Paxos\) at [\s\S]*in\s+ballot\s[\s\S]*Where the value comes from/,
     );
   });
 

@@ -46,7 +46,7 @@ describe('the panel', () => {
     expect(pointedAt(run)).toBe('delay of 80 ms on all links');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
-    expect(run.press('x').notice).toBe('You can remove only a fault that is in force. Select one in the upper list.');
+    expect(run.press('x').notice).toBe('To remove a fault, first select it in the upper list, "In force".');
   });
 
   test('the selection stays on its entry when another entry is inserted above it', () => {

@@ -111,13 +111,13 @@ describe('an invalid fault command has an error message', () => {
     ['loss 20', 'A loss must be from 0 to 100%, such as 20% or 0.2.'],
     [
       'loss a9 20%',
-      'There is no node a9. Choose from p0 to p1, a2 to a4, l5, c6, proposers, acceptors, learners, clients.',
+      'There is no node a9. Valid names: p0 to p1, a2 to a4, l5, c6, proposers, acceptors, learners, clients.',
     ],
     ['loss 20% acceptor -> p0', 'There is no node acceptor; did you mean acceptors?'],
     ['loss 20% -> a3', 'Name a sender before "->", or write "all" for every node.'],
     ['loss 20% p0 ->', 'Name a receiver after "->", or write "all" for every node.'],
     ['loss 20% p0 -> a3 -> a4', 'Expected a node, found "->".'],
-    ['loss 20% of promis', 'There is no message type promis; did you mean promise?'],
+    ['loss 20% of promis', 'There is no message type "promis"; did you mean promise?'],
     ['loss 20% of', 'Expected a message type after "of", such as promise.'],
     ['burst 5% leave', 'The number after "leave" must be from 0 to 100%, such as 20% or 0.2.'],
     ['delay 120-80ms', 'Write a delay as 100ms or 80-120ms; the longest allowed is 60000ms.'],
@@ -127,7 +127,7 @@ describe('an invalid fault command has an error message', () => {
       'cut p0 -> a3 of promise',
       '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
     ],
-    ['hold promis a3 -> p0', 'There is no message type promis; did you mean promise?'],
+    ['hold promis a3 -> p0', 'There is no message type "promis"; did you mean promise?'],
     ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".'],
     ['partition p0 a3 | a3 p1', 'a3 is in two groups, but a node can be in only one.'],
     [
@@ -137,10 +137,14 @@ describe('an invalid fault command has an error message', () => {
         'before-send (before sending a message).',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
-    ['crash a3 torn', 'Which type of message should trigger the crash? Example: "crash a3 before-persist accept".'],
+    [
+      'crash a3 torn',
+      'At which message should the node crash? Add its type at the end, as in "crash a3 before-persist accept".',
+    ],
     [
       'crash a3 torn accept 0',
-      'Expected a positive number, found "0". For example, "accept 2" means the 2nd accept message from now.',
+      'Expected one positive number after the message type, found "0". ' +
+        'For example, "accept 2" crashes the node at the 2nd accept message from now.',
     ],
     ['lie', 'Which node? Write "lie p0".'],
     ['lie a3 a4', '"a4" is not understood.'],

@@ -38,7 +38,7 @@ describe('why a slot was decided', () => {
   });
 
   test.each([
-    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'There is nothing to explain for c4. Press 4'],
+    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'press 4 to list the slots, pick one, and press y again'],
     ['nobody', stateAt(100, 30), ['y'], 'Select a slot first: press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);
@@ -77,7 +77,7 @@ test('a slot that exists only in a snapshot is shown as decided, not as a hole',
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
   expect(page === null ? '' : plainPageText(page)).toMatch(
-    /decided before this dashboard connected\. The slot is now part of a snapshot, so its\s+details are unknown/,
+    /decided before this dashboard connected\. A snapshot has replaced the slot, so its\s+details are unknown/,
   );
 });
 
@@ -115,6 +115,6 @@ test('properties that the trace level cannot show are listed as not checked', ()
     /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a record of every step/,
   );
   expect(pageAt('counters')).toMatch(
-    /^ +safety not checked [\s\S]*checked +nothing\. This run records too few details \(trace=counters\)/,
+    /^ +safety not checked [\s\S]*checked +no properties: the setting "trace=counters" records too few details/,
   );
 });

@@ -52,7 +52,7 @@ describe('a screen of a log', () => {
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5 +5$/m);
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +1 +1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
-    expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer "ok"/);
+    expect(text).toMatch(/c4 +client +up +1 request done; last answer "ok"/);
     expect(textOf(stateAt(190, 48))).toMatch(
       /r1 leads with ballot 2\.r1 · 6 slots decided .*membership changes at slot 13/,
     );
@@ -256,7 +256,8 @@ describe('a fault', () => {
   test('without a message type shows an example that fits a log', () => {
     const { state } = press(typed(press(stateAt(100, 30), facts, ':').state, 'crash r2 torn'), facts, 'enter');
     expect(state.overlay).toMatchObject({
-      problem: 'Which type of message should trigger the crash? Example: "crash r2 before-persist accept".',
+      problem:
+        'At which message should the node crash? Add its type at the end, as in "crash r2 before-persist accept".',
     });
   });
 });
@@ -311,8 +312,8 @@ describe('a load', () => {
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. Try "load 100" to keep 100 operations pending. You can add a size ("64b"), a share ' +
-        'of reads ("20%") or a client ("c3"). "load off" stops the load.',
+      '"much" is not a load option. Options look like "100" (pending operations), "64b" (bytes per operation), ' +
+        '"20%" (share of reads) or "c3" (a client). "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);
@@ -328,7 +329,7 @@ test(':slot goes to a slot, and d is refused', () => {
   ]);
   expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
   expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain(
-    'each command gets its own slot automatically',
+    'next slot: each command gets one automatically',
   );
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });

@@ -45,9 +45,9 @@ test('the reason why nothing is decided is not truncated at 80x24 or on the page
 test('the header shows the first election as progress, unless it takes too long', async () => {
   const facts = factsOf(await feedAt('run2', 1_000));
   expect(facts.verdict.stuck).toContain('Paxos cannot start until a node wins the election');
-  expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Electing the node that assigns the roles ...');
+  expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Starting up: assigning the Paxos roles ...');
   const justElected = { ...facts, cluster: { ...facts.cluster, leader: nodeId(10) } };
-  expect(headerRows(stateAt(80, 24), justElected, 3)[2]).toContain('Electing the node that assigns the roles ...');
+  expect(headerRows(stateAt(80, 24), justElected, 3)[2]).toContain('Starting up: assigning the Paxos roles ...');
   expect(headerRows(stateAt(80, 24), { ...facts, elapsedMs: 300_000 }, 3)[2]).toContain(
     'Not decided: Paxos cannot start until a node wins the election',
   );
@@ -157,7 +157,7 @@ test.each([
 test('the header and the titles of panes end with whole words at 80x24', async () => {
   const feed = await feedAt('multicast', 12_000);
   expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ with two clients$/);
-  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers…$/);
+  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers, three acceptors…$/);
   const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
   for (let columns = 60; columns <= 80; columns++) {
     const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[Messages]'));

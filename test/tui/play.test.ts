@@ -162,7 +162,7 @@ describe('keys', () => {
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
     expect(hand.notice).toBe(
-      'You have left the scenario by making your own moves. Press u to undo them, or Enter to keep playing.',
+      'You left the scenario and made your own moves. Press u to undo them, or Enter to keep playing.',
     );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });

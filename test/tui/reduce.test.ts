@@ -167,7 +167,7 @@ describe('the input line', () => {
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
-      problem: 'The value is missing. To make p0 propose the value 99, type "99 p0".',
+      problem: 'The value is missing. Type the value first, then the proposer, as in "99 p0".',
     });
   });
 
@@ -176,11 +176,11 @@ describe('the input line', () => {
     const winner = facts.cluster.chosenProposal?.value;
     expect(noticeIn(facts)).toMatchObject({
       doneText:
-        `Proposed 99, but the value ${winner} is already chosen. ` +
+        `Proposed "99", but "${winner}" is already chosen. ` +
         'Press d to start a new instance of Paxos, then propose again.',
     });
     const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
-    expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed 99.' });
+    expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed "99".' });
   });
 
   test('keys that are typed there do nothing else', () => {
@@ -377,7 +377,9 @@ describe('a run that cannot be controlled', () => {
 test('p asks the user to start a client if the nodes are started manually', () => {
   const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
   const said = press(run, { ...facts, cluster }, 'p').state.notice?.text;
-  expect(said).toBe('Only a client can submit a value, and there is none yet. Start a client in another terminal.');
+  expect(said).toBe(
+    'Only a client can submit a value, and no client has started yet. Start a client in another terminal.',
+  );
 });
 
 describe('the home screen', () => {

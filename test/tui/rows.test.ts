@@ -206,7 +206,7 @@ test('a ballot that lost is not called chosen, and the page of a node has only t
 test('the diagram describes the first messages of a replicated log in sentences', async () => {
   const feed = await feedAt('replicas', 3_000);
   const text = screenOf(press(stateAt(160, 60), factsOf(feed), '5').state, feed).join('\n');
-  expect(text).toContain('r0 asks if a cluster was formed before');
+  expect(text).toContain('r0 asks if a cluster already exists');
   expect(text).toContain('r1 replies that its disk is empty');
   expect(text).toContain('r1 replies that it has no leader');
 });

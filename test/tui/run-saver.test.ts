@@ -71,7 +71,7 @@ describe('the run saver saves', () => {
   test("the user's faults as a preset that loads, and counts the actions that it omits", async () => {
     expect(await keep('preset', 'p.yaml')).toMatchObject({
       isSaved: true,
-      text: expect.stringMatching(/1 fault \(omitting 1 action/),
+      text: expect.stringMatching(/Saved 1 of your 2 actions \(a preset cannot store the rest\)/),
     });
     const loaded = await loadPreset(join(folder, 'p.yaml'), { presetsFolder: 'presets', overrides: [] });
     expect(loaded.ok && loaded.preset.events).toMatchObject([{ atMs: 750, action: kill }]);
@@ -112,7 +112,7 @@ describe('the run saver saves', () => {
 
 describe('the run saver refuses', () => {
   test.each([
-    ['preset', { userRequests: [] }, /No faults to save in a preset yet\. Kill a node or cut a link/],
+    ['preset', { userRequests: [] }, /There are no faults to save yet\. Kill a node or cut a link/],
     ['recording', { records: [] }, /nothing to save yet/],
   ] as const)('a %s that would be empty', async (what, changed, reason) => {
     const { isSaved, text } = await keep(what, 'nothing', changed as Partial<typeof run>);

@@ -59,7 +59,7 @@ test('undoing any sequence of fault changes restores the initial faults', () => 
 test('U restarts a killed node, unless another user has already restarted it', () => {
   const run = new FaultyRun();
   run.command('kill a2');
-  expect(run.press('U').notice).toBe('Undone: the kill of a2. The node restarts with the data on its disk.');
+  expect(run.press('U').notice).toBe('The kill is undone: a2 restarts with the data on its disk.');
   expect(run.requests.at(-1)).toEqual({ type: 'restart', node: a2, wipe: false });
   run.command('kill a3');
   run.fromElsewhere({ type: 'restart', node: a3, wipe: false });
@@ -89,7 +89,7 @@ describe('a concurrent change by another user', () => {
       rules: run.rules.filter(({ reorderRatio }) => reorderRatio === 0),
       groups: [],
     });
-    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*": the faults were changed/);
+    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*"\. Something else has changed the faults/);
     expect(inForce(run)).toEqual(['cut p0 -> a3']);
     run.press('U');
     expect(inForce(run)).toEqual([]);
@@ -158,10 +158,7 @@ test('commands that are malformed or have nothing to act on are refused', () => 
     ['spare a2', 'a2 has no planned crash.'],
     ['undo', 'There is nothing to undo. You can undo only changes made in this dashboard.'],
     ['release all', 'Nothing is held.'],
-    [
-      'release a2',
-      'To release all held messages, type "release all". To pick one, close this prompt (Esc) and press h.',
-    ],
+    ['release a2', 'Type "release all" to release all held messages. To release just one, press Esc, then h.'],
     ['heal now', '"now" is not understood.'],
     ['los 20%', '"los" is not a command; did you mean loss?'],
   ]) {

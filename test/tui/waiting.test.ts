@@ -61,12 +61,13 @@ test.each([
 
 test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
-  expect(text).toMatch(/output OK so far[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
+  expect(text).toMatch(/no output yet[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
+  expect(await textAt('multicast', 8_000, [], 132)).toContain('output OK so far');
   expect(await textAt('replicas', 300, [], 40)).toMatch(/c3 .* 0\/1 done/);
 });
 
 test('a delay is shown scaled by the pace', () => {
-  expect(delayTexts(300, 300, 'normal')).toEqual(['300 ms', ' (6 s in slow motion)']);
-  expect(delayTexts(10, 20, 'fast')).toEqual(['10 to 20 ms', ' (40 to 80 ms in slow motion)']);
+  expect(delayTexts(300, 300, 'normal')).toEqual(['300 ms', ' (shown as 6 s)']);
+  expect(delayTexts(10, 20, 'fast')).toEqual(['10 to 20 ms', ' (shown as 40 to 80 ms)']);
   expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);
 });

@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /before he had heard of both films\. Press u to go back/,
+      /too early: this task needs the promises of both Amy and Ben\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /You pressed n to force a new ballot, which this challenge does not allow/,
+      /only a timer may start a new ballot, but you started one with n/,
     ],
   },
 };
