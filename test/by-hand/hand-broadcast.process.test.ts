@@ -112,7 +112,7 @@ test('the session finds all roles, even an unlisted learner, and learners learn 
   expect([count > 3, early]).toEqual([true, []]);
   expect(await session.request({ type: 'load', client: null, workload: null })).toEqual({
     ok: false,
-    reason: 'clients of an atomic broadcast cannot send a stream of requests; press p to submit a value',
+    reason: 'the load generator is available only for a replicated log; press p to submit one value',
   });
   expect(await session.request({ type: 'kill', node: nodeInGroup('acceptors', 1) })).toEqual({
     ok: false,

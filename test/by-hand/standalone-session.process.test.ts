@@ -159,7 +159,7 @@ test.each<[SessionRequest, string]>([
   ],
   [{ type: 'kill', node: nodeId(7) }, 'there is no node 7 in this cluster'],
   [{ type: 'loss', node: nodeId(7), lossRatio: 1 }, 'there is no node 7 in this cluster'],
-  [{ type: 'next-decree' }, 'to make this cluster decide another value, send a request from a client'],
+  [{ type: 'next-decree' }, 'cannot start a new slot by hand; send a request from a client instead'],
 ])('%j is refused', async (request, reason) => {
   const session = await sessionOn(await createPlace());
   expect(await session.request(request)).toEqual({ ok: false, reason });

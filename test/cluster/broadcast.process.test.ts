@@ -93,6 +93,8 @@ test('only loss on all links is moved to the kernel; other faults stay in the no
   expect(planPacketLoss(await presetNamed('multicast'))).toMatchObject({ ok: true, dropRules: [] });
   expect(planPacketLoss(await presetNamed('run'))).toEqual({
     ok: false,
-    reason: '--netem works only with multicast, but the preset "run" does not use multicast',
+    reason:
+      'the option --netem works only with multicast, which the preset "run" does not use. ' +
+      'Leave out --netem to simulate the message loss instead',
   });
 });

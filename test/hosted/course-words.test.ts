@@ -100,7 +100,7 @@ describe('a folder is read before anything in it is started', () => {
 
 test('an EOFError gets the hint that under paxos-tui, your program cannot ask for input', () => {
   expect(lastErrorText('EOFError: EOF when reading a line')).toMatch(
-    /\. Under paxos-tui, your program cannot ask a user for input$/,
+    /\. This error suggests that your program asks for keyboard input, which it cannot get under paxos-tui$/,
   );
   expect(lastErrorText('KeyError: 3')).toBe('. Its last output was "KeyError: 3"');
   expect(lastErrorText('')).toBe('');

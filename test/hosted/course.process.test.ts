@@ -81,7 +81,7 @@ describe.concurrent('correct programs pass', () => {
 
   test.runIf(isLong)('our own programs learn nothing without a quorum', async () => {
     const { code, stdout } = await host(ours, '--acceptors', '1', '--time-limit', '3');
-    expect(stdout).toContain('nothing was decided for 3 s, as expected');
+    expect(stdout).toContain('the outcome is as expected: nothing was decided for 3 s');
     expect(code).toBe(0);
   });
 });
@@ -95,7 +95,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       'right',
       ['--acceptors', '1'],
       1,
-      /needs-quorum: l\d learned "\d+" without a quorum\. A quorum needs 2 acceptors, but too few acceptors /,
+      /needs-quorum: l\d learned "\d+" without a quorum\. .* never had the 2 running acceptors that a quorum needs/,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* Its last output was "ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],

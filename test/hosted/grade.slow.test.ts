@@ -49,9 +49,7 @@ test.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a r
   expect(stdout).toMatch(/^leaves +ok +WRONG +1 of 2$/m);
   expect(stdout).toContain('which is a Python bytes object. Make your learner print value.decode() instead');
   expect(stdout).toMatch(/a\d failed to start: acceptor.sh ended with code 1 .*No module named 'paxos'/);
-  expect(stdout).toMatch(
-    /also: \w\d was stopped, but left processes running: "sleep 600.* the path of the config file/,
-  );
+  expect(stdout).toMatch(/also: \w\d was stopped, but left processes running: "sleep 600.* the config file's path/);
   expect(stdout).toContain('package.json: expected a folder with scripts such as acceptor.sh, found a file');
   expect(readFileSync(`${csv}`, 'utf8')).toMatch(/^leaves,1,2,passed,wrong,/m);
   expect(readFileSync(`${junit}`, 'utf8')).toMatch(/<testsuite name="leaves" tests="2" failures="1" errors="0">/);

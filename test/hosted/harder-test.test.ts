@@ -23,7 +23,7 @@ test('network faults do not test a single node', () => {
     '--latency and --loss had no effect: they apply only between nodes, and this run had only one node',
     'this run had no faults and no delays. For a harder test, run:',
     '  paxos-tui host --latency 9 --nemesis kill --nemesis-interval 0.5',
-    'the command above kills and restarts nodes. A restarted node has only the data that it saved on disk',
+    'that test kills and restarts nodes, so your program must save on disk any state that it needs',
   ]);
 });
 

@@ -83,9 +83,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
 
 test.concurrent('a refused topology and an ignored option are named once', async () => {
   const { stdout, stderr } = await host('misfit.mjs', 'broadcast', '--rate', '0', '--key-count', '3');
-  expect(stdout.match(/n0 answered the "topology" message .* with the error .*topology is unknown here/g)).toHaveLength(
-    1,
-  );
+  expect(stdout.match(/n0 answered the "topology" message with the error .*topology is unknown here/g)).toHaveLength(1);
   expect(stderr).toContain('--key-count is ignored: it applies only if the workload (-w) is kafka or txn-*');
 });
 
@@ -141,7 +139,9 @@ test.concurrent('a program that needs a while after a kill is waited for', async
 test.concurrent('a program that answers one request late gets a hint about the cause', async () => {
   const words = ['--bin', fixture('misfit.mjs'), '-w', 'echo', '--node-count', '1', '--', 'is-behind'];
   const program = start(['host', '--headless', ...words]);
-  await program.waitFor(/n0 answers each request only when the next one arrives\. Perhaps it reads several lines/);
+  await program.waitFor(
+    /n0 answers each request only when the next one arrives\. Perhaps your program reads several lines/,
+  );
   program.kill('SIGINT');
   await program.exit;
   await program.nothingLeft();
@@ -228,7 +228,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /--disk .+ is an absolute path, so a test may find old data from an earlier test there\. Use a relative path/,
+      /--disk .+ is an absolute path, so data from one test is still there in the next\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

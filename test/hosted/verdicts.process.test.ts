@@ -82,16 +82,20 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       '-w lin-kv -- cached',
       /linearizability: c\d read the value \d+ from key \d+\. That result is out of date: c\d had already/,
     ],
-    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two entries share position \d/],
+    [
+      'logs.mjs',
+      '-w kafka --node-count 2 -- split',
+      /unique-offsets: at [\d.]+ s, two values got the same position \(offset \d+\) in the log named "\d+"/,
+    ],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- drops',
-      /nothing-skipped: log "\d+" has lost an entry\. .* storing \d+ at position \d/,
+      /nothing-skipped: at .* read of Kafka log "\d+" and jumped over offset \d.* stored the value \d+ at the skipped/,
     ],
     [
       'transactions.mjs',
       '-w txn-list-append --node-count 2 -- split',
-      /read-uncommitted: transactions T1 and T2 read conflicting lists from key \d+\. At position \d+/,
+      /read-uncommitted: transactions T1 and T2 read conflicting versions of the list at key \d+\. At position \d+/,
     ],
     [
       'transactions.mjs',
@@ -125,16 +129,20 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
   ] as const;
   const more = [
-    ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned log "\d" in the wrong order/],
+    [
+      'logs.mjs',
+      '-w kafka --node-count 2 -- mixes',
+      /growing-offsets: at [\d.]+ s, n\d returned Kafka log "\d" in the wrong order/,
+    ],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that log "\d" is committed \(marked as read\) up to position \d+/,
+      /committed-offsets: at [\d.]+ s, n\d claimed that Kafka log "\d" is marked as read up to offset \d+/,
     ],
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read, or G1a\)/,
+      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .*\(an aborted read; .* G1a\)/,
     ],
     [
       'transactions.mjs',

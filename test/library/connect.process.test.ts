@@ -87,7 +87,7 @@ test('an error says whether the command may have been executed', async () => {
     expect(error).toMatchObject({ mayHaveHappened: false });
   const late = await errorOf(client.submit('put a 1', { timeoutMs: 20 }));
   expect(late.message).toBe(
-    'put a 1: no answer within 0.02 s; the request may have been executed, or may be executed later',
+    '"put a 1": no answer within 0.02 s. The request may have been executed, or may be executed later',
   );
   const cancelling = new AbortController();
   const cancelled = errorOf(client.submit('put a 2', { signal: cancelling.signal }));
@@ -96,7 +96,7 @@ test('an error says whether the command may have been executed', async () => {
   const unanswered = errorOf(client.submit('put a 3', { timeoutMs: Infinity }));
   expect(await errorOf(client.submit('put a 3', { timeoutMs: 20 }))).toMatchObject({ mayHaveHappened: true });
   await client.close();
-  expect((await unanswered).message).toContain('the client was closed; the request may have been executed');
+  expect((await unanswered).message).toContain('the client was closed. The request may have been executed');
   expect(await errorOf(client.submit('put a 4'))).toMatchObject({ mayHaveHappened: false });
 });
 

@@ -94,7 +94,7 @@ test('set-value.mjs', async () => {
     shell: `TMPDIR='${folder}' exec '${process.execPath}' '${mainPath}' ${words}`,
   });
   programs.push(cluster);
-  await cluster.waitFor(/l\d +tells .* to start Paxos/);
+  await cluster.waitFor(/l\d +has assigned the roles, and tells .* to start Paxos/);
   expect(runIn(folder, process.execPath, 'set-value.mjs')).toBe('210\n');
   expect(await cluster.exit).toEqual({ code: 0, signal: null });
 });

@@ -102,13 +102,16 @@ test('a node that sends to itself for ever does not stop virtual time', () => {
 });
 
 test.each([
-  [() => [{ sent: 1 }], 'message() returned an invalid effect: {"sent":1}. Use { send, to }'],
+  [
+    () => [{ sent: 1 }],
+    'your message() function returned an invalid action: {"sent":1}. An action needs one of the keys "send", ',
+  ],
   [
     () => [{ send: 1, to: 9 }],
-    'message() returned an invalid effect: the receiver ("to") must be the id of an existing node, not 9',
+    'your message() function returned an invalid action: "to" must be the id of an existing node, not 9',
   ],
-  [() => 5, 'message() must return an array of effects'],
-  [() => JSON.parse('{'), 'message() threw an error: '],
+  [() => 5, 'your message() function must return an array of actions'],
+  [() => JSON.parse('{'), 'your message() function threw an error: '],
 ])('a mistake in %s is reported', (message, sentence) => {
   const node = { start: () => [{ send: 'hello', to: 0 }], message };
   const { verdict } = simulate({ protocol: { nodes: 1, create: () => node as ProtocolNode } });
@@ -116,7 +119,7 @@ test.each([
 });
 
 test.each([
-  [{ protocol: {} }, 'protocol: expected a protocol with "nodes" and the function create(id, nodes, disk)'],
+  [{ protocol: {} }, 'protocol: a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)'],
   [{ protocol: { ...voting(2), nodes: 0 } }, 'protocol: nodes: expected a whole number from 1 to 64, found 0'],
   [{ protocol: 'none.js' }, 'none.js: there is no such file'],
   [{ protocol: voting(2), faults: [{ at: '1s', kill: 'x' }] }, 'faults[0].kill: expected a node'],

@@ -48,7 +48,10 @@ test.each([
   [{ preset: 'run22' }, 'run22: there is no such preset or file; did you mean run2?'],
   [{ preset: 'run2', seed: -1 }, 'seed: expected a whole number from 0 to 4294967295, found -1'],
   [{ preset: 'run2', faults: [{ at: 'soon', kill: 'a3' }] }, 'simulate: faults[0].at: expected a duration such as'],
-  [{ preset: { f: 1, clients: 'three' } }, 'preset: clients: expected a list of clients, found "three"'],
+  [
+    { preset: { f: 1, clients: 'three' } },
+    'preset: clients: expected a list of client settings, such as [{count: 2}], found "three"',
+  ],
 ])('%o is refused in one sentence', (options, sentence) => {
   expect(() => simulate(options)).toThrow(sentence);
 });

@@ -39,7 +39,7 @@ test('replicas run a state machine from --app, and the recording can be checked 
 });
 
 test('a state machine that reads the clock is caught, in real processes and in sim --seeds', async () => {
-  const hint = 'Your state machine is not deterministic';
+  const hint = 'The state machine that you supplied is not deterministic';
   const options = ['--app', clock];
   expect(await run('replicas', '--headless', ...options)).toMatchObject({
     code: 1,

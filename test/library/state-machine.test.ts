@@ -26,7 +26,7 @@ test('replicas run a custom state machine, and keep its state across crashes and
   }
 });
 
-const hint = 'Your state machine is not deterministic';
+const hint = 'The state machine that you supplied is not deterministic';
 
 test('a state machine that reads the clock is caught by its results or by its state', () => {
   let now = 0;

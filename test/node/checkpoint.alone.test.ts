@@ -155,7 +155,9 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
     for (let length = marked === mark ? 33 : 53; length < whole.length; length++) {
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
-      expect(open).toThrow(damagedCheckpoint(/^write #0: (?:it is a snapshot|the disk had reported)/));
+      expect(open).toThrow(
+        damagedCheckpoint(/^write #0: (?:this write is a snapshot|the disk reported this write as saved)/),
+      );
     }
   }
   writeFileSync(path, whole);
@@ -175,7 +177,7 @@ test('after a checkpoint, a torn last write is removed, but earlier damage is re
   const torn = readFileSync(path);
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
-  expect(open).toThrow(damagedCheckpoint(/^write #0: more data was written/));
+  expect(open).toThrow(damagedCheckpoint(/^write #0: more data follows/));
 });
 
 test('a lying disk also defers a checkpoint, which replaces the writes deferred before it', () => {

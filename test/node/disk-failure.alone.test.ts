@@ -112,7 +112,7 @@ test('a failed sync ends the process: nothing is reported as durable, and nothin
 
 test('a failed write ends the process before any sync', () => {
   const { failures, durable } = append('write');
-  expect(failures[0]?.message).toMatch(/disk write #0 cannot be stored: no space left on device$/);
+  expect(failures[0]?.message).toMatch(/the node could not save its data \(disk write #0\): no space left on device$/);
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(0);
 });

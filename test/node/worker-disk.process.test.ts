@@ -100,9 +100,9 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: saved data is damaged or missing (at byte 32). The node refuses to start, because it may have ` +
-        'forgotten its promises. To restart it with an empty disk, type ":wipe a1" in the dashboard. ' +
-        'A wiped acceptor or replica cannot vote\n',
+      `${file}: saved data is damaged or missing (at byte 32). The node may have forgotten its promises, ` +
+        'so it refuses to start. Type ":wipe a1" in the dashboard to restart it with an empty disk. ' +
+        'For safety, a wiped acceptor or replica no longer votes\n',
     );
   });
 

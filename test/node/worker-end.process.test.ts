@@ -123,7 +123,7 @@ describe('a worker that cannot start', () => {
   test('reports that it received no options', async () => {
     const worker = await startRawWorker('');
     const lastWords =
-      'this script is an internal part of paxos-tui, and got no options on standard input. Run paxos-tui instead\n';
+      'this internal script got no options on standard input. Do not start it yourself; run paxos-tui instead\n';
     expect(await worker.exit).toEqual({ code: 2, signal: null, lastWords });
   });
 });

@@ -64,7 +64,9 @@ test.concurrent.each(bugs)(
 test('the saved schedule breaks a log that reorders its messages, but not a correct log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
   const wrong = await hunt('../../fixtures/logs.mjs', ...words, '--', 'mixes');
-  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) log "\d" /);
+  expect(wrong.stdout).toMatch(
+    /growing-offsets is violated: at [\d.]+ s, (?:n\d returned|a client asked for) Kafka log "\d" /,
+  );
   expect(wrong.code).toBe(1);
   expect((await hunt('../../fixtures/logs.mjs', ...words)).code).toBe(0);
 });
@@ -112,15 +114,17 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
   expect(program.stderr()).toMatch(
-    /a shorter failing run might exist: paxos-tui stopped shortening this run early\n.* seed 3 /,
+    /the failing run may still contain needless steps: the search for a shorter run stopped early\n.* seed 3 /,
   );
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
 
 test('a short search suggests a longer time limit', async () => {
-  const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
-  expect(stderr).toMatch(/only after thousands of tries; .* --time-limit 2\n/);
+  const { code, stdout, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
+  // On a busy machine, no schedule finishes in that time.
+  const why = stdout.startsWith('nothing was tested') ? 'more time to finish a schedule' : 'after thousands of tries';
+  expect(stderr).toContain(`${why}; to search longer, use --time-limit 2\n`);
   expect(code).toBe(0);
 });
 
@@ -132,7 +136,9 @@ describe.runIf(isLong)('a long search', () => {
   test('a bug that needs several requests is found in a log', async () => {
     const words = ['-w', 'kafka', '--faults', 'none', '--seed', '1', '--out', path.join(folder, 'log.txt')];
     const { code, stdout } = await hunt('../../fixtures/logs.mjs', ...words, '--', 'mixes');
-    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) log "\d" /);
+    expect(stdout).toMatch(
+      /growing-offsets is violated: at [\d.]+ s, (?:n\d returned|a client asked for) Kafka log "\d" /,
+    );
     expect(code).toBe(1);
   });
 

@@ -182,7 +182,7 @@ describe('damage before the last batch', () => {
     const [, first = 0, second = 0, third = 0] = await writeThreeBatches();
     damage(second - 1);
     truncateSync(file, third - 1);
-    expect(() => open()).toThrow(damaged(first, 1, 'more data was written afterwards'));
+    expect(() => open()).toThrow(damaged(first, 1, 'more data follows, so this write was not just cut short'));
   });
 
   test('is refused where a batch is missing, or is of another disk', async () => {
@@ -216,7 +216,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = 'the disk had reported the write as saved';
+  const durable = 'the disk reported this write as saved, but it is missing or damaged';
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
