@@ -35,7 +35,7 @@ check 1  same-order     OK         the learners' files learn1 and learn2 hold th
 check 2  only-proposed  OK         every learned value was proposed (6 values checked)
 check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct proposed values
 
-extra checks, which the course does not require:
+extra checks, beyond the three rules of the university assignment:
          as-often       OK         each value was learned exactly as often as it was proposed (3 lines in all)
          whole-lines    OK         every line of learn1 and learn2 is complete (it ends with a line break)
 
@@ -57,7 +57,7 @@ test('if files differ only in their line endings, the report names that as the l
   const { code, stdout } = await check('--course', learn1, windows, '--proposed', prop1, prop2);
   expect(code).toBe(1);
   expect(stdout).toMatch(
-    /^the checks probably failed because of the format of the files:\n {11}windows has Windows line endings, /m,
+    /^the checks probably failed because the files differ in format:\n {11}windows has Windows line endings, /m,
   );
 });
 
@@ -65,7 +65,7 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   const rest = ['--proposed', prop1, prop2, '--acceptors', '1'];
   const nothing = await check('--course', ...empty, ...rest);
   expect(nothing.stdout).toMatch(
-    /^check 3 {2}all-learned +Failed +nothing was learned\. That is not a bug: with only 1 of 3 /m,
+    /^check 3 {2}all-learned +Failed +this failure is expected\. With only 1 of 3 .*, so nothing was learned$/m,
   );
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);
@@ -102,7 +102,11 @@ test('ten megabytes of binary data are checked to the end', async () => {
 
 describe('check refuses with one sentence', () => {
   test.each([
-    [[], 'nothing to check: give a recording, or use --course and --proposed'],
+    [
+      [],
+      "nothing to check: give a recording file. To check your own Paxos, give the learners' files with --course " +
+        "and the clients' files with --proposed",
+    ],
     [['--proposed', prop1], 'missing --course: give the files that the learners wrote, as in --course learn1 learn2'],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'this is a folder; expected a file with one value in each line'],
@@ -112,7 +116,7 @@ describe('check refuses with one sentence', () => {
     ],
     [
       ['--course', learn1, '--proposed', prop1, '--acceptors', '4'],
-      'expected a number such as 2 (two of three acceptors run)',
+      'expected a value such as "2" (2 of 3 acceptors run) or "4/5" (4 of 5 run)',
     ],
   ])('%j', async (words, reason) => {
     const { code, stdout, stderr } = await check(...words);

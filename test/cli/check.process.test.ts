@@ -74,7 +74,12 @@ describe('a recording', () => {
   test('without violations gets a sentence for each property, and exit code 0', async () => {
     const { code, stdout, stderr } = await runHere('check', whole);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records from 9 nodes\ndecided: decree 0 = \d+\n\n/);
+    expect(stdout).toMatch(
+      new RegExp(
+        '^.*whole\\.ndjson: run3, seed 2, \\d+ records from 9 nodes\\n' +
+          'decided \\(each decree is a separate instance of Paxos\\): decree 0 = \\d+\\n\\n',
+      ),
+    );
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
     expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the same results\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
@@ -86,7 +91,11 @@ describe('a recording', () => {
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
     expect(stdout).toMatch(
-      /^replay: .*\n {2}The first difference .* step of l\d at .*\n(?: {4}in the .*\n)+.*"incarnation":1 and "sequence":\d+$/m,
+      new RegExp(
+        '^replay: .*\\n {2}The recording and the replay first differ at .* step of l\\d:\\n' +
+          '(?: {4}in the .*\\n)+.*"incarnation":1 and "sequence":\\d+$',
+        'm',
+      ),
     );
     expect(stdout).toMatch(
       /^ {4}in the recording: has votes from a quorum in ballot .* is decided\n {4}in the replay: {4}\(nothing\)$/m,
@@ -157,7 +166,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .*\n {2}The first difference /m);
+    expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .*\n {2}The .* first differ at /m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
@@ -169,7 +178,7 @@ describe('a recording with one harmless fact changed', () => {
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /^replay: .*\. Perhaps another version of paxos-tui wrote the recording\.\n {2}The first difference /m,
+      /^replay: .*\. Perhaps another version of paxos-tui wrote the recording\.\n {2}The .* first differ at /m,
     );
   });
 });

@@ -6,14 +6,14 @@ test.each([
   [
     '/hlep',
     'chat',
-    '/hlep is not a command; the commands are /history, /members, /say, /help and /quit; ' +
-      'to send your line as a chat message, type "/say /hlep"',
+    '/hlep is not a command; the commands are /history, /members, /say, /help and /quit. ' +
+      'To send your line as a chat message, type "/say /hlep"',
   ],
   [
     '/history of mine',
     'chat',
-    '/history expects a number, as in "/history 20"; ' +
-      'to send your line as a chat message, type "/say /history of mine"',
+    '/history expects a number, as in "/history 20". ' +
+      'To send your line as a chat message, type "/say /history of mine"',
   ],
   ['/history 20', 'chat', null],
   ['/say /hlep', 'chat', null],

@@ -42,13 +42,13 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 --headless --record .', '--record needs a file, but "." is a folder, a device, a pipe or a socket'],
   [
     'replicas --headless --set clients=[{}]',
-    'the preset "replicas" expects you to type commands, but this run has no dashboard; ' +
-      "make a client send a command, for example with --set 'clients.0.lanes=[[put A 9]]'",
+    'the preset "replicas" gives its clients nothing to send, and you can type commands only in the dashboard; ' +
+      `to make the first client send "put A 9", use --set 'clients.0.lanes=[[put A 9]]'`,
   ],
   [
     'stress --headless --set clients=0',
     'the preset "stress" has no clients; ' +
-      "add a client that sends a command, for example with --set 'clients.0.lanes=[[hello]]'",
+      `to add a client that sends "hello", use --set 'clients.0.lanes=[[hello]]'`,
   ],
   [
     'replicas --headless --set clients=[{load:{}}]',
@@ -84,7 +84,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim run2 --out x', '--out needs --shrink'],
   ['sim run2 --shrink --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['sim run2 --shard 1/2', '--shard needs --seeds'],
-  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: too few seeds for 4 parts; use fewer parts'],
+  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: there are more parts than seeds; use fewer parts or more seeds'],
   ['sim run2 --merge x', '--merge takes only report files; leave out the preset run2'],
   ['sim --merge ./none', './none: cannot be read (no such file or directory)'],
   ['sim --merge package.json', 'package.json: this is not a report written by "sim --seeds A..B --report FILE"'],
@@ -92,14 +92,11 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['explore --acceptors 0', '--acceptors 0: expected a whole number from 1 to 7; see --help'],
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
-  [
-    'explore --loss --duplicate any',
-    'you cannot combine --loss with "--duplicate any". Leave out --loss; lost messages are explored anyway',
-  ],
+  ['explore --loss --duplicate any', 'leave out --loss: "--duplicate any" already includes the loss of messages'],
   [
     'explore --quirk answers-before-sync',
-    'the search cannot find the bug "answers-before-sync", because "explore" assumes that disks are never slow ' +
-      'and never lose data. To see the bug, run "paxos-tui gallery answers-before-sync"',
+    '"explore" cannot find the bug "answers-before-sync". The search assumes that disks are never slow ' +
+      'and never lose data. To see an example of the bug, run "paxos-tui gallery answers-before-sync"',
   ],
   [
     'explore --quirk forgets-promis',
@@ -108,16 +105,21 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --slots 2', '--slots needs --log'],
   [
     'explore --only safe-at --log',
-    '--only safe-at: this property is not checked with --log; choose from agreement, promise-monotone, ' +
+    '"explore" cannot check the property "safe-at" for a replicated log (--log). ' +
+      'Give --only one of these properties: agreement, promise-monotone, ' +
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
-  ['explore --log --loss', 'leave out --loss. With --log, the search already includes lost and duplicated messages'],
+  [
+    'explore --log --loss',
+    'leave out --loss. For a replicated log (--log), "explore" always tries lost and duplicated messages',
+  ],
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
-    'the search cannot find the bug "unites-runs", because "explore" does not support atomic broadcast. ' +
-      'To see the bug, run "paxos-tui gallery unites-runs"',
+    '"explore" cannot find the bug "unites-runs". ' +
+      'The search does not cover atomic broadcast, where this bug occurs. ' +
+      'To see an example of the bug, run "paxos-tui gallery unites-runs"',
   ],
   [
     'explore --quirk executes-again',
@@ -130,9 +132,9 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   [
     'explore --log --quirk joiner-votes',
-    'the search cannot find the bug "joiner-votes", ' +
-      'because "explore" does not run the code that has this bug. ' +
-      'To see the bug, run "paxos-tui gallery joiner-votes"',
+    '"explore" cannot find the bug "joiner-votes". ' +
+      'The search leaves out the part of the protocol that has this bug. ' +
+      'To see an example of the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['explore run2', 'too many arguments: expected 0, found 1; see --help'],
@@ -147,10 +149,10 @@ test.each<readonly [words: string, sentence: string]>([
     `play ${emptyScenario}`,
     `${emptyScenario}: the scenario has no commands; begin it with a line such as "cluster friends=Amy,Ben,Cal"`,
   ],
-  ['play case-1 --acceptors 3', 'the scenario "case-1" defines its own nodes, so leave out --acceptors'],
+  ['play case-1 --acceptors 3', 'cannot use --acceptors with a scenario: "case-1" defines its own nodes'],
   [
     'play case-1 --names A,B --proposers 1',
-    'the scenario "case-1" defines its own nodes, so leave out --proposers and --names',
+    'cannot use --proposers and --names with a scenario: "case-1" defines its own nodes',
   ],
   ['play --acceptors 0', '--acceptors 0: expected a whole number from 1 to 12; see --help'],
   ['check none.ndjson', 'none.ndjson: there is no such file'],
@@ -165,8 +167,8 @@ test.each<readonly [words: string, sentence: string]>([
   [`replica --id 3 --config ${replicas}`, `--id 3: ${replicas} lists only replicas 0 to 2`],
   [
     `replica --id 0 --config ${replicas} --f 2`,
-    `${replicas}:3: the file lists 3 replicas, but a cluster that survives 2 failures (f = 2) ` +
-      'has 2f+1 = 5 replicas. Add replicas, or use f = 1',
+    `${replicas}:3: the file lists 3 replicas, but with f = 2 it must list exactly 5 ` +
+      '(2f+1 replicas survive f failures). Add replicas, or use f = 1',
   ],
   [
     `replica --replica_id 0 --config_path ${replicas} --msg_loss 101`,
@@ -185,9 +187,9 @@ test.each<readonly [words: string, part: string]>([
   ['client --config none.txt --timeout 0', 'expected a number of seconds, such as 10 or 0.5'],
   ['client --config none.txt --name a:b', 'expected a name of at most 30 characters, without a colon'],
   ['client --config none.txt --app mail', 'expected one of kv, chat, bank, register'],
-  ['grade course --only rain', '--only rain: expected one or more of run, run-1000, loss'],
+  ['grade course --only rain', '--only rain: there is no such test. The tests are run, run-1000, loss'],
   ['grade course --csv /nowhere/grades.csv', '/nowhere/grades.csv: '],
-  ['grade', 'nothing to grade: list the folders of the submissions'],
+  ['grade', 'nothing to grade: give one folder per submission'],
   ['host --headless --bin ./nothing-here', '--bin ./nothing-here: there is no such file'],
   [
     'host --headless --bin package.json',
@@ -214,7 +216,7 @@ test('an invalid preset file is refused with the line numbers of its mistakes', 
   expect(code).toBe(2);
   const mistakes = [
     '3: nodes.acceptors: expected a whole number from 1 to 64, found "none"',
-    '1: clients is missing; expected a list of clients',
+    '1: clients is missing; expected a list with one entry for each client, such as [{value: 55}]',
   ];
   expect(stderr).toBe(mistakes.map((mistake) => `paxos-tui: ${file}:${mistake}\n`).join(''));
 });

@@ -56,8 +56,7 @@ describe('invalid arguments are refused', () => {
     [
       'acceptor 4 x',
       {},
-      'there is no acceptor 4, since the highest acceptor id is 3; ' +
-        'to have 4 acceptors in total, start every process with --acceptors 4',
+      'there is no acceptor 4: acceptor ids go from 1 to 3. ' + 'To allow more, start every process with --acceptors 4',
     ],
     ['client 1 x --out y', {}, '--out works only for learners'],
     ['client 1 x --acceptor 5', {}, 'there is no option --acceptor; did you mean acceptors?'],

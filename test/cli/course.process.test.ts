@@ -95,7 +95,7 @@ describe('the exit of one process does not affect the others', () => {
     expect(await client.exit).toEqual({ code: 2, signal: null });
     expect(client.err()).toBe(
       'client 1: line 3 of standard input is longer than the limit of 15900 bytes. ' +
-        'Only the earlier lines were submitted, and they were all decided\n',
+        'All earlier lines were decided. This line and later lines were not submitted\n',
     );
     await learner.lines(2);
     expect(learner.out()).toBe('1\n2\n');

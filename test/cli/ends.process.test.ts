@@ -35,7 +35,7 @@ describe('the exit code says how the run ended', () => {
     // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why =
       '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|' +
-      'paxos-tui found no other cause)|seed )';
+      'paxos-tui found nothing that blocks the cluster)|seed )';
     expect(stdout).toMatch(new RegExp(`^the outcome is not as expected: after 1 s, .*\\n${why}`, 'm'));
   });
 
@@ -56,7 +56,7 @@ describe('the exit code says how the run ended', () => {
     expect(lines.at(-2)).toMatch(/^the outcome is as expected: /);
     expect(lines.filter((line) => line === lines.at(-2))).toHaveLength(2);
     expect(stdout).not.toMatch(/is asked to stop|has ended/);
-    expect(stdout).toMatch(/^seed 7 \(--seed 7 repeats the random choices; the timing may still differ\)\n$/m);
+    expect(stdout).toMatch(/^seed 7 \(--seed 7 gives a similar run: same random choices, different timing\)\n$/m);
   });
 
   test.each([
@@ -155,7 +155,7 @@ describe('recordings', () => {
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
     expect([0, 4]).toContain(code); // Depending on timing, some nodes may not know the decision yet.
-    expect(stdout).toMatch(/^(?:the outcome is as expected|the preset's expected outcome could not be checked): /m);
+    expect(stdout).toMatch(/^(?:the outcome is as expected|the final outcome is unknown): /m);
   });
 
   test('a truncated recording gives exit code 4 if the expectation had not held yet, and otherwise 0', async () => {
@@ -165,8 +165,7 @@ describe('recordings', () => {
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
       new RegExp(
-        "^the preset's expected outcome could not be checked: " +
-          'the recording ends too early\\. At its end, 0 of the \\d+ ',
+        '^the final outcome is unknown: ' + 'the recording ends too early\\. Last recorded state: 0 of the \\d+ ',
         'm',
       ),
     );

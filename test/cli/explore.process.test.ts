@@ -23,12 +23,15 @@ test('a small state space is explored completely, with the same result on one co
     /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the bounds below, all properties hold\nbounds: /,
   );
   expect(stdout).toContain(
-    'bounds: 1 proposer, 3 acceptors and 1 learner. No ballot has a round number above 1. ' +
+    'bounds: 1 proposer, 3 acceptors and 1 learner. Ballots go up to round 1. ' +
       `Each run has at most 1 crash. No message is resent. The network duplicates no messages. ${bounds}`,
   );
   expect(stderr).toMatch(
     // On a slow machine, progress lines come first.
-    /(^|\n)paxos-tui: [\d,]+ steps in [\d.]+ s, [\d,]+ states per second on 2 cores, \d+ MB to store the states\n$/,
+    new RegExp(
+      '(^|\\n)paxos-tui: [\\d,]+ steps in [\\d.]+ s, [\\d,]+ states per second on 2 cores, ' +
+        '\\d+ MB of memory for the states\\n$',
+    ),
   );
   expect((await run(...words, '--cores', '1')).stdout).toBe(stdout);
 });

@@ -102,7 +102,7 @@ describe('a preset with a quirk', () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
     expect(stdout).toContain(
-      'safe-at: p0 proposes x in ballot 1.p0, but does not have the required quorum of promises',
+      'safe-at: p0 proposes x in ballot 1.p0. This is unsafe, because p0 does not have a quorum of promises',
     );
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);

@@ -97,7 +97,7 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[1]?.exit;
     expect(await asked(2, 'put a 3\\n')).toBe('ok\n');
     replicas[1] = replica(1);
-    await replicas[1].waitFor(/slot \d+: put a 3/);
+    await replicas[1].waitFor(/slot \d+: "put a 3"/);
 
     expect(await asked(0, 'get a\\n', otherKey, '5')).toMatch(
       /is not signed with this cluster's key; start all replicas and clients with the same --key/,
@@ -158,10 +158,14 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; stop that replica first, then run this command again\n',
+      'paxos-tui: cannot start replica 0 twice: it is already running on one. ' +
+        'Stop that replica first, then run this command again\n',
     );
     expect(await refused(0, 1)).toMatch(
-      / it is in use\. Also, the config file says that this host \(two\) runs replica 1\. Use --id 1 instead of --id 0\n$/,
+      new RegExp(
+        ' it is in use\\. You may have the wrong --id\\. ' +
+          'The config file lists this host \\(two\\) as replica 1, so use --id 1 instead of --id 0\\n$',
+      ),
     );
 
     // While replica 0 is down, another host starts with its id. Then the original replica restarts.
@@ -169,8 +173,8 @@ test.skipIf(bridge === null || !isLong)(
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(/on every network interface of this host \(10\.77\.0\.4\); /);
-    await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
-    expect(stray.stderr()).toContain('expects replica 0 on another host, one. The replica runs here anyway');
+    await stray.waitFor(/replicas 0, 1 and 2 store the log/);
+    expect(stray.stderr()).toContain('starting replica 0 on this host, although the config file expects it on one');
     replica(0, 0);
     const twice =
       /replica 0 is running more than once \(at 10\.77\.0\.1:10000 and 10\.77\.0\.4:10000\): stop all copies but one/;
@@ -261,8 +265,7 @@ test.each([
   [
     'kubernetes',
     'r0 10000',
-    'CONFIG: Kubernetes gives each replica a host name of the form POD.SERVICE, ' +
-      'so the config file must say "paxos-0.paxos" instead of "r0"',
+    'CONFIG: Kubernetes will give replica 0 the host name "paxos-0.paxos". Write that name instead of "r0"',
   ],
 ])('hosts --print %s refuses unsuitable input in one sentence', async (tool, line, sentence) => {
   const config = file(`${tool}.txt`);

@@ -21,9 +21,9 @@ const lectures = readdirSync(installation.lecturesFolder).map((file) => path.bas
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {
-    3: /finds nothing on its disk/,
+    3: /restarts\. Its disk holds nothing/,
     5: /VIOLATED agreement/,
-    7: /finds its promise for ballot 1.p1 on its disk/,
+    7: /restarts\. Its disk holds its promise for ballot 1.p1/,
     8: />accept 1.p0.*>rejected 1.p0/s,
   },
   leader: {
@@ -61,10 +61,7 @@ test.each([
   ['until 1.p0\nText.', 'x.txt:1: this "until" line needs a "run" line above it, such as "run duel"'],
   ['run nowhere\n\nuntil 1s\nText.', /^x.txt:1: .*nowhere/],
   ['run case-1\n\nuntil the moon rises\nText.', /^x.txt:3: "until the moon rises" matches nothing in the rest of/],
-  [
-    'run case-1\n\nThen this.',
-    'x.txt:3: expected "run" and a preset name, or "until" and a moment such as 2.0s, found "Then this."',
-  ],
+  ['run case-1\n\nThen this.', 'x.txt:3: expected a line such as "run duel" or "until 2.0s", found "Then this."'],
   ['run case-1', /has no steps/],
 ])('refuses %j', async (text, reason) => {
   const file = path.join(folder, 'x.txt');

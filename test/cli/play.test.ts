@@ -72,7 +72,7 @@ describe('the walk through a scenario is printed', () => {
     const { code, stdout } = await runHere('play', file('forged.txt', `${forged.join('\n\n')}\n`));
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /Safety is unknown: learned-means-chosen: .*\. This does not count as a violation, since .* be the cause\.\n$/,
+      /Safety is unknown\. The "learned-means-chosen" check found .* be the cause, so this does not prove a bug\.\n$/,
     );
   });
 });

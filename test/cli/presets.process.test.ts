@@ -67,7 +67,7 @@ describe('the presets show what they teach', () => {
     const seconds = isLong ? 5 : 2; // The preset's own duration, or enough for a few client timeouts.
     const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
     expect(code).toBe(0);
-    expect(stdout).toContain(`\nthe outcome is as expected: nothing was decided for ${seconds} s, as expected\n`);
+    expect(stdout).toContain(`\nthe outcome is as expected: nothing was decided for ${seconds} s\n`);
     expect(stdout).toMatch(/^why: a2, a3 and a4 are down\. Only 2 of 5 acceptors can vote, but a quorum needs 3$/m);
   });
 
@@ -113,9 +113,9 @@ describe('users’ own files', () => {
       code: 2,
       stdout: '',
       stderr:
-        `paxos-tui: the preset "${file}" expects you to type a value, ` +
-        'but this run has no dashboard; ' +
-        'make a client propose a value, for example with --set clients.0.value=55\n',
+        `paxos-tui: the preset "${file}" gives its clients nothing to send, ` +
+        'and you can type a value only in the dashboard; ' +
+        'to make the first client propose 55, use --set clients.0.value=55\n',
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');
     expect(given.code).toBe(0);

@@ -211,8 +211,8 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       'package.json is not a recording of a run. To make a recording, use --record, ' +
         'as in "paxos-tui run2 --record run.ndjson"',
     ],
-    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
-    [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run's decrees are numbered 0 to 1`],
+    [['why', decided, '7'], `${decided}: there is no decree 7; the run has only decree 0`],
+    [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2; the run's decrees are numbered 0 to 1`],
     [
       ['why', toldBy('decisions')],
       `${toldBy('decisions')}: this recording has too little detail for an explanation (trace=decisions); ` +

@@ -53,7 +53,7 @@ describe('membership and leadership', () => {
 
   test('a replica with the log of another run is reported, with advice', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 cannot join, because its data belongs to another cluster that used the same config file. ' +
+      'replica 3 cannot join, because its data comes from a different run of this cluster. ' +
         'Stop replica 3, empty its data folder and start it again',
     ]);
   });
@@ -91,8 +91,8 @@ describe('membership and leadership', () => {
       },
     });
     expect(told([configured(0, 0, 0, 1, 2)], [configured(1, 40, 0, 1, 3)])).toEqual([
-      'all members are running: replicas 0, 1 and 2 keep the log',
-      'from slot 40 on, replicas 0, 1 and 3 keep the log',
+      'all members are running: replicas 0, 1 and 2 store the log',
+      'from slot 40 on, replicas 0, 1 and 3 store the log',
     ]);
   });
 
@@ -108,11 +108,12 @@ describe('membership and leadership', () => {
       lines.formatStep({ ...boot, disk }, []);
       return lines.formatStep(timer, [configured]);
     };
-    expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
+    expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 stores the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica cannot vote, because it has a new disk and may have forgotten earlier promises. ' +
-        'It only learns decisions. To let the replica vote again, remove it from the cluster and add it back. ' +
-        'You can do both by typing "members remove 0 add 0" in a client',
+      'this replica learns decisions but cannot vote, ' +
+        'because it has a new disk and may have forgotten earlier promises. ' +
+        'To vote again, replica 0 must rejoin as a new member. ' +
+        'Start "paxos-tui client" and type "members remove 0 add 0"',
     );
   });
 
@@ -122,8 +123,10 @@ describe('membership and leadership', () => {
     const lines = createReplicaOutput(nodeId(0));
     lines.formatStep({ ...boot, disk: 'f'.repeat(16) }, []);
     const printed = lines.formatStep(timer, [{ type: 'configured', configuration }]);
-    expect(printed[0]).toBe('replicas 1 and 2 keep the log');
-    expect(printed.at(-1)).toContain('this replica cannot vote, because it is not a member of the cluster.');
+    expect(printed[0]).toBe('replicas 1 and 2 store the log');
+    expect(printed.at(-1)).toContain(
+      'this replica learns decisions but cannot vote, because it is not a member of the cluster.',
+    );
   });
 
   test('a replica prints when it campaigns, leads, follows a re-added replica, or loses the leader', () => {
@@ -151,7 +154,7 @@ test('a candidate is printed as the leader only after its first heartbeat', () =
   const from = (message: Message): Input => ({ type: 'message', from: nodeId(2), message });
   const follow = { type: 'leader-changed', ballot: ballot(3, 2) } as const;
   expect(lines.formatStep(from({ type: 'slot-prepare', ballot: ballot(3, 2), from: slot(0) }), [follow])).toEqual([
-    'replica 2 tries to become the leader, with ballot 3.r2; this replica sends it a promise',
+    'this replica promises ballot 3.r2 to replica 2, which is trying to become the leader',
   ]);
   const heartbeat = from({ type: 'heartbeat', ballot: ballot(3, 2), nonce: 1, decided: slot(0) });
   expect(lines.formatStep(heartbeat, [])).toEqual(['the leader is replica 2, with ballot 3.r2']);
@@ -166,14 +169,19 @@ describe('applied slots', () => {
         [decide(0, batch('hello', 'hi')), applied(0, 0xab), applied(1, 0xcd)],
         [decide(2, batch('a\u001b[2Jb')), applied(2, 1)],
       ),
-    ).toEqual(['slot 0: hello, hi', 'slot 1: ho', 'EXECUTION HISTORY SEQ NUM 2 HASH 000000cd', 'slot 2: a\\x1b[2Jb']);
+    ).toEqual([
+      'slot 0: "hello, hi"',
+      'slot 1: "ho"',
+      'EXECUTION HISTORY SEQ NUM 2 HASH 000000cd',
+      'slot 2: "a\\x1b[2Jb"',
+    ]);
   });
 
   test('consecutive no-ops are printed in one line', () => {
     const noOps = [0, 2, 3].flatMap((number) => [decide(number, noOp), applied(number, 1)]);
     expect(told([...noOps.slice(0, 2), decide(1, batch('a')), applied(1, 2), ...noOps.slice(2)])).toEqual([
       'slot 0: no-op',
-      'slot 1: a',
+      'slot 1: "a"',
       'EXECUTION HISTORY SEQ NUM 2 HASH 00000002',
       'slots 2 to 3: no-op',
     ]);

@@ -61,7 +61,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
     await first.waitFor(
       new RegExp(
         '^ignored a message from \\S+: the sender belongs to another cluster; ' +
-          'start all replicas and clients with the same config file, --f and --app$',
+          'start all replicas and clients with the same config file and the same options --f and --app$',
         'm',
       ),
     );
@@ -96,7 +96,7 @@ describe('three replicas', () => {
     await first.waitFor(/^waiting for replica 2$/m);
     const third = replica(2);
     for (const each of [first, second, third])
-      await each.waitFor(/^all members are running: replicas 0, 1 and 2 keep the log$/m);
+      await each.waitFor(/^all members are running: replicas 0, 1 and 2 store the log$/m);
     await Promise.all(
       [first, second, third].map((each) => each.waitFor(/^(?:this replica now leads|the leader is replica)/m)),
     );

@@ -19,7 +19,7 @@ test('a scenario is read from UTF-16, but a command in Latin-1 is refused', asyn
   expect(await readScenarioText(file)).toEqual({
     ok: false,
     isAbsent: false,
-    reason: `the line ${found} is not valid UTF-8; save the file with the encoding UTF-8`,
+    reason: `the line ${found} is not valid UTF-8; save the file as UTF-8`,
   });
   writeFileSync(file, Buffer.from(text.replace('ë', 'e'), 'latin1'));
   expect(await readScenarioText(file)).toMatchObject({ ok: true });

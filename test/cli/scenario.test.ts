@@ -37,7 +37,7 @@ describe('a scenario', () => {
     const { code, stdout, stderr } = await runHere('scenario', '--quiet', wrong);
     expect(code).toBe(1);
     expect(stdout).toBe(
-      `${wrong}:28: deliver p0->a1 prepare\n` +
+      `${wrong}:29: deliver p0->a1 prepare\n` +
         '  a1 receives from p0: prepare 1.p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );

@@ -41,12 +41,12 @@ describe('the progress line', () => {
   test('shows seeds, time left, rates, events and coverage goals', () => {
     expect(seedsProgressText(half, 10_000, 50_000)).toBe(
       '[######------] 5,000 of 10,000 seeds, 50 s left, 100 seeds/s, 12,345,678 events, ' +
-        '246,914 events/s, 2 of 26 coverage goals reached',
+        '246,914 events/s, 2 of 26 edge cases reached',
     );
   });
 
   test('counts only the goals of this run', () => {
-    expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 coverage goals');
+    expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 edge cases');
   });
 
   test('shows failures near the start, where a narrow terminal does not cut them off', () => {
@@ -72,7 +72,7 @@ describe('the progress line', () => {
     for (nowMs = 0; nowMs < 25_000; nowMs += 500) progress.show(half);
     progress.clear();
     expect(lines).toHaveLength(2);
-    expect(lines[0]).toMatch(/^\[######------\] 5,000 .* goals reached\n$/);
+    expect(lines[0]).toMatch(/^\[######------\] 5,000 .* edge cases reached\n$/);
   });
 });
 
@@ -140,11 +140,14 @@ describe('the summary', () => {
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
     const duel = describeCoverageGoal('a duel');
-    const missing = ['these runs tested 25 of 26 rare situations. These were not tested:', `  - ${duel}`];
+    const missing = [
+      'these runs reached 25 of the 26 edge cases of Paxos that paxos-tui tracks. Not reached:',
+      `  - ${duel}`,
+    ];
     expect(linesOf(1_000, duelless).slice(3)).toEqual(missing);
     expect(linesOf(1_001, duelless).slice(3)).toEqual([
       ...missing,
-      'not every corner case can occur in every cluster; for example, some need two proposers',
+      'some edge cases may be impossible in this cluster; for example, some need two proposers',
     ]);
   });
 
@@ -159,7 +162,7 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(3)).toEqual([
-      'these runs tested 25 of 26 rare situations. These were not tested:',
+      'these runs reached 25 of the 26 edge cases of Paxos that paxos-tui tracks. Not reached:',
       '  - an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
@@ -167,9 +170,9 @@ describe('the summary', () => {
   test('is short if every goal was reached', () => {
     expect(linesOf(10_000, all)).toEqual([
       'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
-      'in total there were 20,000,000 events and 0 decrees',
+      'in total there were 20,000,000 events and 0 decrees (instances of Paxos)',
       'paxos-tui did not check whether the same seed gives the same result twice',
-      'these runs tested 26 of 26 rare situations',
+      'these runs reached 26 of the 26 edge cases of Paxos that paxos-tui tracks',
     ]);
   });
 });

@@ -44,7 +44,9 @@ describe('one seed', () => {
     expect(first.stdout).toMatch(
       /^safety holds: no property was violated\nthe outcome is as expected: .*\nseed 6 \(repeat with --seed 6\)\n/m,
     );
-    expect(first.stdout).toMatch(/^\d+ events, \d+ records, 1 decree; trace hash [0-9a-f]{16}\n$/m);
+    expect(first.stdout).toMatch(
+      /^\d+ events, \d+ trace records, 1 decree; trace hash [0-9a-f]{16} \(equal for identical runs\)\n$/m,
+    );
     expect(await run('sim', 'run3', '--seed', '6')).toEqual(first);
     expect(await run('run3', '--sim', '--seed', '6', '--headless')).toEqual(first);
     expect((await runHere('sim', 'run3')).stdout).toContain('seed 1 (repeat with --seed 1)\n');
@@ -90,7 +92,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: this run was safe, but did not end as expected\. --shrink shortens only .*\n/,
+      /^seed 1: this run was safe, and --shrink shortens only .*\nBut the run did not end as expected: /,
     );
   });
 
@@ -98,7 +100,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("add an option such as --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("adds sample input with --set 'clients.0.lanes=[[hello]]'. To change the input, ");
     expect(stdout).toMatch(
       /^the outcome is as expected: 1 operation answered, and all 3 running replicas applied 1 slot$/m,
     );
@@ -119,8 +121,8 @@ describe('one seed', () => {
   test('with more operations than a simulation can do is refused before it begins', async () => {
     const file = operationsOf(10_000);
     const sentence =
-      `the preset "${file}" has too many operations to simulate (300,000; the limit is 200,000); ` +
-      "reduce the clients' load";
+      `the preset "${file}" has 300,000 operations, but a simulation allows at most 200,000. ` +
+      'Give the clients fewer operations';
     expect(await runHere('sim', file)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
   });
 
@@ -138,9 +140,13 @@ describe('many seeds', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 runs finished, no property was violated\n/);
     expect(stdout).toMatch(
-      /^in total there were [\d,]+ events and \d+ decrees\npaxos-tui simulated every seed twice, to check that both runs are the same\n/m,
+      new RegExp(
+        '^in total there were [\\d,]+ events and \\d+ decrees \\(instances of Paxos\\)\\n' +
+          'paxos-tui simulated every seed twice, to check that the same seed gives the same run\\n',
+        'm',
+      ),
     );
-    expect(stdout).toMatch(/^these runs tested \d+ of \d+ rare situations/m);
+    expect(stdout).toMatch(/^these runs reached \d+ of the \d+ edge cases of Paxos/m);
     // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(
       /(^|\n)paxos-tui: simulated 4 runs \([\d,]+ events\) in [\d.]+ s, [\d,]+ events a second\n$/,
@@ -156,7 +162,8 @@ describe('many seeds', () => {
     const many = await run('sim', 'multicast', '--seeds', `${first}..12`, ...wrong);
     expect(many.code).toBe(1);
     const failure = new RegExp(
-      '^seed (\\d+) FAILED\\n {2}progress is VIOLATED: .*\\n(?: {4}.*\\n){2} {2}.* still to be submitted\\. .*\\n' +
+      '^seed (\\d+) FAILED\\n {2}progress is VIOLATED: .*\\n(?: {4}.*\\n){2}' +
+        ' {2}the clients still have to submit .*\\. .*\\n' +
         ' {2}why: (.*)\\n {2}see it: paxos-tui (.*)\\n$',
     );
     const [, seed = '', why = '', shown = ''] = failure.exec(many.stdout) ?? [];

@@ -69,7 +69,7 @@ test('a line that is too long is refused once, after all earlier lines are decid
   decide(1, 2);
   expect(refusals).toEqual([
     'line 3 of standard input is longer than the limit of 15900 bytes. ' +
-      'Only the earlier lines were submitted, and they were all decided',
+      'All earlier lines were decided. This line and later lines were not submitted',
   ]);
 });
 
