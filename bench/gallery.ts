@@ -90,8 +90,8 @@ to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
   parentheses name the property that the scenario violates. This is not always the one listed under *Property*.
 - A dash means that we did not measure this number. For example, a run that only gets stuck cannot be shrunk.
 
-We search for each bug ${beginnings.length} times, and show the median number of seeds. A search tries up to ${seedsMax} consecutive seeds.
-The searches begin at the seeds ${beginnings.join(', ')}.
+We search for each bug ${beginnings.length} times, and show the median number of seeds.
+A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
 
 ## Single decrees
 

@@ -284,7 +284,7 @@ describe('decoding refuses values that the encoder never writes', () => {
     bytes.set([0, part, 0, parts], headerBytes + 8);
     expect(decodeMessage(bytes)).toEqual({ ok: false, reason: 'garbage' });
     expect(() => encodeDatagram(header, { ...message, part, parts })).toThrow(
-      `part ${part} does not exist: the message has ${parts} parts, numbered from 0`,
+      `part ${part} does not exist: the last part of the message is part ${parts - 1}`,
     );
   });
 

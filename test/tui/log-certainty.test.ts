@@ -38,7 +38,7 @@ describe('why a slot was decided', () => {
   });
 
   test.each([
-    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'press 4 to list the slots, pick one, and press y again'],
+    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'press 4 to list the slots, select one, and press y'],
     ['nobody', stateAt(100, 30), ['y'], 'Select a slot first: press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);

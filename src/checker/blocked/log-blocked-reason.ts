@@ -416,7 +416,7 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);
   if (whole.length === silent.length) return '';
-  if (whole.length < missing) return '. Too many disks are lost to ever form a quorum again. Start a new cluster';
+  if (whole.length < missing) return '. Too many disks are lost, so no quorum can ever form again. Start a new cluster';
   const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
   return `. To continue, bring back ${who}`;
 }

@@ -97,7 +97,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
       votes.length === 0
         ? 'the recording shows no stored vote for this value'
         : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value`;
-    const where = `in ${place}, in ballot ${certificateNames.ballotText(ballot)}`;
+    const where = `in ${decreeOrSlotWord(certificate)} ${decree}, in ballot ${certificateNames.ballotText(ballot)}`;
     const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
     return `A node treated ${value} as decided ${where}. ${needed} in that ballot, but ${some}.`;
   }

@@ -169,7 +169,7 @@ function printUnansweredCount({ requestLog, timeoutMs }: StandaloneClient, code:
     process.stdout.write(`no answer to ${many} within ${(timeoutMs ?? 0) / 1_000} s\n`);
   } else if (requestLog.pendingRequests.size > 0) {
     const them = requestLog.pendingRequests.size === 1 ? 'it' : 'them';
-    process.stdout.write(`the client exited without an answer to ${many}; the cluster may still execute ${them}\n`);
+    process.stdout.write(`exited without an answer to ${many}; the cluster may still execute ${them}\n`);
   }
 }
 

@@ -230,7 +230,8 @@ export class Supervisor {
    */
   #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
     const [crash, ...others] = plannedCrashes;
-    if (crash === undefined || others.length > 0) return stderrTail === '' ? 'unknown' : stderrTail;
+    if (crash === undefined || others.length > 0)
+      return stderrTail === '' ? 'one of its planned crash points' : stderrTail;
     return `${crash.point} of ${crash.on} number ${crash.nth}`;
   }
 

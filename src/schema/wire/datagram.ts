@@ -109,7 +109,7 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
     throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
   if (isPartOutOfRange(message))
     throw new RangeError(
-      `part ${message.part} does not exist: the message has ${message.parts} parts, numbered from 0`,
+      `part ${message.part} does not exist: the last part of the message is part ${message.parts - 1}`,
     );
   const layout = codec.layoutOf(message);
   writeUint8(writer, layout.code);

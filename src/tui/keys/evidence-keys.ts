@@ -177,8 +177,8 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   }
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
-  if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
-  if (node.replica === null) return 'Select a slot first: press 4 to list the slots, pick one, and press y again.';
+  if (node === null || node.replica === null)
+    return 'Select a slot first: press 4 to list the slots, select one, and press y.';
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no command ${yetText(facts)}.`;
 }

@@ -140,7 +140,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: splitVoteSetup },
     task:
       'A new game: Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Neither film has a majority. ' +
-      'Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
+      'Press 1, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
@@ -165,7 +165,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver ' +
+      'chosen. Press 1, and select Cal with Down. Make him propose (p, then Enter). Deliver ' +
       'his accept messages. Is Alien still the only chosen film?',
     explanation:
       'Now two films are chosen, so the friends may go to different cinemas. Cal skipped phase 1, so nobody told ' +

@@ -322,7 +322,7 @@ const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => stri
 export function crashedText(recorded: string): string {
   const [, word = '', on] = /^(?:planned crash: )?(\S+)(?: of (\S+) (?:number )?\d+)?$/.exec(recorded) ?? [];
   const point = crashPointByWord.get(word);
-  if (point === undefined) return `crashed as planned, at the crash point "${recorded}"`;
+  if (point === undefined) return `crashed as planned at ${recorded}`;
   const type = messageTypeNamed(on ?? '');
   const which = on === undefined ? 'a message' : `the ${type === null ? on : messageName(type)} message`;
   return `crashed as planned, ${crashPointTexts[point](which)}`;

@@ -183,7 +183,7 @@ describe('why a log makes no progress', () => {
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
         'slot 1 is stuck, because r1 and r2 are unable to vote (disk lost). That leaves 1 of 3 members, ' +
-          'but a quorum needs 2 votes. Too many disks are lost to ever form a quorum again. Start a new cluster',
+          'but a quorum needs 2 votes. Too many disks are lost, so no quorum can ever form again. Start a new cluster',
       );
     });
   });

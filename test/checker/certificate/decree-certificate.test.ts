@@ -193,7 +193,7 @@ describe('certificates of broken or incomplete runs', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
-      'A node treated x as decided in decree 0 (one instance of Paxos), in ballot 1.p0. ' +
+      'A node treated x as decided in decree 0, in ballot 1.p0. ' +
         'A quorum needs 2 votes in that ballot, but only 1 of 3 acceptors accepted this value.',
     );
   });
