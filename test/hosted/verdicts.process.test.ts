@@ -85,7 +85,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- split',
-      /unique-offsets: at [\d.]+ s, two values got the same position \(offset \d+\) in the log named "\d+"/,
+      /unique-offsets: at [\d.]+ s, two values got the same position \(offset \d+\) in Kafka log "\d+"/,
     ],
     [
       'logs.mjs',

@@ -81,6 +81,12 @@ test('the sentence about a proposal does not deny a reported value', () => {
   );
 });
 
+test.each(['skips-prepare', 'small-phase-1-quorum'])('with %s, the event log claims no quorum of promises', (bug) => {
+  const texts = open(bug).feed.eventLog.lines.map(({ text }) => text);
+  expect(texts).toContainEqual(expect.stringMatching(/^proposes \S+ in ballot \S+$/));
+  expect(texts).not.toContainEqual(expect.stringMatching(/has a quorum of promises for ballot \S+( \(from \w+\))?\. /));
+});
+
 test('the examples of :goto come from the run', () => {
   const { timeline } = open('proposes-over-reports').feed;
   expect(momentExamplesOf(timeline.recordsUntil(timeline.total))).toMatch(

@@ -103,7 +103,7 @@ export class KafkaChecker implements WorkloadChecker {
     const [before, now] = [first, seen].map(({ message }) => shortenedText(message));
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const text =
-      `two values got the same position (offset ${seen.offset}) in the log named "${key}". ` +
+      `two values got the same position (offset ${seen.offset}) in Kafka log "${key}". ` +
       `First ${one} reported the value ${before} there, then ${other} reported the value ${now}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }

@@ -222,6 +222,9 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const { ballot, value } = effect.proposal;
   const { ballotText } = context;
   const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
+  // Claim a quorum only if we saw one. The proposer may be broken, or the recording may begin after its promises.
+  if (promises !== undefined && promises.size < (context.phase1Quorum?.() ?? 0))
+    return `proposes ${valueWords(value)} in ballot ${ballotText(ballot)}`;
   const names =
     promises === undefined || promises.size === 0 ? '' : ` (from ${formatNodes(promises.keys(), context.label)})`;
   const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;

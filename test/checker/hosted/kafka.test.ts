@@ -72,7 +72,7 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: at 0.004 s, two values got the same position (offset 5) in the log named "k". ' +
+      'unique-offsets: at 0.004 s, two values got the same position (offset 5) in Kafka log "k". ' +
         'First n1 reported the value 1 there, then n2 reported the value 2',
     ],
     [
