@@ -34,7 +34,8 @@ export async function startChromium(program: string): Promise<Browser> {
   const child = spawn(program, [...options, `--user-data-dir=${profile}`, '--window-size=1280,720', 'about:blank'], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  const exit = once(child, 'exit');
+  // 'close' also waits for Chromium's child processes, which share its stderr and keep writing to the profile.
+  const exit = once(child, 'close');
   const address = await new Promise<string>((resolve, reject) => {
     let told = '';
     child.stderr.on('data', (chunk) => {
