@@ -265,7 +265,7 @@ Examples:
 
 Exit codes:
   0  the list was printed, or the run was shown in the dashboard
-  1  the run was printed; like every run in the gallery, it violates a property
+  1  the printed run violates a property, like every run in the gallery
   2  bad usage
 `;
 

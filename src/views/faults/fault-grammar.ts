@@ -222,8 +222,8 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Formats a network delay as two strings, such as "300 ms" and " (shown as 6 s)". The second string is empty when
- * the run is at full speed.
+ * Formats a network delay as two strings, such as "300 ms" and " (takes 6 s at this pace)". The second string is empty
+ * when the run is at full speed.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {
@@ -231,5 +231,5 @@ export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readon
     const ends = new Set([minMs, maxMs].map((ms) => Number(((ms * timeScale) / unitMs).toFixed(3))));
     return `${[...ends].join(' to ')} ${unit}`;
   };
-  return [spanAt(1), pace === 'full' ? '' : ` (shown as ${spanAt(paces[pace].timeScale)})`];
+  return [spanAt(1), pace === 'full' ? '' : ` (takes ${spanAt(paces[pace].timeScale)} at this pace)`];
 }

@@ -352,7 +352,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `returns ${next}'s id to ${next}, in the election that only picks who hands out the roles`;
+    return `passes ${next}'s election token back to ${next}`;
   }
   return candidate === self
     ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`

@@ -359,7 +359,8 @@ export function membersSentence(
     members.map(({ node }) => node),
     label,
   );
-  const who = `the members are ${names} (${quorumSizesText(quorums)})`;
+  const who =
+    members.length === 1 ? `the only member is ${names}` : `the members are ${names} (${quorumSizesText(quorums)})`;
   const text = number === 0 ? `knows that ${who}` : `learns of a membership change. From slot ${from} on, ${who}`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
@@ -374,7 +375,7 @@ export function blockedSentence(
     const operation = context.operationText(change);
     return info(
       labels.length === 0
-        ? `goes ahead with "${operation}", because it can now reach a quorum of the new members`
+        ? `retries "${operation}", because it can now reach a quorum of the new members`
         : memberChangeBlockedText(operation, labels),
     );
   }
