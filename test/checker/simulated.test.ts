@@ -37,7 +37,7 @@ function simulate(name: string, seed: number, make = createMachine): TraceRecord
 }
 
 /** This reason is expected if both the client and the proposer were killed before reporting a submission. */
-const isLostWithBoth = /^the recording does not show whether any client submitted /;
+const isLostWithBoth = /^the recording does not show whether a client submitted /;
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {
   test('have no violation in time order, when reordered, or when kills lose the last records', () => {
