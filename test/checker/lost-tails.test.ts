@@ -47,10 +47,10 @@ const seedsOf = (known: readonly number[]): readonly number[] => [
 
 describe('losing any number of last records of killed nodes causes no violation', () => {
   test.each([
-    ['replicas', [27, 39, 49, 98, 106]],
-    ['bank', [34, 39, 88]],
-    ['reconfigure', [14]],
-    ['join', [46]],
+    ['replicas', [27, 29, 39, 49, 98, 106]],
+    ['bank', [14, 34, 39, 88]],
+    ['reconfigure', [14, 19]],
+    ['join', [24, 46]],
   ])('in random schedules of %s', async (name, known) => {
     const preset = smallPresetOf(await presetNamed(name));
     for (const seed of seedsOf(known)) {

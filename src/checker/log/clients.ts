@@ -205,7 +205,8 @@ export class ClientChecker {
       // No replica has reported applying this command, so no client can have seen its effect. There is nothing to
       // check.
       if (!executed.isReported) return;
-      if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
+      // A killed process can break the causal chain from the request to the command. The request may then arrive later.
+      if (this.#wasKilled || this.violations.followsLostStep(executed.origin)) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
       return;
     }
