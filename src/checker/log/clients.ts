@@ -206,7 +206,8 @@ export class ClientChecker {
       // check.
       if (!executed.isReported) return;
       // A killed process can break the causal chain from the request to the command. The request may then arrive later.
-      if (this.#wasKilled || this.violations.followsLostStep(executed.origin)) this.#commandsWithoutCall.add(executed);
+      const mayWait = this.violations.followsLostStep(executed.origin) && !this.#commandsWithoutCall.isFull;
+      if (this.#wasKilled || mayWait) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
       return;
     }
@@ -458,6 +459,11 @@ export type ClientOperation = {
 
 class CommandsWithoutCall {
   readonly #waiting = new Map<string, ReplayedCommand>();
+
+  /** Limits the memory if a client never reports, as when the dashboard attaches to a running cluster. */
+  get isFull(): boolean {
+    return this.#waiting.size >= 1_000;
+  }
 
   add(executed: ReplayedCommand): void {
     const { session, sequence } = executed.command;
