@@ -460,9 +460,8 @@ export type ClientOperation = {
 class CommandsWithoutCall {
   readonly #waiting = new Map<string, ReplayedCommand>();
 
-  /** Limits the memory if a client never reports, as when the dashboard attaches to a running cluster. */
   get isFull(): boolean {
-    return this.#waiting.size >= 1_000;
+    return this.#waiting.size >= lateRequestsMax;
   }
 
   add(executed: ReplayedCommand): void {
@@ -491,6 +490,12 @@ class CommandsWithoutCall {
     return taken;
   }
 }
+
+/**
+ * At most this many commands wait for a request that a lost step has delayed. Without the limit, a client that never
+ * reports would fill the memory. The limit does not apply once a client has been killed.
+ */
+const lateRequestsMax = 1_000;
 
 const noOperations: readonly ClientOperation[] = [];
 

@@ -6,7 +6,7 @@ import type { AppName } from '../../paxos/settings/app.js';
 import type { Preset } from '../../schema/preset.js';
 
 type MissingWorkload = {
-  /** What is wrong with the preset, such as "has no clients". Printed after the preset's name. */
+  /** The problem with the preset, such as "has no clients". Printed after the preset's name. */
   readonly reason: string;
   readonly advice: string;
   /** A preset setting that would make the first client send a request, such as `clients.0.value=55`, or null. */
