@@ -3,6 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { KeyScope } from '../../src/tui/keys/key-row.js';
 import { bindingsInScopes, type KeyBinding, keyBindings } from '../../src/tui/keys/keymap.js';
 import { helpLines } from '../../src/tui/help.js';
+import { nodeTables } from '../../src/views/cluster/node-cells.js';
+import { messageNamesIn } from '../../src/views/words/message-words.js';
 import { glossary } from '../../src/views/words/glossary.js';
 
 const innermostScopes: readonly KeyScope[] = [
@@ -151,6 +153,14 @@ describe('the help', () => {
     ...['catch-up', 'no receiver', 'output OK so far', 'START', 'known'],
   ])('has an entry for "%s"', (word) => {
     expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
+  });
+
+  test('explains every message and every column of the node table', () => {
+    const terms = helpLines('').flatMap(({ keys }) => keys.split(', '));
+    const messages = (['decrees', 'log', 'broadcast'] as const).flatMap(messageNamesIn);
+    const columns = Object.values(nodeTables).flatMap(({ cells, clientCells }) => [...cells, ...clientCells]);
+    const shown = [...messages, ...columns.map(([title]) => title)];
+    expect(shown.filter((term) => term !== '' && !terms.includes(term))).toEqual([]);
   });
 
   test('says what a key does in each view', () => {

@@ -8,11 +8,6 @@ import type { TraceLevel } from '../../schema/preset.js';
 
 type PropertyDescription = {
   readonly sentence: string;
-  /**
-   * The label in "Paxos Made Moderately Complex" (R: replicas, A: acceptors, C: commanders). Null if the paper has no
-   * name for the property.
-   */
-  readonly paperLabel: string | null;
   /** True if trace level `decisions` is enough to check the property; false if the check needs level `steps`. */
   readonly needsOnlyDecisions: boolean;
   /** Set if the check has to execute the app. A recording does not include the code of a user-written app. */
@@ -32,120 +27,100 @@ type PropertyDescription = {
 const properties = {
   agreement: {
     sentence: 'at most one value was chosen per slot, and all nodes applied the same value',
-    paperLabel: 'R1',
     needsOnlyDecisions: true,
   },
   'total-order': {
     sentence: 'each replica applied all slots in order, without a gap',
-    paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
     broadcastSentence: 'each learner learned the slots in order, without a gap (after a restart, it may start over)',
   },
   'applied-is-prefix': {
-    sentence: 'all replicas applied the same log, although some may be behind',
-    paperLabel: 'R3',
+    sentence: 'all replicas applied the same commands in the same order, as far as each has got',
     needsOnlyDecisions: true,
-    broadcastSentence: 'all learners learned the same log, although some may be behind',
+    broadcastSentence: 'all learners learned the same values in the same order, as far as each has got',
   },
   membership: {
     sentence: 'each decision had a quorum of votes, all from members of the cluster',
-    paperLabel: 'R5',
     needsOnlyDecisions: true,
     broadcastSentence: 'each quorum consisted of members of this cluster that had not lost their disks',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
-    paperLabel: 'A1',
     needsOnlyDecisions: true,
   },
   'accept-respects-promise': {
-    sentence: 'no acceptor broke a promise by accepting a value in a lower ballot, or sent a vote before storing it',
-    paperLabel: 'A2',
+    sentence: 'no acceptor voted in a ballot below its promise, and each vote was on disk before it was sent',
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'each acceptor kept its vote for a slot until that slot was saved in a snapshot',
-    paperLabel: 'A3',
+    sentence: 'no acceptor deleted a vote before a snapshot had made that vote unnecessary',
     needsOnlyDecisions: false,
     broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
   },
   'one-value-per-ballot': {
     sentence: 'no ballot was used for two different values in one slot',
-    paperLabel: 'C1, A4',
     needsOnlyDecisions: true,
   },
   'safe-at': {
     sentence:
-      'each proposal was safe: the proposer had a quorum of promises. ' +
-      'If they reported votes, it reused the value with the highest ballot',
-    paperLabel: 'C2, A5',
+      'each proposer had a quorum of promises, and proposed the value of the highest vote that they reported, if ' +
+      'any',
     needsOnlyDecisions: true,
   },
   'learned-means-chosen': {
     sentence: 'replicas learned and applied only values that were chosen',
-    paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'every snapshot was correct, and replicas deleted only slots that a snapshot covered',
-    paperLabel: null,
+    sentence: 'every snapshot was correct, and a replica deleted a slot only after saving its result in a snapshot',
     needsOnlyDecisions: true,
     broadcastSentence: null,
   },
   validity: {
     sentence: 'each decided command really came from a client',
-    paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: 'each decided value really came from a client',
   },
   'executed-once': {
     sentence: 'each command was executed once, and its client got the correct result',
-    paperLabel: null,
     needsOnlyDecisions: false,
     needsAppCode: true,
     broadcastSentence: 'each learner learned each value exactly once per submission',
   },
   'acknowledged-not-lost': {
     sentence: 'if a client was told that its command is done, the command is in the log',
-    paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: 'if a client was told that its value is decided, the value really is decided',
   },
   linearizability: {
     sentence: 'each operation seemed to take effect at a single moment, between its request and its answer',
-    paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: null,
   },
   'bank-total': {
     sentence: 'the total of all bank accounts never changed',
-    paperLabel: null,
     needsOnlyDecisions: false,
     apps: ['bank'],
     broadcastSentence: null,
   },
   progress: {
     sentence: 'given enough time without faults, every client got an answer',
-    paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: 'given enough time without faults, every client got an answer',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
-    paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
   },
   'only-proposed': {
     sentence: 'every learned value was submitted by a client',
-    paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
   },
   'all-learned': {
     sentence: 'no learner skipped a value, and all learners caught up when given enough time without faults',
-    paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
   },
@@ -174,14 +149,6 @@ export const logPropertySentences = createPropertySentences(({ sentence }) => se
 export const broadcastPropertySentences = createPropertySentences(
   ({ sentence, broadcastSentence }) => broadcastSentence ?? sentence,
 );
-
-/** Returns a sentence to append, which cites the property's `paperLabel`. Empty if there is no label. */
-export function paperLabelText(name: string): string {
-  const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
-  if (paperLabel === null) return '';
-  const rules = paperLabel.includes(', ') ? `rules ${paperLabel.replace(', ', ' and ')}` : `rule ${paperLabel}`;
-  return ` (${rules} in "Paxos Made Moderately Complex")`;
-}
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {
   const { needsOnlyDecisions, needsAppCode = false, apps } = propertyOf(name);

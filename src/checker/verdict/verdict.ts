@@ -4,12 +4,7 @@
  * test). The properties of a replicated log are in log-property-names.ts.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import {
-  type LogPropertyName,
-  broadcastPropertySentences,
-  logPropertySentences,
-  paperLabelText,
-} from './log-property-names.js';
+import { type LogPropertyName, broadcastPropertySentences, logPropertySentences } from './log-property-names.js';
 import { consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 
 export type PropertyName =
@@ -109,11 +104,10 @@ const decreePropertySentences = {
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
   'accept-respects-promise':
-    'no acceptor broke a promise by accepting a value in a lower ballot, or sent a vote before storing it',
+    'no acceptor voted in a ballot below its promise, and each vote was on disk before it was sent',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposal was safe: the proposer had a quorum of promises. ' +
-    'If they reported votes, it reused the value with the highest ballot',
+    'each proposer had a quorum of promises, and proposed the value of the highest vote that they reported, if any',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'given enough time without faults, the nodes learned a decision',
@@ -141,16 +135,9 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
 }
 
 /** Help text: one line for each property of Paxos. These names can appear after "VIOLATED" on the screen. */
-export const propertyHelp = [
-  ...Object.entries({ ...logPropertySentences, ...decreePropertySentences }).map(([keys, sentence]) => ({
-    keys,
-    text: sentence + paperLabelText(keys),
-  })),
-  {
-    keys: 'the paper',
-    text: '"Paxos Made Moderately Complex" (van Renesse and Altinbuken) states the rules above for a replicated log',
-  },
-];
+export const propertyHelp = Object.entries({ ...logPropertySentences, ...decreePropertySentences }).map(
+  ([keys, text]) => ({ keys, text }),
+);
 
 /**
  * The properties required of student programs in the multicast course (docs/multicast.md), each as a sentence without a

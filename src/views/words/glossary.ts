@@ -41,7 +41,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'Press d to start the next decree. From decree 1 on, the header shows the number',
+    screenLocation: 'Press d to start the next decree. The header then shows its number',
   },
   {
     word: 'ballot',
@@ -68,6 +68,12 @@ export const glossary: readonly GlossaryTerm[] = [
       'round higher than any it has seen.',
     screenLocation: 'See the "ballot" column of the node table',
     searchWords: 'who decides the ballot number, can a proposer use any number it wants',
+  },
+  {
+    word: 'phase 1, phase 2',
+    text:
+      'The two steps of a ballot. In phase 1, the proposer collects promises and finds out about earlier votes. In ' +
+      'phase 2, it proposes a value and collects votes.',
   },
   {
     word: 'prepare',
@@ -237,8 +243,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'lag',
     text:
-      'A replica with lag 3 is behind: it has yet to execute 3 decided slots. In an atomic broadcast, a learner with ' +
-      'lag 3 has yet to learn 3 of the values that clients have sent.',
+      'How far a node is behind. A replica with lag 3 still has to execute 3 decided slots. In an atomic ' +
+      'broadcast, the lag of a learner counts the submitted values that it still lacks.',
     screenLocation: 'See the "lag" column of the node table',
   },
   {

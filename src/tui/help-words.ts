@@ -1,0 +1,420 @@
+/** The help's explanations of marks, columns, messages and commands. The terms of Paxos are in views/words/glossary.ts. */
+
+/** A line of the help. A line without keys is a heading. */
+export type HelpLine = {
+  readonly keys: string;
+  readonly text: string;
+  /** Extra search keywords for this line. */
+  readonly hint?: string;
+};
+
+const diagramHelp: readonly HelpLine[] = [
+  {
+    keys: '● ►',
+    text:
+      'in the diagram, each row is one event, and the dot shows at which node it happens. An arrow is a message that ' +
+      'the node sends. "3►" means three messages',
+    hint: 'arrows',
+  },
+  {
+    keys: '▷ ✕',
+    text:
+      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that was ' +
+      'lost or refused',
+    hint: 'arrows',
+  },
+  {
+    keys: '○',
+    text:
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The timer fires within ' +
+      'the time shown beside the circle',
+  },
+  {
+    keys: '░ ┊',
+    text: "in the diagram, a node's column is shaded while the node is down, and dotted while the node is paused",
+  },
+  { keys: '═══', text: 'in the diagram, a double line marks where a value was chosen or the leader changed' },
+];
+
+export const symbolHelp: readonly HelpLine[] = [
+  { keys: 'L', text: 'marks the leader: the node that proposes the values in a replicated log or an atomic broadcast' },
+  {
+    keys: 'E',
+    hint: 'ring election',
+    text:
+      'this mark means "elected". Before Paxos begins, the nodes elect one node to tell the others their roles ' +
+      '(proposer, acceptor, learner). The election is only for setup, and is not part of Paxos',
+  },
+  { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
+  {
+    keys: 'acks',
+    text:
+      'acknowledgements: messages that only confirm that another message arrived. To see them in the list of ' +
+      'messages, type ":level debug"',
+  },
+  { keys: 'no receiver', text: "the message was not delivered, because the receiver's process was down" },
+  { keys: 'x', text: 'the node is down: its process was stopped, was killed or has crashed' },
+  { keys: 'z', text: 'the node is paused: it does nothing until it is resumed' },
+  { keys: '-', text: 'the node has not started yet; it is set to start later in the run' },
+  { keys: '?', text: 'the dashboard has not heard from this node yet' },
+  {
+    keys: 'acceptor?',
+    text: 'the cluster is still starting. This node will become an acceptor, but has not been told yet',
+  },
+  { keys: 'phase', text: 'what a proposer is doing, such as "preparing" (phase 1) or "accepting" (phase 2)' },
+  { keys: 'promised', text: 'the highest ballot that the node has promised' },
+  {
+    keys: 'answered',
+    text: 'how many requests a hosted program has answered, or how many answers a client has received',
+  },
+  { keys: 'latest', text: 'the last line that a hosted program printed, or the last request of a client' },
+  {
+    keys: 'values',
+    text: 'in a test of your own atomic broadcast: how many values a client was given, or a learner has learned',
+  },
+  { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
+  { keys: 'lost', text: 'how many messages were lost on their way to this node' },
+  {
+    keys: 'given up',
+    text: 'the proposer no longer works on this ballot, for example because a value is already decided',
+  },
+  {
+    keys: 'backing off',
+    text: "the proposer's ballot was pre-empted, so it waits a random time before it tries again",
+  },
+  { keys: 'pace', text: 'the speed of the run; + and - change it' },
+  { keys: 'seed', text: 'the number that fixes all random choices: a simulation with the same seed runs the same way' },
+  { keys: 'time', text: 'the time on the clock of a simulation' },
+  {
+    keys: 'side 1 of 2',
+    text: 'a partition has split the network in two, and this node is on side 1',
+  },
+  {
+    keys: 'asks in 6 s',
+    text: 'the node will send its next request within 6 s. A narrow screen shows only "in 6 s"',
+  },
+  {
+    keys: 'retry 6s',
+    hint: 'retries in, resends in',
+    text: 'the node got no answer, and will send its message again within 6 s',
+  },
+  { keys: 'wait 6s', text: 'the node is waiting for a timeout, such as an election timeout. At most 6 s are left' },
+  {
+    keys: 'sent token 10',
+    text: 'the node has forwarded the election token of node 10. See "token"',
+  },
+  { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
+  {
+    keys: 'unknown',
+    text: 'the dashboard cannot tell whether the run is safe, because some events of the run are missing',
+  },
+  ...diagramHelp,
+];
+
+/** The messages that the glossary does not explain. */
+export const messageHelp: readonly HelpLine[] = [
+  { keys: 'request, client-request, submit', text: 'a client asks for its value or command to be decided' },
+  { keys: 'read', text: 'a client asks the leader for data. A read changes nothing, so it needs no slot in the log' },
+  {
+    keys: 'client-reply, submit-ack',
+    text: 'the answer to a client: its command is executed, or its value is decided',
+  },
+  {
+    keys: 'redirect',
+    text: 'a replica tells a client that it is not the leader. It names the leader, if it knows one',
+  },
+  { keys: 'accepted', text: 'a vote: the acceptor has accepted the proposal, and has saved it to disk' },
+  { keys: 'rejected', text: 'the acceptor refuses a ballot, because it has promised a higher one' },
+  {
+    keys: 'decision, decisions',
+    text: 'tells another node which value is chosen (in a log: the values of one or more slots)',
+  },
+  { keys: 'query', text: 'asks another node which value is chosen' },
+  { keys: 'catch-up', text: 'asks other nodes for decisions that the sender may have missed' },
+  { keys: 'snapshot-request', text: 'a replica that is far behind asks for a part of a snapshot' },
+  { keys: 'status', text: 'a replica or acceptor says that it is running, and how far it has got in the log' },
+  { keys: 'pre-vote-reply', text: 'says whether the sender still hears from a leader' },
+  {
+    keys: 'join, join-reply',
+    text: 'a new replica asks who the members are, and gets the list. This does not make it a member',
+  },
+  {
+    keys: 'bootstrap-probe',
+    text: 'asks whether a cluster exists already. The replica with the lowest id asks all others before it forms a new one',
+  },
+  {
+    keys: 'bootstrap-empty',
+    text: 'the answer to a bootstrap-probe from a replica that has an empty disk and knows of no cluster',
+  },
+  {
+    keys: 'acceptor-probe',
+    text: 'asks which acceptors are running. It may also carry a list of acceptors for them to save',
+  },
+
+  { keys: 'token', text: "carries a node's id from node to node in the startup election. The highest id wins" },
+  {
+    keys: 'role',
+    text: 'the winner of the startup election tells a node who the proposers, acceptors and learners are',
+  },
+  { keys: 'START, start', text: 'the winner of the startup election tells all nodes to begin Paxos' },
+  { keys: 'start-query', text: 'a node that has missed START asks for it' },
+  {
+    keys: 'token-ack, role-ack, start-ack, decision-ack',
+    text: 'confirms that a message has arrived, so that its sender can stop resending it',
+  },
+];
+
+export const programWordHelp: readonly HelpLine[] = [
+  { keys: 'run', text: 'everything that happens in a cluster from its start to its end' },
+  { keys: 'event', text: 'one thing that happens in a run. For example, a node receives a message, or is killed' },
+  { keys: 'preset', text: 'a ready-made cluster with its clients and faults. To list them, run "paxos-tui presets"' },
+  {
+    keys: 'simulation',
+    text: 'a run without real processes. The nodes run the same code, but the clock, network and disks are simulated',
+  },
+  { keys: 'recording, trace', text: 'the saved events of a run' },
+  { keys: 'replay', text: 'the dashboard shows a recording, and no node is running' },
+  { keys: 'branch', text: 'a copy of a simulated run that continues differently from one event on' },
+  {
+    keys: 'scenario',
+    text: 'a text file that scripts a run step by step: which message arrives, which is lost, which node crashes',
+  },
+  { keys: 'fault', text: 'a failure that is caused on purpose, such as a lost message or a crash' },
+  { keys: 'link', text: 'the connection from one node to another, in one direction' },
+  { keys: 'in flight', text: 'a message is in flight if it has been sent, but has not arrived yet' },
+  {
+    keys: 'timer',
+    text: 'an alarm that a node sets for itself. When the timer fires, the node may resend a message or try a new ballot',
+  },
+  { keys: 'wipe', text: 'to restart a node with an empty disk' },
+  {
+    keys: 'disk id',
+    text: 'a random number that a disk gets when it is first used. A new id shows that a node has lost its old disk',
+  },
+  { keys: 'checker', text: 'the part of paxos-tui that watches every event, and reports if a rule of Paxos is broken' },
+  { keys: 'property', text: 'a rule that must hold in every run, such as "only one value is chosen"' },
+  { keys: 'evidence', text: 'the events that prove that a property was violated' },
+  {
+    keys: 'broken version',
+    text: 'Paxos with one bug that was put in on purpose. To list them, run "paxos-tui gallery"',
+  },
+  {
+    keys: 'edge case',
+    text: 'a rare situation in which bugs tend to hide. "paxos-tui sim --seeds" counts how many of them its runs reach',
+  },
+  { keys: 'hosted program', text: 'your own implementation, which "paxos-tui host" runs as the nodes of a cluster' },
+  { keys: 'workload', text: 'the kind of requests that the clients send' },
+];
+
+export const logWordHelp: readonly HelpLine[] = [
+  { keys: 'command, operation', text: 'something that a client wants the replicas to do, such as "put A 1"' },
+  { keys: 'batch', text: 'several commands that share one slot' },
+  {
+    keys: 'hole',
+    text: 'a slot without a decision, before slots that have one. Replicas cannot execute anything beyond a hole',
+  },
+  { keys: 'election', text: 'a replica tries to become leader by running phase 1' },
+  {
+    keys: 'election timeout',
+    text: 'how long a replica waits for a sign of life from the leader before it tries to take over',
+  },
+  {
+    keys: 'session',
+    text: 'what the replicas remember about one client, so that they never execute its command twice',
+  },
+  { keys: 'membership change', text: 'a command that adds or removes members, such as "members add 3"' },
+  {
+    keys: 'configuration',
+    text: 'the list of members whose votes count. Each membership change creates a new configuration',
+  },
+  { keys: 'member', text: 'the role of a replica that belongs to the cluster and votes, but does not lead' },
+  {
+    keys: 'joining',
+    text: 'the role of a new replica: it copies the log, but may not vote until it is added as a member',
+  },
+  { keys: 'removed', text: 'the role of a former member. Its votes no longer count' },
+  {
+    keys: 'decided, executed',
+    text:
+      'two columns with slot numbers. They show up to which slot the replica knows all decisions, and up to which ' +
+      'slot it has executed the commands',
+  },
+  {
+    keys: 'history',
+    text:
+      'this column shows a hash of all commands that the replica has executed. Replicas that executed the same ' +
+      'commands have the same hash',
+  },
+  {
+    keys: 'cas',
+    text: 'compare-and-set: "cas KEY OLD NEW" sets KEY to the value NEW, but only if KEY now has the value OLD',
+  },
+  { keys: 'invoked', text: 'an operation is "invoked" at the moment when a client first sends it to the cluster' },
+  { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
+  {
+    keys: 'throughput, ops/s',
+    text: 'how many operations are answered per second (or how many slots are decided, if the unit is "slots/s")',
+  },
+  {
+    keys: 'latency',
+    text:
+      'how long a client waits for the answer to an operation. The label "p50" marks the median, and "p99" marks ' +
+      'the time within which 99% are answered',
+  },
+  { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
+  { keys: 'preparing', text: 'the node wants to lead, and is asking for promises (phase 1)' },
+];
+
+export const broadcastWordHelp: readonly HelpLine[] = [
+  {
+    keys: 'atomic broadcast',
+    text:
+      'clients submit values, and all learners print the same values in the same order. Paxos decides this order, ' +
+      'slot by slot',
+  },
+  {
+    keys: 'multicast',
+    text:
+      'a node sends one message to a whole group, such as all acceptors, and the network delivers a copy to each ' +
+      'node of the group. The presets with "multicast" in their name send their messages in this way',
+  },
+  { keys: 'submitted, learned', text: 'how many values a client has sent, and how many a learner has printed' },
+  {
+    keys: 'acked',
+    text:
+      'short for "acknowledged". The leader acknowledges a client\'s value once the value is decided. This column ' +
+      'counts these values',
+  },
+  {
+    keys: 'known',
+    text: 'the acceptor knows that all slots below this number are decided. Later slots may be decided, too',
+  },
+  {
+    keys: 'top',
+    text: "where the acceptor's log ends: it has no votes in this slot or any later one",
+  },
+  {
+    keys: 'output OK so far',
+    text:
+      'no error was found in the learners\' output, but some checks are not finished. For example, the check "all ' +
+      'learned" must wait until every value is printed',
+  },
+  {
+    keys: 'same order',
+    text: 'paxos-tui checks that all learners print the same values in the same order',
+  },
+  {
+    keys: 'only proposed',
+    text:
+      'paxos-tui checks that learners print only values that clients submitted. A value that was submitted once must ' +
+      'not be printed twice',
+  },
+  {
+    keys: 'all learned',
+    text: 'paxos-tui checks that every running learner prints every value that a client submitted',
+  },
+];
+
+export const commandWordHelp: readonly HelpLine[] = [
+  {
+    keys: 'NODE, FROM, TO',
+    text:
+      'in a command, replace each of these words with one or more nodes. Type names ("a3 a4"), a role ' +
+      '("acceptors"), or "all"',
+  },
+  {
+    keys: 'TYPE',
+    text: 'in a command, replace TYPE with a message name, such as "promise". Separate several names with spaces',
+  },
+  {
+    keys: 'burst',
+    text:
+      'a short period in which a link loses messages. With "burst 5%", each message has a 5% chance to start such ' +
+      'a period',
+  },
+  {
+    keys: 'leave 25%',
+    text:
+      'sets how long a burst lasts. With each message, the link has a 25% chance to leave the burst, so a burst ' +
+      'lasts about 4 messages',
+  },
+  {
+    keys: 'lose 80%',
+    text:
+      'sets how bad a burst is. Normally, the link loses every message during a burst. With "lose 80%", it loses ' +
+      'only 80%',
+  },
+  {
+    keys: 'load 100 64b 20%',
+    text:
+      'each client sends 100 operations, and then a new one for each answer. Each operation has 64 bytes, and 20% ' +
+      'of them are reads',
+  },
+  {
+    keys: 'mend, heal',
+    text: '"mend p0 -> a3" repairs only the cut link from p0 to a3. "heal" ends all network faults at once',
+  },
+  {
+    keys: 'hold, release',
+    text: '"hold" keeps messages in the network, undelivered; "release" delivers the held messages',
+  },
+  {
+    keys: 'crash',
+    text:
+      '"crash a3" kills a3 at once. You can also plan a crash for later: with "crash a3 before-send promise", a3 ' +
+      'crashes just before it sends its next promise',
+  },
+  { keys: 'spare', text: '"spare a3" cancels the planned crashes of a3' },
+  {
+    keys: 'lie, honest',
+    text:
+      'the command "lie" makes a node\'s disk only pretend to save data, so the data is lost in a crash. The ' +
+      'command "honest" repairs the disk',
+  },
+  {
+    keys: 'before-persist',
+    text: 'in a "crash" command: the node crashes before it has written its new state to disk',
+  },
+  {
+    keys: 'torn',
+    text: 'in a "crash" command: the node crashes when it has written only part of its new state to disk',
+  },
+  {
+    keys: 'after-persist',
+    text: 'in a "crash" command: the node crashes after writing its new state to disk, but before replying',
+  },
+  {
+    keys: 'before-send',
+    text: 'the command "crash a3 before-send promise" makes node a3 crash just before it sends a promise',
+  },
+];
+
+export const playWordHelp: readonly HelpLine[] = [
+  {
+    keys: '1.Amy',
+    text:
+      "this is Amy's ballot in round 1. A higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, the " +
+      'name that comes later in the Friends table wins: 1.Ben beats 1.Amy',
+  },
+  {
+    keys: 'promised',
+    text: 'the highest ballot that the node has promised. The node rejects all lower ballots, even after a crash',
+  },
+  {
+    keys: 'accepted',
+    text: 'the last proposal (ballot and value) that the node voted for. The node reports this vote in every promise',
+  },
+  {
+    keys: 'knows',
+    text:
+      'the value that the node knows to be chosen. A node finds out by receiving votes from a quorum, or by being ' +
+      'told the result',
+  },
+  {
+    keys: 'x z !',
+    text:
+      '"x" marks a crashed node, and "z" a paused node. "!" marks a node that has lost its disk and no longer ' +
+      'votes or proposes',
+  },
+  ...diagramHelp,
+];
