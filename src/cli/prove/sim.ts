@@ -225,6 +225,10 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   const signal = interruption.receivedSignal();
   if (signal !== null) return reportInterruption(signal);
   const quirkWords = (options.quirk ?? []).map((name) => ` --quirk ${name}`).join('');
+  const changes = shellQuoted([
+    ...(options.app === undefined || options.app === 'custom' ? [] : ['--app', options.app]),
+    ...options.set.flatMap((each) => ['--set', each]),
+  ]);
   reportBugs(preset);
   const stuck = undecidedReason(preset, trial.outcome, trial.stuck);
   const result = { expectation: trial.outcome, stuck, checks: trial.checks ?? [] };
@@ -232,13 +236,12 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     trial.verdict,
     result,
     `${seed} (repeat with --seed ` +
-      `${seed}${options.small === true ? ' --small' : ''}${mode === 'plain' ? '' : ` --${mode}`}${quirkWords})`,
+      `${seed}${options.small === true ? ' --small' : ''}${mode === 'plain' ? '' : ` --${mode}`}${quirkWords}${changes === '' ? '' : ` ${changes}`})`,
     options,
   );
   printTraceSize(trial, decisionUnitOf(preset.configuration), options);
-  const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '';
+  const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '' && options.app !== 'custom';
   if (isAsInDashboard && options.json !== true && process.stdout.isTTY) {
-    const changes = shellQuoted(options.set.flatMap((each) => ['--set', each]));
     const words = shellQuoted([preset.name, '--sim', '--pace', 'full', '--seed', String(seed)]);
     process.stdout.write(`${`see it in the dashboard: paxos-tui ${words} ${changes}`.trimEnd()}\n`);
   }
