@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Replicas in a chain
-teaches: The link between replicas 0 and 1 is cut, but both still reach replica 2. A check before each election (a pre-vote) keeps the two from fighting over the lead.
+teaches: The link between replicas 0 and 1 is cut, but both still reach replica 2. Replicas 0 and 1 do not fight over the lead, because each first asks replica 2 whether a leader is alive (a pre-vote).
 lesson: 24
 f: 1
 clients:

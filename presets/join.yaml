@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: A node that joins under load
+title: A replica that joins a busy cluster
 teaches: A new replica copies the log, but may not vote yet. Then a command in the log makes it the fourth member.
 lesson: 21
 nodes: { replicas: 3, joiners: 1 }

@@ -21,8 +21,8 @@ If you started the nodes yourself:
 
 If you started nodes on other hosts:
   Add --key as well as --config. The nodes then reach the dashboard over TCP.
-  If no replica runs on this host, also name the replicas' app, as in --app kv
-  (default: chat).
+  If all replicas run on other hosts, paxos-tui cannot detect their app. Add an
+  option such as --app kv (default: chat).
 
 Examples:
   paxos-tui attach

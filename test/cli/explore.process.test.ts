@@ -20,10 +20,10 @@ test('a small state space is explored completely, with the same result on one co
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the bounds below, all properties hold\nbounds: /,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the limits listed below, all properties hold\nbounds: /,
   );
   expect(stdout).toContain(
-    'bounds: 1 proposer, 3 acceptors and 1 learner. Ballots go up to round 1. ' +
+    'bounds: 1 proposer, 3 acceptors and 1 learner. No ballot has a round above 1. ' +
       `Each run has at most 1 crash. No message is resent. The network duplicates no messages. ${bounds}`,
   );
   expect(stderr).toMatch(
@@ -69,7 +69,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(
-    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the bounds below, all properties hold/,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the limits listed below, all properties hold/,
   );
 });
 

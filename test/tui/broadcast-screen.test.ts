@@ -187,7 +187,7 @@ describe('p', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('The load generator is not available for an atomic broadcast. Press p to submit one value.');
     expect(said('d')).toBe(
-      'You need not start the next slot: each new value gets one automatically. Press p to submit a value.',
+      'In an atomic broadcast, each new value goes into a slot automatically. Press p to submit a value.',
     );
   });
 });

@@ -143,14 +143,14 @@ function earlierPromiseText(
       `The recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised`
     );
   const who = certificateNames.nodeLabel(acceptor);
-  if (promised === null) return `${who} had made no promise before, and so was free to accept`;
+  if (promised === null) return `${who} had made no promise before, and so was free to vote`;
   const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
   if (order === 0) return `${who} had promised no higher ballot`;
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
-  return `${who} had promised only the lower ballot ${name}, and so was free to accept`;
+  return `${who} had promised nothing higher (only ballot ${name}), and so was free to vote`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {

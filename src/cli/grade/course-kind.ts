@@ -30,7 +30,7 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: '10% of the messages are lost for all receivers',
+    about: '10% of the messages are lost, and reach no receiver',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },

@@ -16,7 +16,7 @@ The tests are:
 
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
-  loss           10% of the messages are lost for all receivers
+  loss           10% of the messages are lost, and reach no receiver
   own-loss       each receiver loses a different 10% of the messages
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
@@ -97,10 +97,7 @@ export function addGradeCommand(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
     )
-    .option(
-      '--may-leave',
-      'run even if the network cannot be isolated; multicast messages might then reach other computers',
-    )
+    .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

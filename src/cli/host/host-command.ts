@@ -57,7 +57,7 @@ Services that your program can send requests to:
   lin-kv   a linearizable key-value store: reads see the latest write
   seq-kv   a sequentially consistent key-value store: reads may be out of date
   lww-kv   a key-value store in which the last write wins
-  lin-tso  a timestamp oracle: it hands out increasing timestamps
+  lin-tso  a service that hands out increasing timestamps
 
 ${workloadsHelpText}
 
@@ -74,9 +74,9 @@ Output without a dashboard:
 
 Testing a course project (--course):
   The project's folder must contain acceptor.sh, proposer.sh, learner.sh and
-  client.sh. paxos-tui starts each script like this: ./acceptor.sh ID CONFIG
-  Instead of the four scripts, the folder may contain src/main.py. paxos-tui
-  then runs: python3 src/main.py -r ROLE -p ID
+  client.sh. Each script is started like this: "./acceptor.sh ID CONFIG".
+  A Python project may have a single file src/main.py instead. That file is
+  started like this: "python3 src/main.py -r ROLE -p ID".
   Network faults affect the clients too.
 
 Examples:
@@ -86,7 +86,7 @@ Examples:
   paxos-tui host --bin ./echo.py -w echo --headless --time-limit 5
   # Test a key-value store of 5 nodes under network partitions:
   paxos-tui host --bin ./raft -w lin-kv --node-count 5 --nemesis partition
-  # Run each node as "node my-node.js", with a message delay of 100 ms:
+  # Test the JavaScript program my-node.js, with a message delay of 100 ms:
   paxos-tui host --bin node -w broadcast --latency 100 -- my-node.js
 
 Exit codes:
@@ -196,7 +196,7 @@ export function addHostCommand(
     )
     .option(
       '--availability <share>',
-      'fraction of requests that must succeed, such as 0.95. "total" means all requests',
+      'fraction of requests that must succeed (such as 0.95), or the word "total" if all must succeed',
       parseAvailability,
     )
     .addOption(createConsistencyOption())
@@ -258,7 +258,7 @@ export function addHostCommand(
     )
     .option(
       '--may-leave',
-      'with --course: run even if the network cannot be isolated; multicast messages might then reach other computers',
+      'with --course: run even if multicast messages might leave this machine and reach other computers',
     )
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {

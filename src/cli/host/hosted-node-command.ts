@@ -29,9 +29,9 @@ Exit codes:
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {
   program
     .command('node')
-    .description('run a built-in replica as a sample program for "paxos-tui host"')
+    .description('run a sample program, with which you can try out "paxos-tui host"')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option('--script <file>', 'do not run the node; write a script that a test tool can use to start it')
+    .option('--script <file>', 'only write a script that starts this node, for use with a test tool')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

@@ -34,7 +34,7 @@ Then messages are lost, but no node is killed.
 ${workloadsHelpText}
 
 Exit codes:
-  0  no violation was found (also if no schedule finished in time)
+  0  no violation was found, or the time ran out before anything was tested
   1  a property is violated
   2  bad usage, or no such program
   3  the nodes do not start or answer

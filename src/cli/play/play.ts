@@ -83,10 +83,11 @@ function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult
     const before = steps[index - 1]?.eventCount ?? 0;
     // A command such as `verdict` causes no events, and only prints something.
     if (eventCount === before) return { command, comment, explanation: outputs[index] ?? [] };
-    const sentences = log.lines
-      .filter(({ event, level, label }) => event > before && event <= eventCount && level !== 'debug' && label !== '')
-      .map(({ label, text }) => `${label} ${text}.`);
-    const explanation = sentences.length > 0 ? sentences : [commandSentence(command, trace.slice(before, eventCount))];
+    const lines = log.lines.filter(({ event, label }) => event > before && event <= eventCount && label !== '');
+    const main = lines.filter(({ level }) => level !== 'debug');
+    const sentences = (main.length > 0 ? main : lines).map(({ label, text }) => `${label} ${text}.`);
+    const explanation =
+      main.length > 0 ? sentences : [commandSentence(command, trace.slice(before, eventCount)), ...sentences];
     return { command, comment, explanation };
   });
   process.stdout.write(playedCommandLines(explained, closingComment).map(printable).join('\n'));

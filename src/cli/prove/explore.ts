@@ -97,7 +97,7 @@ function printExploration(
   const held = only === null ? 'all properties hold' : `the property "${only}" holds`;
   const checked = `checked ${size}, in runs of up to ${formatQuantity(depth, 'step')}`;
   const lines: string[] = [];
-  if (end.state === 'complete') lines.push(`search complete: ${checked}. Within the bounds below, ${held}`);
+  if (end.state === 'complete') lines.push(`search complete: ${checked}. Within the limits listed below, ${held}`);
   if (end.state === 'stopped') lines.push(`interrupted: ${checked}; no violation so far`);
   if (end.state === 'full') lines.push(`reached the --states-max limit: ${checked}; no violation so far`);
   if (found !== null) lines.push(...violationLines(found, size, writtenTo));

@@ -17,8 +17,8 @@ Each run is checked against the properties of Paxos. A property is a rule that
 must never be broken, such as "no two nodes decide different values".
 
 General options that also apply:
-  --seed <number>    the seed to run (default: the preset's, or 1); the same
-                     preset and seed always give the same run
+  --seed <number>    seed for all random choices; the same preset and seed
+  always give the same run (default: the seed in the preset, or 1)
   --set <key=value>  change a setting of the preset; may be repeated
   --json             print each event as a line of JSON, and the verdict on
                      stderr. With --seeds or --shrink, print only the result,
@@ -265,7 +265,7 @@ Examples:
 
 Exit codes:
   0  the list was printed, or the run was shown in the dashboard
-  1  the printed run violates a property, like every run in the gallery
+  1  the run was printed; it violates a property, as the gallery intends
   2  bad usage
 `;
 
@@ -302,9 +302,9 @@ General options that also apply:
   --json  print the result as one JSON object. It gives the bounds of the
           search, why it ended, the number of states visited, and any violation.
 
-What is explored for single-decree Paxos (the nodes agree on one value):
+What is explored for basic Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
-    proposer has one request with its own value.
+    proposer wants a different value.
   - Messages may arrive in any order, or get lost.
   - A node that crashes restarts from its disk at once. It may also crash
     between saving to its disk and sending its messages.
@@ -319,9 +319,9 @@ What is explored for a replicated log (--log):
   - A quorum's promises or votes arrive in one step, with no other event between
     them. This keeps the search small.
   - A rejection is never delayed: it either arrives at once or is lost.
-  - A replica that asks for missed decisions (--catch-up) gets them at once.
-  - A leader's heartbeats also announce which slots are decided. The search
-    includes only the heartbeats that have such a slot to announce.
+  - If a replica asks for decisions that it missed (--catch-up), the answer
+    arrives without delay.
+  - A leader sends a heartbeat only to announce that a slot is decided.
   - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
@@ -354,7 +354,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
   program
     .command('explore')
     .description('check every reachable state of a small cluster (model checking)')
-    .option('--log', 'explore a replicated log instead of single-decree Paxos')
+    .option('--log', 'explore a replicated log (default: basic Paxos, which agrees on one value)')
     .option(
       '--acceptors <n>',
       'number of acceptors (default: 3). With --log: number of replicas (default: 5)',

@@ -35,7 +35,7 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
 For a recording, paxos-tui checks the properties of Paxos. It also replays the
-recorded steps, to see whether they give the same results.
+run, and checks that each node does again what the recording says.
 
 Checking the output of your own Paxos (--course):
   Give the files that your learners wrote. paxos-tui checks three rules:
@@ -54,8 +54,8 @@ Exit codes:
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  replaying the recorded steps gave different results (not used for
-     recordings from other versions of paxos-tui, which may behave differently)
+  5  a replay of the run differs from the recording. paxos-tui reports this
+     only for recordings that were made by the same version
 `;
 
 const whyHelpText = `
@@ -69,7 +69,7 @@ Examples:
   paxos-tui why run3.ndjson 0    explain decree (or slot) number 0
 
 Exit codes:
-  0  a value was decided, or the run was not meant to decide one
+  0  a value was decided, or the preset expects no decision
   1  a property is violated
   2  bad usage or input
   3  an expected decision was not reached
@@ -82,9 +82,9 @@ General options that also apply:
                      text diagram (--as text)
 
 Exporting a web page:
-With --as html, you get a web page that steps through the run. If the run was
-simulated without random faults, the page also lets you kill a node and see what
-would have happened.
+With --as html, you get a web page that steps through the run. In a simulated
+run, you can also kill a node on the page, and watch how the run changes. This
+does not work if the run has random faults.
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
@@ -117,7 +117,7 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description('check that a recorded run was safe, or check what your own learners printed (--course)')
+    .description('check that a recorded run was safe, or check the output files of your own Paxos program (--course)')
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option(
@@ -140,7 +140,11 @@ export function addRecordingCommands(
     .command('why')
     .description('explain why a value was chosen, or why none was')
     .argument('<file>', recordingArgument)
-    .argument('[number]', 'which decree or log slot to explain, counting from 0 (default: the last one decided)')
+    .argument(
+      '[number]',
+      'which decision to explain: the number of a decree or log slot, counting from 0 (default: the last one ' +
+        'decided)',
+    )
     .addHelpText('after', whyHelpText)
     .action(async (file: string, decree: string | undefined) => {
       const { runWhyCommand } = await import('./why.js');

@@ -89,5 +89,6 @@ export function withBugs(preset: Preset, quirks: readonly BugName[]): Preset {
   };
 }
 
-/** Example: "with forgets-promise". */
-export const bugTitleSuffix = (quirks: readonly BugName[]): string => `with ${quirks.join(' and ')}`;
+/** Example: "with the bug forgets-promise". */
+export const bugTitleSuffix = (quirks: readonly BugName[]): string =>
+  `with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${quirks.join(' and ')}`;

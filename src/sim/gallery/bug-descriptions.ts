@@ -45,8 +45,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'Bug: after an acceptor votes in a ballot, it may still accept a lower ballot. So an older proposal can ' +
-      'overwrite its vote.',
+    'Bug: an acceptor that has voted in a ballot does not reject lower ballots. So an older proposal can overwrite ' +
+      'its vote.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
@@ -62,8 +62,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'Bug: when an acceptor reports an earlier vote, it names the ballot of its promise instead of the ballot of ' +
-      'that vote. So an old vote can look like the newest.',
+    'An acceptor votes in one ballot, and later promises a higher one. Bug: it then reports its vote as if it were ' +
+      'cast in the higher ballot. So an old vote can look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -98,8 +98,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value is treated as chosen with one vote less than a quorum. So a later ballot may choose a different ' +
-      'value.',
+    'Bug: a value is treated as chosen although it is one vote short of a quorum. So a later ballot may choose a ' +
+      'different value.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -233,9 +233,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: a restarted replica tells a new leader to skip a decided slot, although no other replica knows the ' +
-      'decision. Then this replica crashes for good. Now nobody can tell the leader the decision, so it waits ' +
-      'forever.',
+    'Only one replica knows what was decided in a slot. Bug: after a restart, it tells the new leader not to ' +
+      'propose in that slot. Then it crashes for good. The leader waits forever to hear what was decided there.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -267,13 +266,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader proposes x for a slot, but learns that a newer leader got y chosen. Bug: it keeps leading, and ' +
-      'announces that the slot is decided without naming the value. Its followers assume that x won.',
+    'A leader proposes x for a slot, but learns that y was chosen under a newer leader. Bug: the old leader keeps ' +
+      'leading, and tells its followers only that the slot is decided. They have voted for x, so they assume that x ' +
+      'won.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader proposes x for a slot, but a newer leader gets y chosen. The old leader sees from a snapshot only ' +
-      'that the slot is decided. Bug: it keeps leading and announces this, so its followers assume that x won.',
+    'A leader proposes x for a slot, but y is chosen under a newer leader. The old leader loads a snapshot, which ' +
+      'does not say whether x or y won. Bug: the old leader keeps leading, and tells its followers that the slot is ' +
+      'decided. They have voted for x, so they assume that x won.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -325,9 +326,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change must not affect the next few slots, because voting on them may have begun. Bug: the ' +
-      'change applies to the very next slot. So a quorum for that slot may include a replica that is no longer a ' +
-      'member.',
+    'A leader works on several slots at once, so a change of members must take effect a few slots later. Bug: it ' +
+      'takes effect in the very next slot. But that slot may already have been decided by the votes of the old ' +
+      'members.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -360,15 +361,17 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'A cluster starts over, but one acceptor still has old votes on its disk. Bug: this acceptor may join. It ' +
-      'reports an old vote in phase 1, so a leader proposes the old value for a slot that is already decided.',
+      'A cluster is set up again from scratch, but one acceptor still has its old votes. Bug: the new cluster lets ' +
+      'this acceptor in. A leader takes one of the old votes for a current one, and overwrites a value that the ' +
+      'new cluster has decided.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'Bug: after a restart, an acceptor uses a list of members that was only proposed. It rejects every proposer ' +
-      'that uses the real list. If a quorum needs this acceptor, no leader can be elected.',
+      'An acceptor has saved a new list of members, but the list never took effect. Bug: after a restart, the ' +
+      'acceptor uses this list anyway. It rejects every proposer that uses the real list. If a quorum needs this ' +
+      'acceptor, no leader can be elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -381,9 +384,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'A new leader proposes nothing for a slot if the acceptors say that it is decided. Bug: the acceptors do not ' +
-      'save the decision to disk. After they restart, no node knows the decision, so the learners never get the ' +
-      'value.',
+      'The acceptors tell a new leader that a slot is already decided, so the leader leaves that slot alone. Bug: ' +
+      'the acceptors have not saved the decision to disk. After they restart, no node knows the decision, so the ' +
+      'learners never get the value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -396,8 +399,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores the answer of a ' +
-      'recently added acceptor. So the proposer may use the same ballot again, for a different value.',
+      "A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores one acceptor's " +
+      'answer, because it does not know that this acceptor has become a member. So the proposer may use the same ' +
+      'ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

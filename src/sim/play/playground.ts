@@ -20,7 +20,12 @@ import type {
   PlayTimer,
 } from '../../schema/playground.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../schema/trace.js';
-import { explainClusterRoles, explainManualMoves, explainRecord } from '../../views/explain/explain.js';
+import {
+  electionSentences,
+  explainClusterRoles,
+  explainManualMoves,
+  explainRecord,
+} from '../../views/explain/explain.js';
 import { VotingStatus, type BallotProgress } from '../../views/explain/voting-status.js';
 import { formatProposal } from '../../views/words/words.js';
 import type { Datagram } from '../world/process.js';
@@ -168,7 +173,8 @@ class PlaygroundSession implements Playground {
       ...world.explanations,
       ...explainMessageCommand(command, before, cluster, played.lines, world.deliveryFaultRecords),
     ];
-    const explanation = taught.length > 0 ? taught : played.lines.filter((line) => line !== '(nothing)');
+    const told = taught.length > 0 ? taught : electionSentences(world.records.slice(eventsBefore), cluster);
+    const explanation = told.length > 0 ? told : played.lines.filter((line) => line !== '(nothing)');
     this.#playedCommands.push({
       command,
       sentence: commandSentence(command, world.records.slice(eventsBefore)),

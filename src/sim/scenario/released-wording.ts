@@ -261,6 +261,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the cluster did not start with the members and quorum sizes that the preset asks for',
   ],
   [/the recording is missing the cause of one event/, missingCauseText(1)],
+  ['the recording is missing what happened just before one of its events', missingCauseText(1)],
   ['a report is missing that another one depends on', missingCauseText(1)],
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],

@@ -93,6 +93,10 @@ export const describeSend = (
 export function formatMessage(message: Message, ballotText: BallotFormatter = formatBallot): string {
   const ofBroadcast = describeBroadcastMessage(message, ballotText);
   if (ofBroadcast !== null) return ofBroadcast;
+  if ('election' in message) {
+    const candidate = 'candidate' in message ? ` ${message.candidate}` : '';
+    return `${message.type === 'start' ? 'START' : message.type}${candidate} of election ${message.election}`;
+  }
   return `${messageWords(message, ballotText)}${decreeSuffix('decree' in message ? message.decree : null)}`;
 }
 

@@ -9,6 +9,7 @@ import type { Pace } from '../../faults/pace.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import { formatThousands } from '../../views/words/words.js';
 import type { WorldOptions } from '../world/nodes.js';
 import type { NetworkFaultProfile } from './profile.js';
 import { scheduleRestart, drawFaultRules, healCluster, pick, setRules, type FaultContext } from './faults.js';
@@ -49,7 +50,7 @@ export function phaseOutcome(
   gone: readonly NodeId[] = [],
 ): ScheduleOutcome {
   const lost = gone.length === 0 ? '' : `. Node ${gone.join(' and node ')} stayed down`;
-  const whenText = `${world.nowMs() - sinceMs} ms after the faults stopped${lost}`;
+  const whenText = `${formatThousands(world.nowMs() - sinceMs)} ms after the faults stopped${lost}`;
   return { events: world.eventCount(), whenText, ...work };
 }
 

@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'close the violation, and go to the event that is selected in the diagram',
+        label: 'leave this view, and jump to the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {

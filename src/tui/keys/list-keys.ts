@@ -73,8 +73,8 @@ export const detailsKey: KeySection = {
         return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'show full text';
       },
       label:
-        'show details of the selected node, slot, line or message. ' +
-        'In the diagram, show the run as it was at the selected event',
+        'show details of the selected node, slot, line or message. In the diagram, go back in time to the selected ' +
+        'event',
       effect: (state, facts) => (isAtGuideStep(state) ? stepGuide(state, 1) : showDetails(state, facts)),
       whyUnavailable: mayShowDetails,
     },

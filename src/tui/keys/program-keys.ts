@@ -78,7 +78,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
 }
 
-const leaveKeyLabel = 'close the page. If it shows an event or a violation, the dashboard jumps there';
+const leaveKeyLabel = 'close the page, and jump to the event that it describes, if any';
 const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [

@@ -101,7 +101,7 @@ function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Se
     ...faultSegments(facts, isShort),
     ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
     ...(pendingRecordCount > 0
-      ? [{ text: `${formatQuantity(pendingRecordCount, 'record')} not shown yet`, look: looks.dim }]
+      ? [{ text: `loading ${formatQuantity(pendingRecordCount, 'more event')}`, look: looks.dim }]
       : []),
   ];
 }

@@ -98,7 +98,7 @@ export const broadcastScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: 'The load generator is not available for an atomic broadcast. Press p to submit one value.',
     whyNoNextDecree:
-      'You need not start the next slot: each new value gets one automatically. Press p to submit a value.',
+      'In an atomic broadcast, each new value goes into a slot automatically. Press p to submit a value.',
     whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,

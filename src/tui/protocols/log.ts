@@ -129,7 +129,7 @@ export const logScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: null,
     whyNoNextDecree:
-      'You need not start the next slot: each command gets one automatically. Press p to propose a command.',
+      'In a replicated log, each new command goes into a slot automatically. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,

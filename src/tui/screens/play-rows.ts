@@ -175,7 +175,7 @@ function playNodeDetailText(friend: PlayNode): string {
 
 const repliesText = (reply: 'promise' | 'vote', senders: readonly string[]): string =>
   senders.length === 0
-    ? `no ${reply} has reached it yet`
+    ? `has received no ${reply}s yet`
     : `has ${formatQuantity(senders.length, reply)} (${senders.join(', ')})`;
 
 type ColumnWidths = {

@@ -117,8 +117,8 @@ export const tourSteps: readonly TourStep[] = [
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
       'out. How many votes must that friend receive? Must they be from the same ballot?',
     explanation:
-      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from different ' +
-      'ballots do not add up. Amy counts even her own vote only after you deliver it to her.',
+      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
+      "different ballots do not add up. Even Amy's own vote is a message that you must deliver to her.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -144,7 +144,7 @@ export const tourSteps: readonly TourStep[] = [
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
-      'Alien. If Alien had been chosen, the higher ballot would have proposed Alien too.',
+      'Alien. Alien cannot have been chosen, or else phase 1 would have forced Ben to propose Alien too.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -181,8 +181,8 @@ export const tourSteps: readonly TourStep[] = [
       'Press X (shift-x) to crash her, and r to restart her. Watch her row: what does she forget, and what does ' +
       'she remember?',
     explanation:
-      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. She forgets the ' +
-      'votes that she had counted for her own proposal. That does no harm: she can start a new ballot.',
+      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. She forgets ' +
+      'how many votes she had collected as a proposer. That does no harm: she can start a new ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true

@@ -63,7 +63,10 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     return [{ text, tone: 'bad' }];
   }
   const { decidedCount, totalCount } = countDecidedNodes(cluster);
-  const known = `known to ${decidedCount} of ${totalCount}${isShort ? '' : ' learners and clients'}`;
+  const share = `${decidedCount} of ${totalCount}`;
+  const known = isShort
+    ? `known to ${share}`
+    : `known to ${decidedCount === totalCount ? 'all' : share} learners and clients`;
   return [
     {
       text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,

@@ -247,7 +247,7 @@ function messageAction(
     case 'pre-vote':
       return 'wants to lead, but first asks if a leader is alive';
     case 'pre-vote-reply':
-      return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
+      return `replies that it ${message.hearsLeader ? 'still hears' : 'does not hear'} from a leader`;
     case 'bootstrap-probe':
       return 'asks if a cluster already exists';
     case 'bootstrap-empty':

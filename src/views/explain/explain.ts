@@ -32,6 +32,7 @@ import { shownRefusalWords, ignoredReasonWords } from '../words/message-words.js
 import { quorumWords } from '../words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf, protocolOf } from '../../paxos/configuration.js';
+import { stepSentences } from '../sentences/decree-sentences.js';
 import type { EventLogLine } from '../sentences/event-log.js';
 
 /** Introduces the nodes of a new cluster. */
@@ -78,6 +79,14 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
       return [];
   }
 }
+
+/** Describes steps of the startup election in the words of the event log. `explainRecord` covers only Paxos. */
+export const electionSentences = (records: readonly TraceRecord[], naming: Naming): readonly string[] =>
+  records.flatMap((record) =>
+    record.kind === 'step'
+      ? stepSentences(record, naming).map(({ text }) => `${naming.label(record.node)} ${text}.`)
+      : [],
+  );
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
 export function explainManualMoves(

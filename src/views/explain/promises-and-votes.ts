@@ -66,8 +66,8 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const why =
-      ` ${self} started ballot ${step.ballotText(ballot)} only to find out whether a value is chosen. ` +
-      'Nobody in this quorum reports a vote, and any two quorums overlap. So no lower ballot has chosen a value.';
+      ` ${self} started ballot ${step.ballotText(ballot)} only to find out whether a value is chosen. Nobody in ` +
+      'this quorum reports a vote, and any two quorums overlap. So no value has been chosen in a lower ballot.';
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const promises = formatQuantity(promisedBy.length, 'promise');
@@ -97,7 +97,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own === null ? 'a value' : valueWords(own)}`;
     if (statusBefore.isPaxosIntact) {
-      const none = 'No promise reports a vote, so no lower ballot has chosen a value.';
+      const none = 'No promise reports a vote, so no value has been chosen in a lower ballot.';
       const picks = own === null ? '' : `, and picks ${valueWords(own)}`;
       const overlap = 'Lower ballots cannot succeed later either, because this quorum now rejects them.';
       return [quorum, `${none} ${overlap} So ${self} may propose any value${picks}.`];

@@ -43,7 +43,7 @@ export const faultUsage: readonly string[] = [
 
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? '5% chance to start losing, 25% to stop; 100% lost in between' : '';
+  usage.startsWith('burst ') ? 'each message has a 5% chance to start a burst of about 4 lost messages' : '';
 
 /**
  * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average

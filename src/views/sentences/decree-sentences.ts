@@ -127,8 +127,9 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       return sendSentence(effect, record, context);
     case 'elected':
       return info(
-        `has the highest id of all reachable nodes, so it wins startup election number ${effect.election}. ` +
-          'The election only picks the node that hands out the roles',
+        'has the highest id of all reachable nodes, so it wins the startup ' +
+          `election${effect.election === 1 ? '' : ` (attempt ${effect.election})`}. The winner only hands out the ` +
+          'roles',
       );
     case 'started':
       // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
@@ -334,7 +335,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'role-ack':
     case 'start-ack':
     case 'decision-ack':
-      return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
+      return debug(`tells ${formatNodes(to, label)} that ${acknowledgedWords[message.type]} has arrived`);
     case 'start-query':
       return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
     case 'json':
@@ -346,13 +347,20 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
+const acknowledgedWords = {
+  'token-ack': 'the election token',
+  'role-ack': 'the list of roles',
+  'start-ack': 'the signal to start',
+  'decision-ack': 'the decision',
+};
+
 const tokenWords = (candidate: NodeId, label: NodeLabel): string => `${label(candidate)}'s election token`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `passes ${next}'s election token back to ${next}`;
+    return `passes ${next}'s election token on to ${next}, so the token has gone round all nodes`;
   }
   return candidate === self
     ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`

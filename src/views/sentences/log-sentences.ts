@@ -84,7 +84,10 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       );
     case 'adopted':
       logTracker.forgetMention(`${node} pre-vote`);
-      return info(`${leadsText(effect, context)}. From slot ${effect.from} on, it can skip phase 1`);
+      return info(
+        `${leadsText(effect, context)}. These promises cover slot ${effect.from} and all later slots, so each new ` +
+          'command needs only phase 2',
+      );
     case 'leader-changed': {
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
@@ -92,7 +95,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
         // If this timeout also starts a pre-vote, write nothing: the pre-vote's sentence mentions the silent leader.
         const isTimeout = record.input.type === 'timer' && record.input.timer.type === 'election-timeout';
         if (isTimeout && findSentMessage(record, 'pre-vote') !== null) return null;
-        return info('no longer hears from a leader');
+        return info('has no leader at the moment');
       }
       const leader = nodeOfMemberId(effect.ballot.node);
       const ballot = ballotText(effect.ballot);
@@ -216,7 +219,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // sentence leaves these ids out.
       const text = isActive
         ? `announces that the acceptors are ${names}`
-        : `sets up the cluster, and asks ${names} to save the list of members`;
+        : `starts a new cluster, and asks ${names} to save the list of its acceptors`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -263,7 +266,8 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   if (fillers.length > 0) {
     const why = logTracker.lacksRule
       ? ''
-      : '. The membership change starts at a later slot, and all earlier slots must be filled first';
+      : '. A membership change takes effect a fixed number of slots after it is decided, and the no-ops fill that ' +
+        'gap';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {

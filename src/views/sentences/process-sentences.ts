@@ -25,7 +25,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
-        ? `its disk has the id ${event.disk} (a wiped disk gets a new id)`
+        ? `its disk has the id ${event.disk}`
         : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }

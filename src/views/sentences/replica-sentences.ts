@@ -7,8 +7,8 @@ import type { Effect, Input } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { isChatPoll } from '../words/app-usage.js';
 import { formatSlots, shortOperation, workloadWords } from '../words/log-words.js';
-import { failureReason, plainResult } from '../words/recorded-words.js';
-import { formatList, formatNodes, restartText } from '../words/words.js';
+import { failureReason, plainResult, withMemberNames } from '../words/recorded-words.js';
+import { formatNodes, restartText } from '../words/words.js';
 import {
   appliedSlotsSentence,
   blockedSentence,
@@ -135,7 +135,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `gets an already executed command from ${label(from)}, and only repeats the answer`;
+  const text = `has already executed this command from ${label(from)}, so it just sends the saved answer`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -219,10 +219,7 @@ function clientReplySentence(
   if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: "${result}"`);
   const reason = failureReason(result);
   if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
-  const answer = plainResult(result).replace(
-    /^members ([\d, ]+) (from slot \d+ on)$/,
-    (_, ids: string, from: string) => `${from}, the members are ${formatList(ids.split(', ').map((id) => `r${id}`))}`,
-  );
+  const answer = withMemberNames(plainResult(result));
   const [, length] = (operation.startsWith('append ') && /^ok, (\d+) characters$/.exec(answer)) || [];
   const mark = answer.includes('"') ? "'" : '"';
   const shown = length === undefined ? `${mark}${answer}${mark}` : `"ok" (the value now has length ${length})`;

@@ -106,7 +106,7 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
   if (!hasActed && timer === 'operation-retry') return 'checks for overdue requests, and resends nothing this time';
-  return hasActed ? firedTimerTexts[timer] : 'has nothing to do when its timer goes off';
+  return hasActed ? firedTimerTexts[timer] : 'wakes up on a timer, and sends nothing this time';
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {

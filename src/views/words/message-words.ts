@@ -87,13 +87,12 @@ export function messageWords(message: Message, ballotText: BallotFormatter): str
   switch (message.type) {
     case 'token':
     case 'token-ack':
-      return `${message.type} ${message.candidate} of election ${message.election}`;
+      return `${message.type} for node ${message.candidate} (startup election${attemptWords(message.election)})`;
     case 'role':
     case 'start':
-      return `${message.type === 'start' ? 'START' : 'role'} of election ${message.election}`;
     case 'role-ack':
     case 'start-ack':
-      return `${message.type} of election ${message.election}`;
+      return `${message.type === 'start' ? 'START' : message.type} (startup election${attemptWords(message.election)})`;
     case 'start-query':
       return 'start-query';
     case 'request':
@@ -119,6 +118,9 @@ export function messageWords(message: Message, ballotText: BallotFormatter): str
       return unreachable(message);
   }
 }
+
+/** The startup election is repeated only if it gets stuck, so the first attempt needs no number. */
+const attemptWords = (election: number): string => (election === 1 ? '' : `, attempt ${election}`);
 
 /**
  * Returns the texts for the ballot and value columns of the messages pane, for a message about slots. A text is empty

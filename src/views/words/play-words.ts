@@ -34,8 +34,8 @@ export function timerActionText(words: string): string {
   switch (type) {
     case 'phase-resend':
       return repeating === 'decision'
-        ? 'will resend the decision as proposer'
-        : `will send ${repeating} ${ballot} again`;
+        ? 'will announce again that the proposal has won'
+        : `will repeat the ${repeating} message for ballot ${ballot}`;
     case 'back-off':
       return `will try a ballot above ${ballot}`;
     case 'learn-query':
@@ -43,9 +43,9 @@ export function timerActionText(words: string): string {
     case 'request-due':
       return 'will submit the value';
     case 'request-retry':
-      return 'will resend its request to a proposer';
+      return 'will ask again for the value to be proposed';
     case 'decision-resend':
-      return 'will resend the decision as learner';
+      return 'will tell the others the decision again';
     default:
       return words;
   }

@@ -6,6 +6,8 @@
  * - Reasons for ignoring a message must match the recording during a replay.
  */
 
+import { formatList } from './words.js';
+
 /** A pattern for a whole string, and its replacement. Applying the rewordings twice must equal applying them once. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
@@ -83,6 +85,13 @@ export const plainResult = (result: string): string =>
   result.startsWith(notDone)
     ? notDone + plainMembershipProblem(result.slice(notDone.length))
     : reword(result, appResults);
+
+/** Turns the result "members 0, 1 from slot 9 on" into "from slot 9 on, the members are r0 and r1". */
+export const withMemberNames = (result: string): string =>
+  result.replace(
+    /^members ([\d, ]+) (from slot \d+ on)$/,
+    (_, ids: string, from: string) => `${from}, the members are ${formatList(ids.split(', ').map((id) => `r${id}`))}`,
+  );
 
 /** Returns why an operation of a built-in app failed, or null if the result does not report a failure. */
 export function failureReason(result: string): string | null {

@@ -69,13 +69,12 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  * have the whole replicated log. The caller adds the leader's name.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
-  const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} caught up with the log`;
   // A node that rejoins with a new disk can be in both `leaving` and `lacking`. Do not ask the user to keep it running
   // as an old member: its old disk is already gone.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
-  return `cannot complete the membership change until ${until}${advice}`;
+  return `cannot complete the membership change yet, because too few members have the whole log (still behind: ${formatList(lacking)})${advice}`;
 }
 
 /** Returns "a quorum needs 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */

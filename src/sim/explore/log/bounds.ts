@@ -90,7 +90,7 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     catchUps === 0
       ? 'Replicas never fetch decisions that they missed'
       : `Replicas may fetch missed decisions at most ${times} per run`,
-    `Ballots go up to round ${rounds}`,
+    `No ballot has a round above ${rounds}`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }

@@ -70,7 +70,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const times = timers === 1 ? 'once' : `${timers} times`;
   return [
     formatList([some(proposers, 'proposer'), some(acceptors, 'acceptor'), some(learners, 'learner')]),
-    `Ballots go up to round ${rounds}`,
+    `No ballot has a round above ${rounds}`,
     crashes === 0 ? 'No node crashes' : `Each run has at most ${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`,
     timers === 0 ? 'No message is resent' : `Each resend timer fires at most ${times}`,
     duplicates === 'any'

@@ -279,7 +279,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a lower ballot may have chosen a different value, or may choose one later';
+      const risk = 'a different value may already be chosen, or may still be chosen in a lower ballot';
       const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe, because ${risk}`;
       return { property: 'safe-at', text };
     }
