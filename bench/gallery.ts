@@ -86,9 +86,9 @@ to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
 - *Property* is the safety or progress property that the broken version violates.
 - *Seeds until violated* is the number of seeds that we tried until a run violated that property.
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
-- *Shrunk to* is the number of events left after we cut the first failing run down to a short scenario. The
-  parentheses name the property that the scenario violates. This is not always the one listed under *Property*.
-- A dash means that we did not measure this number. For example, a run that only gets stuck cannot be shrunk.
+- The last column is about the first failing run. We removed as many of its events as we could, and count the rest.
+  The shortened run may violate another property than the original, so each cell also names a property.
+- A dash means that we did not measure this number. For example, we cannot shorten a run in which the cluster gets stuck.
 
 We search for each bug ${beginnings.length} times, and show the median number of seeds.
 A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
@@ -101,11 +101,12 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-This table has no column *seeds until two values*, because few of these bugs lead to two decisions for one slot.
+Few of these bugs lead to two decisions for one slot, so this table does not count such runs.
 
-- *Commands* is the length of the bug's scenario (a scripted run). To play it, run \`npx paxos-tui gallery NAME\`.
+- Each bug has a scenario (a scripted run), and the table counts its commands. To play the scenario,
+  run \`npx paxos-tui gallery NAME\`.
 - *No scenario* means that a random run exposed the bug, but we could not turn that run into a scenario.
-- A dash under *seeds until violated* means that random runs hardly ever find the bug, so we did not measure it.
+- If the number of seeds is missing, random runs hardly ever find the bug.
 
 | quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
@@ -113,7 +114,7 @@ ${tableOf(brokenLogVersions, rows)}
 
 ## Atomic broadcasts
 
-The columns mean the same as for logs.
+This table has the same columns as the previous one.
 
 | quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
