@@ -88,7 +88,7 @@ to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
 - The last column is about the first failing run. We removed as many of its events as we could, and count the rest.
   The shortened run may violate another property than the original, so each cell also names a property.
-- A dash means that we did not measure this number. For example, we cannot shorten a run in which the cluster gets stuck.
+- A dash means that we did not measure this number. For example, we cannot shorten a run that only gets stuck.
 
 We search for each bug ${beginnings.length} times, and show the median number of seeds.
 A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
@@ -105,7 +105,7 @@ Few of these bugs lead to two decisions for one slot, so this table does not cou
 
 - Each bug has a scenario (a scripted run), and the table counts its commands. To play the scenario,
   run \`npx paxos-tui gallery NAME\`.
-- *No scenario* means that a random run exposed the bug, but we could not turn that run into a scenario.
+- In the last column, *no scenario* means that we could not turn the first failing run into a scenario.
 - If the number of seeds is missing, random runs hardly ever find the bug.
 
 | quirk | what is wrong | property | seeds until violated | commands | shrunk to |
