@@ -1,4 +1,4 @@
-/** The help's explanations of marks, columns, messages and commands. The terms of Paxos are in views/words/glossary.ts. */
+/** The help's entries for marks, columns, messages and commands. The terms of Paxos are in views/words/glossary.ts. */
 
 /** A line of the help. A line without keys is a heading. */
 export type HelpLine = {
@@ -53,6 +53,17 @@ export const symbolHelp: readonly HelpLine[] = [
       'messages, type ":level debug"',
   },
   { keys: 'no receiver', text: "the message was not delivered, because the receiver's process was down" },
+  { keys: 'delivered', text: 'the message has arrived at its receiver' },
+  { keys: 'late', text: 'the message arrived too late to matter. For example, it answers an old ballot' },
+  {
+    keys: 'refused',
+    text: 'the receiver threw the message away, because the message was malformed or meant for another node',
+  },
+  { keys: 'up', text: "the node's process is running" },
+  {
+    keys: 'killed, SIGKILL',
+    text: "the node's process was ended at once, as in a crash. SIGKILL is the signal that ends a process in this way",
+  },
   { keys: 'x', text: 'the node is down: its process was stopped, was killed or has crashed' },
   { keys: 'z', text: 'the node is paused: it does nothing until it is resumed' },
   { keys: '-', text: 'the node has not started yet; it is set to start later in the run' },
@@ -100,10 +111,23 @@ export const symbolHelp: readonly HelpLine[] = [
   },
   { keys: 'wait 6s', text: 'the node is waiting for a timeout, such as an election timeout. At most 6 s are left' },
   {
+    keys: 'election in 6 s',
+    text: 'the node will try to start an election within 6 s, unless it hears from the other nodes first',
+  },
+  {
     keys: 'sent token 10',
     text: 'the node has forwarded the election token of node 10. See "token"',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
+  { keys: 'undecided', text: 'no node knows of a chosen value yet' },
+  {
+    keys: 'ranks above',
+    text: 'if two ballots have the same round, the ballot of the node with the higher id wins. So p1 ranks above p0',
+  },
+  {
+    keys: 'c.. l..',
+    text: 'in the diagram, one column for several nodes of one role. For example, "c.." stands for clients',
+  },
   {
     keys: 'unknown',
     text: 'the dashboard cannot tell whether the run is safe, because some events of the run are missing',
@@ -140,7 +164,9 @@ export const messageHelp: readonly HelpLine[] = [
   },
   {
     keys: 'bootstrap-probe',
-    text: 'asks whether a cluster exists already. The replica with the lowest id asks all others before it forms a new one',
+    text:
+      'asks whether a cluster exists already. The replica with the lowest id asks all others before it forms a ' +
+      'new one',
   },
   {
     keys: 'bootstrap-empty',
@@ -174,6 +200,26 @@ export const programWordHelp: readonly HelpLine[] = [
   },
   { keys: 'recording, trace', text: 'the saved events of a run' },
   { keys: 'replay', text: 'the dashboard shows a recording, and no node is running' },
+  {
+    keys: 'autoplay',
+    text: 'the dashboard goes through the events of the run by itself. Press m to start or pause it',
+  },
+  {
+    keys: 'diagram',
+    text: 'a picture of the run, with columns for the nodes and arrows for the messages. Time runs downwards',
+  },
+  {
+    keys: 'event log',
+    text: 'the pane "Log", which describes the events in sentences. This pane is not the log of commands',
+  },
+  {
+    keys: 'filter',
+    text: 'a pane with a filter shows only the lines that match, such as the lines about one node. Press f to set it',
+  },
+  {
+    keys: 'rerun',
+    text: 'to go back to a past event of a simulation, and let the run continue differently. See "branch"',
+  },
   { keys: 'branch', text: 'a copy of a simulated run that continues differently from one event on' },
   {
     keys: 'scenario',
@@ -181,12 +227,31 @@ export const programWordHelp: readonly HelpLine[] = [
   },
   { keys: 'fault', text: 'a failure that is caused on purpose, such as a lost message or a crash' },
   { keys: 'link', text: 'the connection from one node to another, in one direction' },
+  { keys: 'loss', text: 'a fault: each message is lost with a probability that you set. See also "burst"' },
+  { keys: 'delay', text: 'a fault: messages arrive later than usual' },
+  { keys: 'duplication', text: 'a fault: some messages arrive twice' },
+  { keys: 'reordering', text: 'a fault: later messages overtake earlier ones' },
+  {
+    keys: 'one-way cut',
+    text: 'a fault: all messages from one node to another are lost, but the opposite direction still works',
+  },
+  { keys: 'held', text: 'a held message waits in the network until you release it or drop it' },
+  { keys: 'crash point', text: 'a fault: a node crashes at a step of Paxos that you pick' },
+  { keys: 'crash mid-write', text: 'a fault: a node crashes in the middle of a disk write. See "torn"' },
+  {
+    keys: 'lying disk',
+    text: 'a fault: the disk only pretends to save, so a crash erases promises and votes. This breaks Paxos',
+  },
   { keys: 'in flight', text: 'a message is in flight if it has been sent, but has not arrived yet' },
   {
     keys: 'timer',
-    text: 'an alarm that a node sets for itself. When the timer fires, the node may resend a message or try a new ballot',
+    text: 'an alarm that a node sets. When the timer fires, the node may resend a message or try a new ballot',
   },
   { keys: 'wipe', text: 'to restart a node with an empty disk' },
+  {
+    keys: 'storage',
+    text: 'where the nodes keep their promises and votes. A "disk" survives a restart, but "memory" does not',
+  },
   {
     keys: 'disk id',
     text: 'a random number that a disk gets when it is first used. A new id shows that a node has lost its old disk',
@@ -194,6 +259,12 @@ export const programWordHelp: readonly HelpLine[] = [
   { keys: 'checker', text: 'the part of paxos-tui that watches every event, and reports if a rule of Paxos is broken' },
   { keys: 'property', text: 'a rule that must hold in every run, such as "only one value is chosen"' },
   { keys: 'evidence', text: 'the events that prove that a property was violated' },
+  {
+    keys: 'safety',
+    text: 'a safety property says that something bad never happens, such as two different chosen values',
+  },
+  { keys: 'expected', text: 'the outcome that the preset should reach, and the time limit for reaching it' },
+  { keys: 'single-decree Paxos', text: 'basic Paxos: the nodes agree on one value, and keep no log of commands' },
   {
     keys: 'broken version',
     text: 'Paxos with one bug that was put in on purpose. To list them, run "paxos-tui gallery"',
@@ -204,11 +275,32 @@ export const programWordHelp: readonly HelpLine[] = [
   },
   { keys: 'hosted program', text: 'your own implementation, which "paxos-tui host" runs as the nodes of a cluster' },
   { keys: 'workload', text: 'the kind of requests that the clients send' },
+  { keys: 'port', text: 'the number under which a node receives messages on its computer' },
+  { keys: 'config file', text: 'a file that lists the addresses of the nodes, so that the nodes can find each other' },
 ];
 
 export const logWordHelp: readonly HelpLine[] = [
   { keys: 'command, operation', text: 'something that a client wants the replicas to do, such as "put A 1"' },
   { keys: 'batch', text: 'several commands that share one slot' },
+  {
+    keys: 'app, application',
+    text: 'the program that executes the commands, such as a chat, a key-value store or a bank',
+  },
+  {
+    keys: 'key-value store',
+    text:
+      'an app that stores values under names (keys). "put A 1" sets the key A to 1, and "get A" reads it. "append A ' +
+      'x" adds x to the end of the value',
+  },
+  {
+    keys: 'vault',
+    text: 'the account of the bank app that has all the money at first. A deposit takes its money from the vault',
+  },
+  { keys: 'execute, apply', text: 'a replica carries out a decided command on its own copy of the data' },
+  {
+    keys: 'proposed',
+    text: 'the state of a slot for which a leader has proposed a command, but no acceptor has voted yet',
+  },
   {
     keys: 'hole',
     text: 'a slot without a decision, before slots that have one. Replicas cannot execute anything beyond a hole',
@@ -234,6 +326,11 @@ export const logWordHelp: readonly HelpLine[] = [
   },
   { keys: 'removed', text: 'the role of a former member. Its votes no longer count' },
   {
+    keys: 'hash, checksum',
+    text: 'a short number that is computed from data. Different data almost always gives a different hash',
+  },
+  { keys: 'SEQ NUM', text: 'in the output of "paxos-tui replica": the number of slots that the replica has executed' },
+  {
     keys: 'decided, executed',
     text:
       'two columns with slot numbers. They show up to which slot the replica knows all decisions, and up to which ' +
@@ -251,8 +348,11 @@ export const logWordHelp: readonly HelpLine[] = [
   },
   { keys: 'invoked', text: 'an operation is "invoked" at the moment when a client first sends it to the cluster' },
   { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
+  { keys: 'load', text: 'a stream of operations that keeps the cluster busy. Press b to generate load' },
+  { keys: 'peak', text: 'the highest throughput or latency in the chart' },
   {
     keys: 'throughput, ops/s',
+    hint: 'answers/s, operations/s',
     text: 'how many operations are answered per second (or how many slots are decided, if the unit is "slots/s")',
   },
   {
@@ -279,6 +379,7 @@ export const broadcastWordHelp: readonly HelpLine[] = [
       'node of the group. The presets with "multicast" in their name send their messages in this way',
   },
   { keys: 'submitted, learned', text: 'how many values a client has sent, and how many a learner has printed' },
+  { keys: 'group', text: 'all nodes of one role, such as all acceptors. A multicast goes to every node of a group' },
   {
     keys: 'acked',
     text:

@@ -18,7 +18,7 @@ answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
   --app <app>  which app the replicas run, such as kv (default: chat). If a
-  replica runs on this host, the app is detected automatically.
+               replica runs on this host, the app is detected automatically.
 
 Examples:
   # Type requests by hand:

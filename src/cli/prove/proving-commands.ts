@@ -18,7 +18,8 @@ must never be broken, such as "no two nodes decide different values".
 
 General options that also apply:
   --seed <number>    seed for all random choices; the same preset and seed
-  always give the same run (default: the seed in the preset, or 1)
+                     always give the same run (default: the seed in the preset,
+                     or 1)
   --set <key=value>  change a setting of the preset; may be repeated
   --json             print each event as a line of JSON, and the verdict on
                      stderr. With --seeds or --shrink, print only the result,

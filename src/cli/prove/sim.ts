@@ -236,7 +236,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     trial.verdict,
     result,
     `${seed} (repeat with --seed ` +
-      `${seed}${options.small === true ? ' --small' : ''}${mode === 'plain' ? '' : ` --${mode}`}${quirkWords}${changes === '' ? '' : ` ${changes}`})`,
+      `${seed}${options.small === true ? ' --small' : ''}${mode === 'plain' ? '' : ` --${mode}`}${quirkWords}` +
+      `${changes === '' ? '' : ` ${changes}`})`,
     options,
   );
   printTraceSize(trial, decisionUnitOf(preset.configuration), options);

@@ -327,8 +327,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   'changes-at-once': describeLogBug(
     'membership',
     'A leader works on several slots at once, so a change of members must take effect a few slots later. Bug: it ' +
-      'takes effect in the very next slot. But that slot may already have been decided by the votes of the old ' +
-      'members.',
+      'takes effect in the very next slot. But that slot may already have been decided with the vote of a ' +
+      'replica that the change removes.',
   ),
   'founds-twice': describeLogBug(
     'membership',

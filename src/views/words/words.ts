@@ -74,7 +74,8 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
-  return `cannot complete the membership change yet, because too few members have the whole log (still behind: ${formatList(lacking)})${advice}`;
+  const why = `too few members have the whole log (still behind: ${formatList(lacking)})`;
+  return `cannot complete the membership change yet, because ${why}${advice}`;
 }
 
 /** Returns "a quorum needs 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */
