@@ -360,7 +360,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `passes ${next}'s election token on to ${next}, so the token has gone round all nodes`;
+    return `passes ${next}'s election token on to ${next}, so the token has gone round the ring`;
   }
   return candidate === self
     ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`
