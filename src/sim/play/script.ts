@@ -2,6 +2,9 @@
  * Parses a scenario into steps for the playground: its commands, each with the comment before it. The recorded output
  * of the commands is left out.
  */
+import type { NodeId } from '../../paxos/ballot.js';
+import { labelOf } from '../../paxos/configuration.js';
+import { groupNames } from '../../paxos/settings/groups.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { messageNoun } from '../../views/explain/explanation-words.js';
 import { partitionGroupsIn } from '../../views/faults/fault-grammar.js';
@@ -79,10 +82,26 @@ const networkGroupsIn = (text: string): string =>
 
 type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly string[]) => string];
 
-/** Returns a sentence's subject, such as `The message "prepare 1.0" from p0 to a2`. `words` may be empty. */
-const messageWords = (from = '', to = '', words = ''): string =>
-  `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} ` +
-  `${from === to ? '(sent to self)' : `to ${to}`}`;
+/**
+ * Returns the message's name, ballot and slot from the `filter` that selects it, such as "accept 1.r0 slot 0". The rest
+ * of a filter is not a name, and may stop in mid-sentence. Returns '' if the filter names no message.
+ */
+const messageNameIn = (filter: string): string =>
+  /^[a-z][a-z\d-]*(?: \d+\.[^\s:,]+)?(?: slot \d+)?/.exec(filter.trim())?.[0] ?? '';
+
+const isGroup = (receiver: string): boolean => groupNames.some((group) => group === receiver);
+
+/** Returns a sentence's subject, such as `The message "prepare 1.0" from p0 to a2`. `filter` may be empty. */
+const messageWords = (from = '', to = '', filter = ''): string =>
+  `${messageNameIn(filter) === '' ? 'A message' : `The message "${messageNameIn(filter)}"`} from ${from} ` +
+  `${from === to ? '(sent to self)' : `to ${isGroup(to) ? 'the ' : ''}${to}`}`;
+
+function receiptSentence(from = '', to = '', filter = ''): string {
+  const subject = isGroup(to) ? `The ${to} receive` : `${to} receives`;
+  const name = messageNameIn(filter);
+  if (name === '') return `${subject} ${from}'s message.`;
+  return `${subject} "${name}" ${from === to ? '(sent to self)' : `from ${from}`}.`;
+}
 
 const processActionTexts = {
   kill: 'crashes',
@@ -105,7 +124,7 @@ const commandPatterns: readonly CommandPattern[] = [
     (client, value, node) => `${client} sends the request "${value}" to ${node}.`,
   ],
   [/^propose (\S+) value=(.+)$/, (client, value) => `${client} submits "${value}".`],
-  [/^deliver everything$/, () => 'All messages arrive.'],
+  [/^deliver everything$/, () => 'The network delivers every message that can get through.'],
   [
     /^deliver everything among (.+)$/,
     (nodes = '') => `Messages in flight between ${formatList(nodes.split(/[, ]+/))} arrive.`,
@@ -116,13 +135,11 @@ const commandPatterns: readonly CommandPattern[] = [
     /^drop all (\S+)(.*)$/,
     (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link) || ' in flight'} are lost.`,
   ],
-  [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node} receives "${message}" (sent to self).`],
-  [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives "${message}" from ${from}.`],
-  [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],
-  [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
-  [/^wait ([\d.]+)s$/, (seconds) => `${seconds} s pass.`],
+  [/^deliver (\S+)->(\S+)(.*)$/, receiptSentence],
+  [/^drop (\S+)->(\S+)(.*)$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
+  [/^wait ([\d.]+)s$/, (seconds) => (seconds === '1' ? '1 second passes.' : `${seconds} seconds pass.`)],
   [/^start (\S+)$/, (node) => `${node} starts.`],
-  [/^partition (.+)$/, (groups = '') => `The network splits into ${networkGroupsIn(groups)}.`],
+  [/^partition (.+)$/, (groups = '') => `The network now loses all messages between ${networkGroupsIn(groups)}.`],
   [/^heal$/, () => 'The network is no longer split.'],
   [/^cut (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} is cut: messages on it are lost.`],
   [/^mend (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} works again.`],
@@ -134,7 +151,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^submit (\S+) value=(.+)$/, (client, value) => `${client} submits "${value}".`],
   [/^campaign (\S+)$/, (node) => `${node} tries to become the leader.`],
   [/^ballot (\S+)$/, (node) => `${node} begins a new ballot.`],
-  [/^election$/, () => 'The nodes elect a leader.'],
+  [/^election$/, () => 'The startup election begins. Its winner will hand out the roles.'],
   [/^open-decree (\S+)$/, (decree) => `A new instance of Paxos (decree ${decree}) starts, to choose one more value.`],
   [
     /^found (\S+) with (.+)$/,
@@ -179,15 +196,41 @@ export function commandSentence(
 ): string {
   const command = text.replace(/^quietly /, '');
   if (command.startsWith('timer ')) return timerSentence(command, records);
+  const started = /^cluster (?:.* )?(?:broadcast|replicas)\b/.test(command) ? startSentence(records) : null;
+  if (started !== null) return started;
   const fault = parseScenarioProcessCommand(command.split(' '));
   if (fault?.ok) return `${fault.value.name} ${processActionTexts[fault.value.action]}.`;
   for (const [pattern, sentence] of commandPatterns) {
     const parts = pattern.exec(command);
     if (parts === null) continue;
-    const told = sentence(...parts.slice(1));
+    const told = (command.startsWith('deliver ') ? blockedSentence(records) : null) ?? sentence(...parts.slice(1));
     return /^(?:deliver|wait)\b/.test(command) && outcome !== null ? `${told} ${outcome}` : told;
   }
   return `${command}.`;
+}
+
+/** Names the nodes that start, and the replicas that form the cluster. Returns null if no node has started yet. */
+function startSentence(records: readonly TraceRecord[]): string | null {
+  const layout = records.find((record) => record.kind === 'run')?.preset.configuration;
+  const steps = records.filter((record) => record.kind === 'step');
+  const started = steps.filter(({ input }) => input.type === 'boot');
+  if (layout === undefined || started.length === 0) return null;
+  const names = (nodes: readonly { readonly node: NodeId }[]): string =>
+    formatList(nodes.map(({ node }) => labelOf(layout, node)));
+  const members = steps.flatMap(({ effects }) => effects).find((effect) => effect.type === 'configured')
+    ?.configuration.members;
+  const formed = members === undefined ? '' : ` The cluster consists of ${names(members)}.`;
+  return `${names(started)} ${started.length === 1 ? 'starts' : 'start'}.${formed}`;
+}
+
+/** Describes a delivery in which a network fault stopped a message. Returns null if no fault did. */
+function blockedSentence(records: readonly TraceRecord[]): string | null {
+  const fates = records.flatMap((record) => (record.kind === 'fate' ? [record.fate] : []));
+  const verbs = [...(fates.includes('lost') ? ['loses'] : []), ...(fates.includes('held') ? ['holds back'] : [])];
+  if (verbs.length === 0) return null;
+  const fault = verbs.join(' or ');
+  if (records.some(({ kind }) => kind === 'step')) return `Some messages arrive, and the network ${fault} others.`;
+  return `The network ${fault} the ${fates.length === 1 ? 'message' : 'messages'}.`;
 }
 
 function timerSentence(command: string, records: readonly TraceRecord[]): string {
@@ -200,5 +243,6 @@ function timerSentence(command: string, records: readonly TraceRecord[]): string
   return `${node} ${firedTimerText(
     first.timer.type,
     steps.flatMap(({ effects }) => effects),
+    (replica) => `r${replica}`,
   )}.`;
 }

@@ -100,9 +100,16 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
 
 /**
  * Says what a node did when its timer fired. `effects` are the effects of that step, and show whether the node did
- * anything at all.
+ * anything at all. With `label`, the text names the replicas that a catch-up request goes to.
  */
-export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
+export function firedTimerText(
+  timer: Timer['type'],
+  effects: readonly Effect[],
+  label?: (node: NodeId) => string,
+): string {
+  const receivers = new Set(effects.flatMap((effect) => (effect.type === 'send' ? effect.to : [])));
+  if (timer === 'catch-up' && label !== undefined && receivers.size > 0)
+    return `asks ${formatList([...receivers].map(label))} for missed decisions`;
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
   if (!hasActed && timer === 'operation-retry') return 'checks for overdue requests, and resends nothing this time';
@@ -125,7 +132,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
   'pre-vote-timeout': 'stops waiting for the other replicas to say whether they hear a leader',
-  'catch-up': 'asks whether it has missed a decision',
+  'catch-up': 'asks another replica for missed decisions',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join the cluster',
   'operation-retry': 'got no answer and sends its request again',
@@ -133,7 +140,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'submit-due': 'submits the values that are waiting in its queue',
   'submit-resend': 'got no answer and sends its values again',
   'acceptor-probe': 'asks which acceptors are running',
-  lead: 'sends its next heartbeat, and resends unanswered messages',
+  lead: 'sends its next heartbeat, and resends any unanswered messages',
   'acceptor-status': 'reports its status',
   learn: 'asks for the slots that it has missed',
 };
