@@ -55,8 +55,12 @@ function inputSentence(
     );
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
-    return warning(`${starts} without its original disk: it may have forgotten promises, so its votes no longer count`);
+    return warning(
+      `${starts} without its original disk. If ${label(record.node)} was a member, it may have forgotten promises, ` +
+        'so it must not vote any more',
+    );
   }
+  if (!canVote) return info(`${starts} without its original disk`);
   const held = recoveredLogWords(readDisk(recovered), ballotText);
   return info(held === '' ? starts : `${starts}. Its disk holds ${held}`);
 }

@@ -3,6 +3,7 @@ import { type BallotFormatter, isSameBallot, type NodeId } from '../../paxos/bal
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
+import type { Pvalue } from '../../paxos/message.js';
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
 import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds } from '../words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../words/message-words.js';
@@ -74,7 +75,8 @@ type LeadershipEffect = Extract<Effect, { type: 'scout' | 'adopted' | 'leader-ch
 
 export function leadershipSentence(effect: LeadershipEffect, context: LogSentenceContext): Sentence | null {
   const { record, label, logTracker, ballotText } = context;
-  const { node } = record;
+  const { node, input } = record;
+  const timer = input.type === 'timer' ? input.timer.type : null;
   switch (effect.type) {
     case 'scout':
       logTracker.forgetMention(`${node} read waits`);
@@ -82,26 +84,34 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
         `prepares ballot ${ballotText(effect.ballot)} (phase 1): it asks for promises that cover slot ` +
           `${effect.from} and all later slots`,
       );
-    case 'adopted':
+    case 'adopted': {
       logTracker.forgetMention(`${node} pre-vote`);
+      logTracker.isFirstMention(`${node} leads`);
+      const [ballot, names] = [ballotText(effect.ballot), promisersText(effect.promises, label)];
+      // Phase 1 ends with a message. If a timeout makes the node leader, a suspended leader is resuming.
       return info(
-        `${leadsText(effect, context)}. These promises cover slot ${effect.from} and all later slots, so each new ` +
-          'command needs only phase 2',
+        timer === 'election-timeout' || timer === 'pre-vote-timeout'
+          ? `leads again with its old ballot ${ballot}, without a new phase 1. The old promises came from ${names}`
+          : `leads with ballot ${ballot}, now that it has promises from ${names}. These promises cover slot ` +
+              `${effect.from} and all later slots, so each new command needs only phase 2`,
       );
+    }
     case 'leader-changed': {
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
         logTracker.forgetMention(`${node} follows`);
+        if (logTracker.forgetMention(`${node} leads`)) return info('steps down as leader');
+        if (timer === 'scout-resend') return info('gives up its attempt to become leader, for lack of promises');
         // If this timeout also starts a pre-vote, write nothing: the pre-vote's sentence mentions the silent leader.
-        const isTimeout = record.input.type === 'timer' && record.input.timer.type === 'election-timeout';
-        if (isTimeout && findSentMessage(record, 'pre-vote') !== null) return null;
-        return info('has no leader at the moment');
+        if (timer === 'election-timeout' && findSentMessage(record, 'pre-vote') !== null) return null;
+        return info('no longer follows a leader');
       }
       const leader = nodeOfMemberId(effect.ballot.node);
       const ballot = ballotText(effect.ballot);
+      if (leader !== node) logTracker.forgetMention(`${node} leads`);
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
       return info(
-        isPrepareInput(record.input)
+        isPrepareInput(input)
           ? `supports ${label(leader)}'s attempt to become leader (ballot ${ballot})`
           : `follows the leader ${label(leader)} (ballot ${ballot})`,
       );
@@ -121,18 +131,18 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
   }
 }
 
-const leadsText = (
-  { ballot, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'promises'>,
-  { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
-): string => {
-  const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `leads with ballot ${ballotText(ballot)}, now that it has promises from ${names}`;
-};
+const promisersText = (promises: readonly NodeId[], label: (node: NodeId) => string): string =>
+  formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
 
 const partText = ({ part, parts }: { readonly part: number; readonly parts: number }): string =>
   parts === 1 ? '' : ` (part ${part + 1} of ${parts})`;
+
+function votesText(pvalues: readonly Pvalue[]): string {
+  const slots = formatSlots(pvalues.map(({ slot }) => slot));
+  return pvalues.length === 0 ? 'no votes' : `its ${pvalues.length === 1 ? 'vote' : 'votes'} in ${slots}`;
+}
 
 export function sendSentence({ to, group, message }: SendEffect, context: LogSentenceContext): Sentence {
   const { record, label, logTracker, ballotText } = context;
@@ -143,18 +153,24 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     logTracker.isFirstMention(`${node} ${key}`, detail) ? info(text) : resent;
   switch (message.type) {
     case 'slot-promise': {
-      const { pvalues, part, from } = message;
+      const { pvalues, part, parts, from, compactedBelow } = message;
       const ballot = ballotText(message.ballot);
-      const slots = formatSlots(pvalues.map(({ slot }) => slot));
-      const votes = pvalues.length === 0 ? 'no votes' : `its ${pvalues.length === 1 ? 'vote' : 'votes'} in ${slots}`;
       const again = debug(
-        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votes}`,
+        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votesText(pvalues)}`,
       );
-      if (part > 0) return again;
+      if (part > 0 || !logTracker.isFirstMention(`${node} promises`, ballot)) return again;
+      const sent = record.effects.flatMap((effect) =>
+        effect.type === 'send' && effect.message.type === 'slot-promise' ? [effect.message.pvalues] : [],
+      );
       const range = pvalues.length === 0 && from > 0 ? ` in slot ${from} or later` : '';
       const what = `${nodeOfMemberId(message.ballot.node) === node ? 'its own ' : ''}ballot ${ballot}`;
-      const isNew = logTracker.isFirstMention(`${node} promises`, ballot);
-      return isNew ? info(`promises ${what}, and reports ${votes}${range}`) : again;
+      const more = sent.length < parts ? ', and later parts report more votes' : '';
+      const split = parts === 1 ? '' : `. The promise is sent in ${parts} parts${more}`;
+      const deleted =
+        compactedBelow > from
+          ? `. ${label(node)} also reports that it has deleted the slots below ${compactedBelow}, which are decided`
+          : '';
+      return info(`promises ${what}, and reports ${votesText(sent.flat())}${range}${deleted}${split}`);
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
@@ -197,13 +213,12 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     case 'snapshot':
       return debug(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
     case 'join-reply': {
-      const joiners = to.filter((each) => !logTracker.settings.members.includes(each));
-      const names = formatList(joiners.map(label));
-      const object = joiners.length === 1 ? names : 'them';
+      const added = message.configurations.at(-1)?.members.map((member) => member.node) ?? [];
+      const joiners = to.filter((each) => !logTracker.settings.members.includes(each) && !added.includes(each));
       const text =
         joiners.length === 0
           ? `tells ${receivers} which replicas are members of the cluster`
-          : `lets ${names} copy the log. To let ${object} vote too, use "members add"`;
+          : `lets ${formatNodes(joiners, label)} copy the log. A new replica can vote only after "members add"`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -217,9 +232,11 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       );
       // The configuration also contains each acceptor's disk id, so that nodes can later detect a lost disk. The
       // sentence leaves these ids out.
-      const text = isActive
-        ? `announces that the acceptors are ${names}`
-        : `starts a new cluster, and asks ${names} to save the list of its acceptors`;
+      const asks =
+        configuration.number === 0
+          ? `starts a new cluster, and asks ${names} to save the list of its acceptors`
+          : `asks ${names} to save a new list of acceptors`;
+      const text = isActive ? `announces that the acceptors are ${names}` : asks;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -231,6 +248,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
 
 type ProposeEffect = Extract<Effect, { type: 'propose' }>;
 
+const noOps = ({ length }: readonly unknown[]): string => (length === 1 ? 'a no-op' : 'no-ops');
+
 export function proposalSentences(context: LogSentenceContext): readonly Sentence[] {
   const { record, logTracker, ballotText } = context;
   const proposals = record.effects.filter((effect) => effect.type === 'propose');
@@ -240,11 +259,10 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   const adopted = proposals.filter(({ adoptedFrom }) => adoptedFrom !== null);
   const fresh = proposals.filter(({ adoptedFrom }) => adoptedFrom === null);
   const empty = fresh.filter(({ proposal }) => proposal.value === noOp);
-  const holes = empty.filter(({ decree }) => logTracker.hasProposalAbove(decree));
+  const holes = empty.filter(({ decree }) => !logTracker.isBeforeChange(record.node, decree));
   const fillers = empty.filter((proposal) => !holes.includes(proposal));
   const own = fresh.filter((proposal) => !empty.includes(proposal));
   const slots = (list: readonly ProposeEffect[]): string => formatSlots(list.map(({ decree }) => decree));
-  const noOps = ({ length }: readonly ProposeEffect[]): string => (length === 1 ? 'a no-op' : 'no-ops');
   const sentences: Sentence[] = [];
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
@@ -322,13 +340,15 @@ function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceCo
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
-  const values = group.map(({ proposal }) => proposal.value);
-  if (values.every((value) => value === noOp)) return values.length === 1 ? 'a no-op' : 'no-ops';
-  const shown = group
+  const commands = group.filter(({ proposal }) => proposal.value !== noOp);
+  const empty = group.filter(({ proposal }) => proposal.value === noOp).map(({ decree }) => decree);
+  if (commands.length === 0) return noOps(empty);
+  const shown = commands
     .slice(0, shownValuesMax)
     .map(({ proposal, decree }) => slotValueText(proposal.value, context, decree));
-  const hidden = values.length - shown.length;
-  return `${shown.join(' | ')}${hidden > 0 ? ` | and ${hidden} more` : ''}`;
+  const hidden = commands.length - shown.length;
+  const rest = empty.length === 0 ? '' : `, with ${noOps(empty)} in ${formatSlots(empty)}`;
+  return `${shown.join(' | ')}${hidden > 0 ? ` | and ${hidden} more` : ''}${rest}`;
 }
 
 /**
@@ -388,10 +408,15 @@ export function blockedSentence(
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
   if (labels.length === 0) return debug('needs no more answers from other replicas to start the cluster');
-  const names = formatNodes(nodes, label);
-  const isSeed = logTracker.settings.members[0] === record.node;
-  const text = `cannot ${isSeed ? 'start' : 'join'} the cluster until it hears from ${names}`;
-  return infoOnce(logTracker, text, `${record.node} waits`, names);
+  const { node, input } = record;
+  if (input.type === 'message' && input.message.type !== 'bootstrap-empty')
+    return info(`learns from ${label(input.from)} that the cluster already exists, and does not start a new one`);
+  const hasLostDisk = input.type === 'boot' && !input.canVote && !logTracker.bugs.includes('founds-twice');
+  const text =
+    logTracker.settings.members[0] === node && !hasLostDisk
+      ? `cannot start the cluster until it hears from ${formatNodes(nodes, label)}`
+      : 'cannot join the cluster until another replica sends the list of members';
+  return infoOnce(logTracker, text, `${node} waits`, text);
 }
 
 type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
@@ -453,7 +478,9 @@ function protocolEventSentence(
     case 'promised':
       return info(`promises ${ballotText(event.ballot)}`);
     case 'adopted':
-      return info(leadsText(event, { label, ballotText }));
+      return info(
+        `leads with ballot ${ballotText(event.ballot)}, and has promises from ${promisersText(event.promises, label)}`,
+      );
     case 'proposed':
     case 'accepted': {
       const slots = formatSlots(event.digests.map((_, index) => event.first + index));

@@ -37,7 +37,8 @@ export class LogTracker {
   private readonly mentions = new Map<string, string>();
   /** For each command, the first slot in which the event log reported it as decided. */
   private readonly slotsOfCommands = new Map<string, number>();
-  private highestProposedSlot = -1;
+  /** For each node, the slot at which the latest membership change that it knows takes effect. */
+  private readonly changeSlots = new Map<NodeId, number>();
 
   constructor(
     readonly settings: LogSettings,
@@ -73,7 +74,7 @@ export class LogTracker {
       for (const index of digests.keys()) this.#vote(node, ballot, (first + index) as Slot, input.from);
     }
     for (const effect of effects) {
-      if (effect.type === 'propose') this.highestProposedSlot = Math.max(this.highestProposedSlot, effect.decree);
+      if (effect.type === 'configured') this.changeSlots.set(node, effect.configuration.from);
       if (effect.type !== 'invoke' || input.type !== 'propose') continue;
       this.userOperations.set(`${node} ${effect.sequence}`, { operation: effect.operation, atMs });
       keepNewest(this.userOperations, userOperationsMax);
@@ -115,9 +116,9 @@ export class LogTracker {
     return known !== undefined && known < slot ? known : null;
   }
 
-  /** Whether a higher slot has a proposal. If so, a no-op in `slot` fills a hole in the log. */
-  hasProposalAbove(slot: Slot): boolean {
-    return slot < this.highestProposedSlot;
+  /** Whether `node` knows a membership change that takes effect after `slot`. */
+  isBeforeChange(node: NodeId, slot: Slot): boolean {
+    return slot < (this.changeSlots.get(node) ?? 0);
   }
 
   /** Helps the event log to avoid repetition. Returns false if the last call with this `key` had the same `text`. */
@@ -129,9 +130,9 @@ export class LogTracker {
     return true;
   }
 
-  /** Forgets `key`, so that `isFirstMention` returns true for it again. */
-  forgetMention(key: string): void {
-    this.mentions.delete(key);
+  /** Forgets `key`, so that `isFirstMention` returns true for it again. Returns whether `key` was known. */
+  forgetMention(key: string): boolean {
+    return this.mentions.delete(key);
   }
 
   #forget(node: NodeId): void {

@@ -35,11 +35,16 @@ export function replicaSentences(
 ): readonly Sentence[] {
   const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText };
   const applied = record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : []));
+  // Decisions are described before their consequences, such as a snapshot or the answer to a read.
+  const firstDecision = record.effects.find(({ type }) => type === 'decide');
   return [
     inputSentence(logContext),
-    ...record.effects.map((effect) => effectSentence(effect, logContext)),
+    ...record.effects.flatMap((effect): readonly (Sentence | null)[] =>
+      effect === firstDecision
+        ? decisionSentences(logContext, ({ counted }) => counted)
+        : [effectSentence(effect, logContext)],
+    ),
     ...proposalSentences(logContext),
-    ...decisionSentences(logContext, ({ counted }) => counted),
     waitingSlotSentence(logContext),
     applied.length === 0 ? null : appliedSlotsSentence(applied),
   ].filter((sentence) => sentence !== null);
@@ -70,7 +75,8 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
           : `starts a stream of requests: ${workloadWords(input.workload)}`,
       );
     case 'message':
-      if (input.message.type === 'client-request') return repeatedCommandSentence(input.from, logContext);
+      if (input.message.type === 'client-request')
+        return repeatedCommandSentence(input.message, input.from, logContext);
       return input.message.type === 'read' ? waitingReadSentence(input.message, input.from, logContext) : null;
     case 'timer':
       return input.timer.type === 'election-timeout' ? preVoteSentence(logContext) : null;
@@ -87,7 +93,7 @@ const isStateDump = ({ input, sequence }: StepRecord): boolean => input.type ===
 
 function bootSentence(
   { incarnation, recovered, canVote }: Extract<Input, { type: 'boot' }>,
-  { record, logTracker, ballotText }: LogSentenceContext,
+  { record, label, logTracker, ballotText }: LogSentenceContext,
 ): Sentence {
   const restarts = restartText(incarnation);
   const wasRunning = 'was already running when this dashboard connected';
@@ -98,8 +104,8 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} without its original disk. It may have forgotten promises, so it cannot vote. To let it vote ` +
-        'again, remove it from the cluster and add it back',
+      `${restarts} without its original disk. It may have forgotten promises, so it cannot vote. If ` +
+        `${label(record.node)} is a member, remove it and add it back, so that it can vote again`,
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
@@ -112,13 +118,13 @@ function bootSentence(
  * in Raft).
  */
 function waitingReadSentence(
-  { operation }: { readonly operation: string },
+  { operation, session }: { readonly operation: string; readonly session: number },
   from: NodeId,
   { record, label, logTracker }: LogSentenceContext,
 ): Sentence | null {
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
-  const read = `the read "${shortOperation(operation)}" from ${label(from)}`;
+  const read = `the read "${shortOperation(operation)}" from ${label(logTracker.clientOf(session) ?? from)}`;
   const leads = `that ${label(record.node)} still leads`;
   const text = logTracker.bugs.includes('reads-unconfirmed')
     ? `wrongly handles ${read} without waiting for a quorum to confirm ${leads}. The answer may be out of date`
@@ -130,12 +136,17 @@ function waitingReadSentence(
  * Explains why the leader answers a command without executing it: the command is a duplicate, so the leader repeats the
  * earlier answer.
  */
-function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: LogSentenceContext): Sentence | null {
+function repeatedCommandSentence(
+  { session }: { readonly session: number },
+  from: NodeId,
+  { record, label, logTracker }: LogSentenceContext,
+): Sentence | null {
   const answers = record.effects.flatMap((effect) =>
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `has already executed this command from ${label(from)}, so it just sends the saved answer`;
+  const client = label(logTracker.clientOf(session) ?? from);
+  const text = `gets an already executed command from ${client}, so it just sends the saved answer`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -177,7 +188,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         `suspects that ${label(effect.node)} is down, because ${label(effect.node)} has been silent for a while`,
       );
     case 'failover': {
-      const text = `gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`;
+      const asksAll = record.effects.some((each) => each.type === 'send' && each.to.length > 1);
+      const asked = asksAll ? 'all replicas' : `${label(effect.to)} instead`;
+      const text = `gets no answer from ${label(effect.from)}, so it asks ${asked}`;
       return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
     }
     case 'invoke':
