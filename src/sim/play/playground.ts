@@ -21,7 +21,7 @@ import type {
 } from '../../schema/playground.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../schema/trace.js';
 import {
-  electionSentences,
+  eventLogSentences,
   explainClusterRoles,
   explainManualMoves,
   explainRecord,
@@ -32,7 +32,13 @@ import type { Datagram } from '../world/process.js';
 import { replayScenario } from '../scenario/replay.js';
 import { commandNames, playCommand } from '../scenario/commands.js';
 import { isInjectedMessage } from '../world/manual-world.js';
-import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../scenario/scenario-world.js';
+import {
+  createScenarioState,
+  describeDatagram as datagramLine,
+  nothingLine,
+  type ScenarioCluster,
+  type ScenarioState,
+} from '../scenario/scenario-world.js';
 import { commandSentence, type ScenarioScript } from './script.js';
 import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
@@ -152,7 +158,7 @@ class PlaygroundSession implements Playground {
     const { script } = this.options;
     const world = this.#world;
     const before = [...(world.scenario.cluster?.world.inFlight ?? [])];
-    const eventsBefore = world.records.length;
+    const [recordsBefore, eventsBefore] = [world.records, world.records.length];
     world.explanations = [];
     world.deliveryFaultRecords = [];
     const played = playCommand(world.scenario, command);
@@ -173,11 +179,14 @@ class PlaygroundSession implements Playground {
       ...world.explanations,
       ...explainMessageCommand(command, before, cluster, played.lines, world.deliveryFaultRecords),
     ];
-    const told = taught.length > 0 ? taught : electionSentences(world.records.slice(eventsBefore), cluster);
-    const explanation = told.length > 0 ? told : played.lines.filter((line) => line !== '(nothing)');
+    // The commands `cluster` and `election` start a new list of records.
+    const records = world.records.slice(world.records === recordsBefore ? eventsBefore : 0);
+    const told = taught.length > 0 ? taught : records.flatMap((record) => eventLogSentences(record, cluster));
+    const explanation =
+      told.length > 0 ? told : played.lines.map((line) => (line === nothingLine ? explainNoOutput(command) : line));
     this.#playedCommands.push({
       command,
-      sentence: commandSentence(command, world.records.slice(eventsBefore)),
+      sentence: commandSentence(command, records),
       comment,
       explanation,
       scenarioOutput: played.lines,
@@ -296,11 +305,24 @@ function explainMessageCommand(
   if (lost.length + held.length > 0) {
     return [...explainManualMoves(lost, 'lost', cluster), ...explainManualMoves(held, 'held', cluster)];
   }
-  const [text = ''] = lines;
-  const idle = lines.length === 1 && taken.length === 1;
-  if (idle && text.startsWith('lost, because the receiver is down: '))
-    return explainManualMoves(taken, 'nobody', cluster);
-  return idle && text.endsWith(' waits') ? explainManualMoves(taken, 'waits', cluster) : [];
+  const unread = taken.flatMap((datagram) => {
+    const line = datagramLine(cluster, datagram);
+    if (lines.includes(`lost, because the receiver is down: ${line}`))
+      return explainManualMoves([datagram], 'nobody', cluster);
+    const how = cluster.world.heldDisks.get(datagram.to) == null ? 'waits' : 'writing';
+    return lines.includes(`${line} waits`) ? explainManualMoves([datagram], how, cluster) : [];
+  });
+  return unread.length === lines.length ? unread : [];
+}
+
+/** Explains a command that printed nothing. */
+function explainNoOutput(command: string): string {
+  const [name, node] = command.replace(/^quietly /, '').split(' ');
+  if (name === 'in-flight') return 'No message is in flight.';
+  if (name === 'held') return 'No message is held back.';
+  if (name === 'timers') return 'No timer is set.';
+  if (name === 'hold-disk') return `From now on, each disk write of ${node} waits for the command "sync ${node}".`;
+  return 'This step has no visible effect.';
 }
 
 /**

@@ -6,6 +6,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
+import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { RefusedDatagramRecord, TraceRecord } from '../../schema/trace.js';
 import {
   explainAccept,
@@ -14,6 +15,7 @@ import {
   explainPromise,
   explainRejected,
 } from './promises-and-votes.js';
+import { nodeFaultText } from '../faults/node-fault-kinds.js';
 import { findSentMessage } from '../trace/step.js';
 import { explainWrongStep } from './wrong-steps.js';
 import {
@@ -80,18 +82,21 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
   }
 }
 
-/** Describes steps of the startup election in the words of the event log. `explainRecord` covers only Paxos. */
-export const electionSentences = (records: readonly TraceRecord[], naming: Naming): readonly string[] =>
-  records.flatMap((record) =>
-    record.kind === 'step'
-      ? stepSentences(record, naming).map(({ text }) => `${naming.label(record.node)} ${text}.`)
-      : [],
-  );
+/**
+ * Describes a step or a node fault in the words of the event log. Use it for records that have no explanation, such as
+ * the startup election, earlier decrees and planned crashes.
+ */
+export function eventLogSentences(record: TraceRecord, naming: Naming): readonly string[] {
+  if (record.kind === 'process' && isNodeFaultEvent(record.event))
+    return [`${naming.label(record.subject)} ${nodeFaultText(faultOfEvent(record.event))}.`];
+  if (record.kind !== 'step') return [];
+  return stepSentences(record, naming).map(({ text }) => `${naming.label(record.node)} ${text}.`);
+}
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
 export function explainManualMoves(
   traffic: readonly ManuallyMovedMessage[],
-  how: 'lost' | 'held' | 'twice' | 'nobody' | 'waits' | 'put',
+  how: 'lost' | 'held' | 'twice' | 'nobody' | 'waits' | 'writing' | 'put',
   naming: Naming,
 ): readonly string[] {
   if (how === 'lost') return explainLostMessages(traffic, naming);
@@ -106,6 +111,8 @@ export function explainManualMoves(
         return `The ${messageNoun(type)} from ${from} is held back: ${to} gets it only when you release it.`;
       case 'waits':
         return `The ${messageNoun(type)} from ${from} has reached ${to}, and is queued until ${to} can read it.`;
+      case 'writing':
+        return `The ${messageNoun(type)} from ${from} has reached ${to}, but ${to} must first finish a disk write.`;
       case 'put':
         return `You forge ${/^a/.test(type) ? 'an' : 'a'} ${messageNoun(type)} to ${to}, with ${from} as the sender.`;
       default:
@@ -159,10 +166,10 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
   const self = step.label(step.record.node);
   if (isPast) {
-    return [
-      `${self} gets a late message about decree ${message.decree}, an earlier instance of Paxos. ` +
-        'The message does not count in the current instance.',
-    ];
+    const sentences = eventLogSentences(step.record, step).map((text) => `In decree ${message.decree}, ${text}`);
+    return sentences.length > 0
+      ? sentences
+      : [`In decree ${message.decree}, ${self} receives the ${messageNoun(message.type)} from ${step.label(from)}.`];
   }
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;

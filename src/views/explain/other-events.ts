@@ -1,5 +1,5 @@
 /** Explains submitted values, timers, decisions, queries, crashes and restarts: all steps except promises and votes. */
-import type { NodeId } from '../../paxos/ballot.js';
+import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer, unreachable } from '../../paxos/effect.js';
 import type { Message, SingleDecreeMessage } from '../../paxos/message.js';
 import type { ProcessRecord } from '../../schema/trace.js';
@@ -84,7 +84,8 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'back-off':
       return [`${self} ${retryText(step)}.`, ...explainNewBallot(step)];
     case 'phase-resend':
-      if (timer.repeating === 'decision') return [`${self} sends the decision to ${others('decision')} again.`];
+      if (timer.repeating === 'decision')
+        return [`${others('decision')} may have missed the votes, so ${self} sends the decision.`];
       if (timer.repeating === 'prepare') {
         return [
           `${self} got no answer from ${others('prepare')}, and sends the prepare message again. ` +
@@ -181,19 +182,27 @@ export function explainRestart(step: StepToExplain): string[] {
   const { input } = record;
   if (input.type !== 'boot' || input.incarnation === 1) return [];
   const self = step.label(record.node);
+  const before = step.statusBefore.clusterView.nodes.get(record.node);
   if (!input.canVote) {
+    if (!before?.roles.some((role) => role === 'acceptor' || role === 'proposer'))
+      return [`${self} restarts with an empty disk, and remembers nothing.`];
     return [
       `With an empty disk, ${self} has forgotten all earlier promises and ballots. ` +
         `So ${self} must not vote or propose any more.`,
     ];
   }
   const { decree } = step.statusBefore;
-  const before = step.statusBefore.clusterView.nodes.get(record.node);
   const disk = createNodeView(record.node, self, []);
   const recovered = readDisk(input.recovered);
   for (const event of recovered) applyEvent(disk, event, decree);
   const kept = durableStateTexts(disk, step);
-  const gone = before === undefined ? [] : durableStateTexts(before, step).filter((each) => !kept.includes(each));
+  if (disk.decidedProposal !== null) kept.push(`the decision for ${valueWords(disk.decidedProposal.value)}`);
+  const { promisedBallot = null, acceptedProposal = null } = before ?? {};
+  const lost = {
+    promisedBallot: isForgotten(promisedBallot, disk.promisedBallot) ? promisedBallot : null,
+    acceptedProposal: isForgotten(acceptedProposal?.ballot, disk.acceptedProposal?.ballot) ? acceptedProposal : null,
+  };
+  const gone = durableStateTexts(lost, step);
   if (gone.length > 0) {
     const forgotten = `${self} has forgotten ${gone.length === 1 ? 'it' : 'both'}`;
     const left = kept.length === 0 ? '' : ` ${self} remembers only ${formatList(kept)}.`;
@@ -205,7 +214,8 @@ export function explainRestart(step: StepToExplain): string[] {
   const what = kept.length === 0 ? 'holds no promise and no vote' : `still holds ${formatList(kept)}`;
   const finds = `${self} restarts. The disk ${what}.`;
   const used = recovered.findLast((event) => event.type === 'began-round');
-  if (used === undefined) return [finds];
+  // A node that knows the decision starts no new ballot.
+  if (used === undefined || disk.decidedProposal !== null) return [finds];
   const ballot = step.ballotText({ round: used.round, node: record.node });
   const last = `${self}'s last ballot (${ballot})`;
   const next = `So ${self} will pick a higher ballot next time.`;
@@ -213,6 +223,10 @@ export function explainRestart(step: StepToExplain): string[] {
     ? [`${self} restarts. The disk holds ${last}, but no promise or vote.`, next]
     : [finds, `The disk also holds ${last}. ${next}`];
 }
+
+/** The disk may be ahead of the trace, if the node crashed right after a write. Then nothing is forgotten. */
+const isForgotten = (before?: Ballot | null, onDisk?: Ballot | null): boolean =>
+  before != null && (onDisk == null || compareBallots(onDisk, before) < 0);
 
 function durableStateTexts(
   { promisedBallot, acceptedProposal }: Pick<NodeView, 'promisedBallot' | 'acceptedProposal'>,
@@ -236,7 +250,9 @@ export function explainProcessEvent(
     case 'exited': {
       const tally = statusBefore.progressByProposer.get(subject);
       const lost =
-        tally === undefined ? '' : `, including the answers received for ballot ${naming.ballotText(tally.ballot)}`;
+        tally === undefined || tally.promisedBy.length === 0
+          ? ''
+          : `, including the answers received for ballot ${naming.ballotText(tally.ballot)}`;
       return [`${self} crashes and loses everything that is not on disk${lost}.`];
     }
     case 'paused':
@@ -292,6 +308,6 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'query':
       return `${from} will ask for the decision again later`;
     default:
-      return 'If the sender needs an answer, it will send the message again';
+      return 'A sender that is still running will try again if it needs an answer';
   }
 }

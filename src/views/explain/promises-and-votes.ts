@@ -53,7 +53,10 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     promisedBy: [...tally.promisedBy, from],
     proposalsInPromises: [...tally.proposalsInPromises, ...report],
   };
-  if (hasEffect(step.record, 'preempted')) return [explainPreemption(step, tally)];
+  if (accepted !== null && hasEffect(step.record, 'preempted')) {
+    const vote = `${sender}'s promise reports a vote in the higher ballot ${step.ballotText(accepted.ballot)}`;
+    return [`${vote}, so ${self} treats the promise as a rejection.`, explainPreemption(step, tally)];
+  }
   return hasEffect(step.record, 'propose') ? explainProposal(step, now) : explainPromiseCount(step, now, from);
 }
 
@@ -64,7 +67,9 @@ function explainPromiseCount(
 ): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);
-  if (promisedBy.length >= statusBefore.quorumSize) {
+  if (promisedBy.length > statusBefore.quorumSize)
+    return [`${self} already has a quorum, and does not need ${step.label(from)}'s promise.`];
+  if (promisedBy.length === statusBefore.quorumSize) {
     const why =
       ` ${self} started ballot ${step.ballotText(ballot)} only to find out whether a value is chosen. Nobody in ` +
       'this quorum reports a vote, and any two quorums overlap. So no value has been chosen in a lower ballot.';
@@ -201,7 +206,11 @@ export function explainRejected(
       explainPreemption(step, tally),
     ];
   }
-  return [`${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`];
+  const heard = `${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`;
+  const isActive = tally?.phase === 'preparing' || tally?.phase === 'accepting';
+  if (!isActive || isSameBallot(ballot, tally.ballot)) return [heard];
+  const [rejected, current] = [step.ballotText(ballot), step.ballotText(tally.ballot)];
+  return [`${sender} rejected only ballot ${rejected}, so ${self} does not give up ballot ${current}.`, heard];
 }
 
 /**
@@ -243,6 +252,10 @@ export function explainPrepare(
     return [`${self} rejects ballot ${asked}, because ${why}.${sameRoundText(step, rejection.promised, ballot)}`];
   }
   if (promised !== null && isSameBallot(promised, ballot)) {
+    if (accepted !== null && isSameBallot(accepted.ballot, ballot))
+      return [
+        `${self} has already voted in ballot ${asked}, and a vote implies a promise. ${self} sends that promise.`,
+      ];
     return [`${self} has already promised ballot ${asked} and repeats the promise: being asked twice does no harm.`];
   }
   const report = explainProposalInPromise(step, accepted);

@@ -20,7 +20,7 @@ import { firstDecree } from '../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { createClusterView } from '../cluster/cluster-view.js';
 import { breaksPaxos } from '../faults/node-fault-kinds.js';
-import type { ClusterView } from '../trace/node-view.js';
+import { type ClusterView, isAlive } from '../trace/node-view.js';
 import { readEffect, type StepEvent } from '../trace/step-events.js';
 
 export type ProposalInPromise = { readonly reporter: NodeId; readonly proposal: Proposal };
@@ -84,10 +84,13 @@ export class VotingStatus {
     return this.clusterView.nodes.get(node)?.decidedProposal != null;
   }
 
-  /** Returns the nodes that consider this value chosen, in the order of their ids. */
+  /**
+   * Returns the nodes that consider this value chosen, in the order of their ids. A crashed node counts only if it is a
+   * learner, because only learners write the decision to disk.
+   */
   nodesThatLearned(value: string): readonly NodeId[] {
     return [...this.clusterView.nodes.values()]
-      .filter(({ decidedProposal }) => decidedProposal?.value === value)
+      .filter((node) => node.decidedProposal?.value === value && (isAlive(node) || node.roles.includes('learner')))
       .map(({ node }) => node);
   }
 
