@@ -86,11 +86,11 @@ to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
 - *Property* is the safety or progress property that the broken version violates.
 - *Seeds until violated* is the number of seeds that we tried until a run violated that property.
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
-- The last column is about the first failing run. We removed as many of its events as we could, and count the rest.
-  The shortened run may violate another property than the original, so each cell also names a property.
-- A dash means that we did not measure this number. For example, we cannot shorten a run that only gets stuck.
+- We also shrink the first failing run: we remove events for as long as the run still fails. The last column shows how
+  many events are left, and which property the short run violates.
+- A dash means that we did not measure this number. For example, we cannot shrink a run that is stuck but safe.
 
-We search for each bug ${beginnings.length} times, and show the median number of seeds.
+We search for each bug ${beginnings.length} times, and show the median of the results.
 A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
 
 ## Single decrees
@@ -101,12 +101,12 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-Few of these bugs lead to two decisions for one slot, so this table does not count such runs.
+This table has slightly different columns, because these bugs rarely lead to two decisions for one slot.
 
-- Each bug has a scenario (a scripted run), and the table counts its commands. To play the scenario,
+- Each bug has a scenario (a scripted run), whose length is under *commands*. To play the scenario,
   run \`npx paxos-tui gallery NAME\`.
 - In the last column, *no scenario* means that we could not turn the first failing run into a scenario.
-- If the number of seeds is missing, random runs hardly ever find the bug.
+- Random runs hardly ever find some of these bugs. For those, the table has a dash instead of a number of seeds.
 
 | quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |

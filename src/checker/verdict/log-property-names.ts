@@ -1,6 +1,6 @@
 /**
- * The properties of a replicated log. Each has a one-sentence statement, and a label from the paper "Paxos Made
- * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells whether a trace level suffices for a property.
+ * The properties of a replicated log, each with a one-sentence statement. `isChecked` tells whether a trace level
+ * suffices for a property. docs/checker.md maps them to the invariants of "Paxos Made Moderately Complex".
  */
 import type { AppName } from '../../paxos/settings/app.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
