@@ -78,7 +78,7 @@ export class SubmittedValues {
     if (this.isDecided(session, sequence) || senderLost) return;
     const label = this.violations.label(submission.client);
     const value = quoteBytes(submission.value);
-    const text = `${label} was told that ${value} is decided, but no slot of the log contains this value`;
+    const text = `${label} was told that ${value} is decided, but ${this.violations.missingFromLogText('this value')}`;
     const first = evidence(submission.origin, `${label} submitted ${value} as its request number ${sequence}`);
     this.violations.addMissingEvent(
       'acknowledged-not-lost',

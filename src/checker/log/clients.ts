@@ -335,7 +335,8 @@ export class ClientChecker {
     this.#forget(asked);
     const words = shortenedText(asked.operation);
     const result = shortenedText(answer.result);
-    const text = `${label} got the answer "${result}" to "${words}", but no slot of the log contains that command`;
+    const missing = this.violations.missingFromLogText('that command');
+    const text = `${label} got the answer "${result}" to "${words}", but ${missing}`;
     const first = evidence(asked.origin, `${label} sent the request "${words}"`);
     this.violations.addNeverReportedEvent('acknowledged-not-lost', text, first, this.#answeredEvidence(asked, answer));
   }

@@ -298,13 +298,17 @@ export class PendingQuorums {
     const label = this.violations.label(node);
     const second = evidence(origin, `${label} applied ${value} in slot ${slot}`, { slot });
     const leading = of.reduce((a, b) => (b.voters.length > (a?.voters.length ?? -1) ? b : a), of[0]);
+    const isBallotReused = candidates.some(({ hasSecondValue }) => hasSecondValue === true);
     const first =
       leading === undefined
-        ? evidence(origin, `nobody had accepted ${value} in slot ${slot}`)
+        ? evidence(origin, `${isBallotReused ? 'no vote counts for' : 'nobody had accepted'} ${value} in slot ${slot}`)
         : this.choices.quorumEvidence(history, leading);
     if (outside === undefined) {
-      const few = `${best === 0 ? '' : 'only '}${formatQuantity(best, 'member')}`;
-      const count = `${few} accepted that value, and a quorum needs ${phase2}`;
+      const only = best === 0 ? '' : 'only ';
+      const count = isBallotReused
+        ? `that value has ${only}${formatQuantity(best, 'valid vote')}, and a quorum needs ${phase2}. ` +
+          "Votes for a ballot's second value do not count"
+        : `${only}${formatQuantity(best, 'member')} accepted that value, and a quorum needs ${phase2}`;
       const text = `${label} applies ${value} in slot ${slot}, but ${count}`;
       this.violations.addNeverReportedEvent('learned-means-chosen', text, first, second);
       return;

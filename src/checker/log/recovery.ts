@@ -106,7 +106,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
-  judgeVotesOnDisk(logProperties, acceptor, held, 'restarted and forgot', record);
+  const lossText = (deed: string): string => logProperties.violations.forgottenText(record.node, deed);
+  judgeVotesOnDisk(logProperties, acceptor, held, lossText, record);
   if (held.latestSnapshot !== null) logProperties.appliedSlots.recordDiskSnapshot(held.latestSnapshot, record);
   for (const [slot, { ballot, value }] of held.accepted) {
     logProperties.recordVote(
@@ -185,7 +186,9 @@ export function judgeCheckpoint(
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites its data on disk and wrongly forgets', origin);
+  const lossText = (deed: string): string =>
+    `${logProperties.violations.label(node)} rewrites its data on disk and wrongly forgets that it ${deed}`;
+  judgeVotesOnDisk(logProperties, acceptor, held, lossText, origin);
 }
 
 /** Whether `value` has this digest. To save hashing, we first compare `value` with the text stored in `history`. */
@@ -196,7 +199,7 @@ function judgeVotesOnDisk(
   logProperties: LogProperties,
   acceptor: Acceptor,
   held: DiskContent,
-  verb: string,
+  lossText: (deed: string) => string,
   origin: EvidenceRecord,
 ): void {
   const label = logProperties.violations.label(acceptor.node);
@@ -218,7 +221,7 @@ function judgeVotesOnDisk(
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);
     const what = slotProposalText(batchOrDigestText(vote.digest, valueTextOf(history, vote.digest)), slot, votedBallot);
-    const text = `${label} ${verb} that it accepted ${what}`;
+    const text = lossText(`accepted ${what}`);
     const first = evidence(vote.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
     const holds = isOther
       ? `${label}'s disk has a different value for slot ${slot}: ${batchOrDigestText(0, kept?.value ?? '')}`

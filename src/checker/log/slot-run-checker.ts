@@ -12,7 +12,6 @@ import { Clocks } from '../verdict/clocks.js';
 import {
   type Violations,
   missingReportsText,
-  missingCauseText,
   unreportedNodeText,
   evidence,
   type EvidenceRecord,
@@ -132,7 +131,7 @@ export class SlotRunChecker {
         violations.addUnknownReason(unreportedNodeText(violations, node), ignoresEventsBeforeTrace);
         protocolChecker.observeNotReporting?.();
       },
-      onMissingCause: (waiting) => violations.addUnknownReason(missingCauseText(waiting)),
+      onMissingCause: (waiting) => violations.addMissingCause(waiting),
     });
     violations.setLostCauseLookup(({ node, incarnation, sequence }) =>
       node === null ? null : this.#order.nodeOfLostCause(node, incarnation, sequence),

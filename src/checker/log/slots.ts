@@ -34,6 +34,8 @@ export type Candidate = {
   isProposalJudged: boolean;
   /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
   isConflictReported?: true;
+  /** Whether the ballot was also used for another value in this slot. Votes for that value are not in `voters`. */
+  hasSecondValue?: true;
 };
 
 export type SlotHistory = {
@@ -225,6 +227,7 @@ export class ChosenValues {
       return candidate;
     }
     if (known.digest === digest) return known;
+    known.hasSecondValue = true;
     const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
     const ballotText = this.violations.ballotText(ballot);
     const text = `ballot ${ballotText} is used for two values in slot ${history.slot}: ${words}`;

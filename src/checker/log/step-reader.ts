@@ -204,11 +204,15 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const text = `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`;
+    const flaw = uncountedVoteText(logProperties, acceptor, candidate);
+    const text =
+      flaw === null
+        ? `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`
+        : `${label} promises ballot ${promisedBallot} and reports that it accepted ${what}, but ${flaw}`;
     violations.addMissingEvent(
       'safe-at',
       text,
-      evidence(record, `the recording does not show that ${label} accepted this proposal`, { slot }),
+      evidence(record, flaw ?? `the recording does not show that ${label} accepted this proposal`, { slot }),
       sent,
     );
   }
@@ -285,6 +289,17 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
 
+/** Says why the checker may not have counted a vote, even if the acceptor stored it. Null if there is no reason. */
+function uncountedVoteText(
+  { violations, configurations }: LogProperties,
+  acceptor: Acceptor,
+  candidate: Candidate | null,
+): string | null {
+  if (candidate?.hasSecondValue === true) return 'that ballot is used for two values in this slot';
+  if (configurations.latest === null || configurations.wasEverMember(acceptor)) return null;
+  return `${violations.label(acceptor.node)} is not a member, so this vote does not count`;
+}
+
 /** Checks a sent vote. `digests` contains the digests of the values, if the vote includes them. */
 function judgeVoteSent(
   logProperties: LogProperties,
@@ -307,8 +322,9 @@ function judgeVoteSent(
     const label = violations.label(record.node);
     const ballotText = violations.ballotText(ballot);
     const claim = `${label} announces that it accepted a value for slot ${slot} in ballot ${ballotText}`;
-    const text = `${claim}, but has not stored this vote on its disk`;
-    const before = evidence(record, `the recording does not show that ${label} stored this vote`, { slot });
+    const flaw = uncountedVoteText(logProperties, acceptor, candidate);
+    const text = `${claim}, but ${flaw ?? 'has not stored this vote on its disk'}`;
+    const before = evidence(record, flaw ?? `the recording does not show that ${label} stored this vote`, { slot });
     const after = evidence(record, `${label} sent a vote for slot ${slot} in ballot ${violations.ballotText(ballot)}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;

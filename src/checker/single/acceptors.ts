@@ -240,7 +240,9 @@ export function judgeVote(
     accepted === null
       ? evidence(origin, `no record of ${violations.label(node)} storing a vote`)
       : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.proposalText(accepted.value)}`);
-  const text = `${violations.label(node)} announces that it accepted ${what}, but has not stored this vote on its disk`;
+  const isSecondValue = ballot !== undefined && ballot.proposal.value !== vote.value;
+  const flaw = isSecondValue ? 'that ballot already has another value' : 'has not stored this vote on its disk';
+  const text = `${violations.label(node)} announces that it accepted ${what}, but ${flaw}`;
   violations.addMissingEvent(
     'accept-respects-promise',
     text,
@@ -278,13 +280,11 @@ export function judgeRecovery(
   const diskEvidence = () => evidence(boot, `at the restart, the disk contained ${diskText(violations, disk)}`);
   const known = higherPromise(promised, highestUnreportedBallot);
   if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
-    const text =
-      `${violations.label(node)} restarted and forgot that it promised ballot ` +
-      `${violations.ballotText(known.value)}`;
+    const text = violations.forgottenText(node, `promised ballot ${violations.ballotText(known.value)}`);
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), diskEvidence());
   } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
     const what = violations.proposalText(accepted.value);
-    const text = `${violations.label(node)} restarted and forgot that it accepted ${what}`;
+    const text = violations.forgottenText(node, `accepted ${what}`);
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
     violations.addViolation('promise-monotone', text, first, diskEvidence());
   }

@@ -215,10 +215,17 @@ export function judgeQuorum(
     `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
     `${violations.ballotText(proposal.ballot)}`;
   const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
-  const count = `${few} accepted it in that ballot. A quorum needs ${violations.quorum.phase2}`;
+  const isSecondValue = ballot !== undefined && !isSame;
+  const found = isSecondValue
+    ? 'that ballot already has another value. So the second value has 0 valid votes'
+    : `${few} accepted it in that ballot`;
+  const count = `${found}. A quorum needs ${violations.quorum.phase2}`;
   const nodes = isSame ? [...ballot.voters] : [];
   const voters = nodes.map((voter) => violations.label(voter)).join(', ');
-  const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;
+  const accepted =
+    voters === ''
+      ? `${isSecondValue ? 'no vote counts for' : 'nobody had accepted'} ${what}`
+      : `${voters} had accepted ${what}`;
   const first = evidence(ballot?.origin ?? origin, accepted, { slot: history.decree, nodes });
   violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
 }

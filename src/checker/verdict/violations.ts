@@ -5,7 +5,8 @@ import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } f
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import { type Evidence, type EvidenceSubject, type PropertyName, subject, type Violation } from './verdict.js';
 import { batchWords } from '../../views/words/log-words.js';
-import { commandsOf } from '../../paxos/encoding/command.js';
+import { commandsOf, noOp } from '../../paxos/encoding/command.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { getOrAdd } from '../../paxos/update.js';
@@ -29,6 +30,8 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
+  /** Whether the checker gave up on causal order, so that it may see a restart after a later promise or vote. */
+  #isOutOfOrder = false;
   /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
@@ -55,6 +58,21 @@ export class Violations {
   /** Example: "x in ballot 2.p1". */
   proposalText({ ballot, value }: Proposal): string {
     return `${value} in ballot ${this.ballotText(ballot)}`;
+  }
+
+  /** Says that a restart lost a promise or a vote. `deed` is, for example, "promised ballot 2.p1". */
+  forgottenText(node: NodeId, deed: string): string {
+    const label = this.label(node);
+    if (!this.#isOutOfOrder) return `${label} restarted and forgot that it ${deed}`;
+    const doubt = 'This may be a false alarm: the recording has a gap, so the restart may have come first';
+    return `${label} ${deed}, but ${label}'s disk did not show this at a restart. ${doubt}`;
+  }
+
+  /** Says that the log lacks `what`. If agreement is broken, a node's own log may contain it all the same. */
+  missingFromLogText(what: string): string {
+    return this.violations.some(({ property }) => property === 'agreement')
+      ? `the log lacks ${what}. If a slot was decided twice, only its first value counts`
+      : `no slot of the log contains ${what}`;
   }
 
   /** Sets the properties that this run checks. The output lists each of them. */
@@ -132,6 +150,12 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
+  /** Notes that `waiting` records will be checked without their causes, and so possibly in the wrong order. */
+  addMissingCause(waiting: number): void {
+    this.#isOutOfOrder = true;
+    this.addUnknownReason(missingCauseText(waiting));
+  }
+
   /** Whether the verdict is unknown only because the checker attached after the run had begun. */
   get isOnlyUnwatched(): boolean {
     return this.#unknownCount > 0 && this.#unwatchedCount === this.unknownCount;
@@ -197,6 +221,7 @@ const shownLengthMax = 60;
 
 /** Formats a slot's value, such as "put a 1". If the value's `text` is unknown (null), formats its checksum. */
 export function batchOrDigestText(digest: number, text: string | null): string {
+  if (text === null && digest === digestOfText(noOp)) return batchWords(noOp);
   if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
   const words = shortenedText(batchWords(text));
   const hasCommands = (commandsOf(text)?.length ?? 0) > 0;

@@ -266,6 +266,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
   ['the recording has a gap: it shows an event, but not the earlier event that caused it', missingCauseText(1)],
+  // Earlier releases sometimes showed a no-op by its checksum.
+  [/(?:a value with checksum|value) 811c9dc5/g, 'no-op'],
   // Earlier releases mentioned "the slots below N" when a learner printed the wrong number of lines.
   [/(?<= printed .*) the slots below \d+/, ''],
   [
