@@ -88,7 +88,7 @@ to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
 - We also shrink the first failing run: we remove events for as long as the run still fails. The last column shows how
   many events are left, and which property the short run violates.
-- A dash means that we did not measure this number. For example, we cannot shrink a run that is stuck but safe.
+- A dash means that we did not measure this number. For example, we do not shrink runs in which the cluster gets stuck.
 
 We search for each bug ${beginnings.length} times, and show the median of the results.
 A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
