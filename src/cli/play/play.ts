@@ -5,6 +5,7 @@ import { createMachine } from '../../paxos/machine.js';
 import { createPlayground } from '../../sim/play/playground.js';
 import { commandSentence } from '../../sim/play/script.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import { withoutRepeats } from '../../views/explain/explain.js';
 import { createEventLog, type EventLogLine } from '../../views/sentences/event-log.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { slotWords } from '../../views/words/log-words.js';
@@ -75,7 +76,7 @@ function printPlayedScenario(playground: Playground, closing: readonly string[])
   while (refusal === null && playground.state().scenarioProgress?.nextCommand != null)
     refusal = playground.playNextStep();
   const state = playground.state();
-  const lines = [...playedCommandLines(state.playedCommands, closing), ...summaryLines(state)];
+  const lines = [...playedCommandLines(state.playedCommands, closing), ...summaryLines(state, playground.records())];
   process.stdout.write(`${lines.map(printable).join('\n')}\n`);
   return state.verdict.state === 'violated' ? exitCodes.propertyViolated : exitCodes.success;
 }
@@ -126,7 +127,7 @@ function explainCommand(
     return [sentence, ...main.filter((text) => !text.endsWith(' starts.'))];
   }
   if (main.length === 0) return [...new Set([sentence, ...events.flatMap((event) => detailSentences(event, layout))])];
-  if (!/^deliver (?!everything)/.test(command)) return main;
+  if (!/^deliver (?!everything)/.test(command)) return withoutRepeats(command, main);
   return events.flatMap((event) => [...mainSentences(event), ...voteSentences(event.record, layout)]);
 }
 
@@ -190,12 +191,18 @@ function playedCommandLines(
   return lines;
 }
 
-function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): readonly string[] {
+function summaryLines(
+  { chosenValues, friends, messages, verdict }: PlayState,
+  records: readonly TraceRecord[],
+): readonly string[] {
+  // The state lists only the values of the latest decree.
+  const decrees = records.flatMap((record) => (record.kind === 'decree' ? record.decree : []));
+  const where = decrees.length === 0 ? '' : ` in decree ${Math.max(...decrees)}`;
   const each = chosenValues.map(({ proposal, learnedBy }) => {
     const chosen = proposal.replace(/^(\S+) = (.*)$/, '$2 in ballot $1');
     return `${chosen} (${knownByText(learnedBy, friends.length)})`;
   });
-  const choice = each.length === 0 ? 'Nothing is chosen' : `Chosen: ${formatList(each)}`;
+  const choice = each.length === 0 ? `Nothing is chosen${where}` : `Chosen${where}: ${formatList(each)}`;
   const held = messages.filter(({ isHeld }) => isHeld).length;
   const flying = messages.length - held;
   const flight =

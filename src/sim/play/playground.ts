@@ -25,6 +25,7 @@ import {
   explainClusterRoles,
   explainManualMoves,
   explainRecord,
+  withoutRepeats,
 } from '../../views/explain/explain.js';
 import { VotingStatus, type BallotProgress } from '../../views/explain/voting-status.js';
 import { formatProposal } from '../../views/words/words.js';
@@ -183,7 +184,9 @@ class PlaygroundSession implements Playground {
     const records = world.records.slice(world.records === recordsBefore ? eventsBefore : 0);
     const told = taught.length > 0 ? taught : records.flatMap((record) => eventLogSentences(record, cluster));
     const explanation =
-      told.length > 0 ? told : played.lines.map((line) => (line === nothingLine ? explainNoOutput(command) : line));
+      told.length > 0
+        ? withoutRepeats(command, told)
+        : played.lines.map((line) => (line === nothingLine ? explainNoOutput(command) : line));
     this.#playedCommands.push({
       command,
       sentence: commandSentence(command, records),

@@ -16,7 +16,7 @@ import {
   explainRejected,
 } from './promises-and-votes.js';
 import { nodeFaultText } from '../faults/node-fault-kinds.js';
-import { findSentMessage } from '../trace/step.js';
+import { findSentMessage, hasEffect } from '../trace/step.js';
 import { explainWrongStep } from './wrong-steps.js';
 import {
   explainDecision,
@@ -90,7 +90,19 @@ export function eventLogSentences(record: TraceRecord, naming: Naming): readonly
   if (record.kind === 'process' && isNodeFaultEvent(record.event))
     return [`${naming.label(record.subject)} ${nodeFaultText(faultOfEvent(record.event))}.`];
   if (record.kind !== 'step') return [];
-  return stepSentences(record, naming).map(({ text }) => `${naming.label(record.node)} ${text}.`);
+  const { input, effects } = record;
+  const self = naming.label(record.node);
+  const isElectionTimeout = input.type === 'timer' && input.timer.type === 'election-silence';
+  if (isElectionTimeout && effects.length === 1 && hasEffect(record, 'set-timer'))
+    return [`${self} has received an election message since the timer was set, so ${self} keeps waiting.`];
+  return stepSentences(record, naming).map(({ text }) => `${self} ${text}.`);
+}
+
+/** Keeps each sentence of a `wait` command once, because timers repeat the same events during a long wait. */
+export function withoutRepeats(command: string, sentences: readonly string[]): readonly string[] {
+  const distinct = [...new Set(sentences)];
+  if (!/^(?:quietly )?wait /.test(command) || distinct.length === sentences.length) return sentences;
+  return [...distinct, 'Some of these events happen several times.'];
 }
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
@@ -172,10 +184,12 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
       : [`In decree ${message.decree}, ${self} receives the ${messageNoun(message.type)} from ${step.label(from)}.`];
   }
   const { record, statusBefore } = step;
-  const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
-  if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
+  const answer = findSentMessage(record, 'promise') ?? findSentMessage(record, 'accepted');
+  if (answer !== null && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
+    const verb = answer.type === 'promise' ? 'promise' : 'vote';
     return [
-      `${self}'s disk was lost, so ${self} may have forgotten promises. ${self} must not vote, but votes anyway.`,
+      `${self}'s disk was lost, so ${self} may have forgotten promises. ` +
+        `${self} must not ${verb}, but ${verb}s anyway.`,
     ];
   }
   switch (message.type) {

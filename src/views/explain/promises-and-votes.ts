@@ -25,7 +25,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
     return [
-      `${sender}'s promise for ballot ${step.ballotText(ballot)} does not count: ` +
+      `${sender}'s promise for ballot ${step.ballotText(ballot)} ` +
+        `${statusBefore.isPaxosIntact ? 'does' : 'must'} not count: ` +
         `${self} has moved on to ballot ${now}.`,
     ];
   }
@@ -38,7 +39,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     const late = `${sender}'s promise comes too late: ${self} already has a quorum and has proposed a value.`;
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
-    const ignored = `The promise reports a vote for ${valueWords(value)}, but ${self} ignores that vote.`;
+    const ignores = statusBefore.isPaxosIntact ? 'ignores' : 'must ignore';
+    const ignored = `The promise reports a vote for ${valueWords(value)}, but ${self} ${ignores} that vote.`;
     const safe =
       ` This is safe. Any two quorums overlap, so ${self} has already heard of any value ` +
       'that was chosen in a lower ballot.';
@@ -122,15 +124,23 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   }
   const { proposal, reporter } = highest;
   const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters. ' : '';
+  const tied = proposalsInPromises.filter((report) => isSameBallot(report.proposal.ballot, proposal.ballot));
   const reporters = nodeNames(
     step,
-    proposalsInPromises
-      .filter((report) => isSameBallot(report.proposal.ballot, proposal.ballot))
-      .map((report) => report.reporter),
+    tied.map((report) => report.reporter),
   );
   const who = several === '' ? step.label(reporter) : reporters;
   const verb = who.includes(' and ') ? 'report' : 'reports';
   const vote = `a vote for ${valueWords(proposal.value)} in ballot ${step.ballotText(proposal.ballot)}`;
+  const rival = tied.find((report) => report.proposal.value !== proposal.value);
+  if (rival !== undefined) {
+    const other = `${step.label(rival.reporter)} reports a vote for ${valueWords(rival.proposal.value)}`;
+    return [
+      quorum,
+      `${step.label(reporter)} reports ${vote}, but ${other} in the same ballot.`,
+      `${self} cannot tell which value may already be chosen, and proposes ${valueWords(proposal.value)}.`,
+    ];
+  }
   const reported = `${several}${who} ${verb} ${vote}.`;
   const may = `This value may already be chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
@@ -146,7 +156,7 @@ export function explainAccepted(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const sender = step.label(from);
-  const heard = statusBefore.votesReceivedBy(record.node, proposal.ballot);
+  const heard = statusBefore.votesReceivedBy(record.node, proposal);
   const ballot = step.ballotText(proposal.ballot);
   const told = receiversOf(step.record, 'decision');
   if (statusBefore.hasLearned(record.node)) {
@@ -162,7 +172,13 @@ export function explainAccepted(
     const names = nodeNames(step, voters);
     const quorum = `a quorum of votes for ${valueWords(proposal.value)} in ballot ${ballot} (from ${names})`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
-    return [`${self} has ${quorum}. Now ${self} KNOWS that ${valueWords(proposal.value)} is chosen${spread}.`];
+    const value = valueWords(proposal.value);
+    if (statusBefore.isPaxosIntact || statusBefore.isChosen(proposal.value))
+      return [`${self} has ${quorum}. Now ${self} KNOWS that ${value} is chosen${spread}.`];
+    return [
+      `${self} has ${quorum}. So ${self} believes that ${value} is chosen${spread}.`,
+      `But at least one of these votes is false: no quorum has really accepted ${value}.`,
+    ];
   }
   const votes = `${formatQuantity(voters.length, 'vote')} for ${valueWords(proposal.value)} in ballot ${ballot}`;
   const count = `${self} now has ${votes} (from ${nodeNames(step, voters)})`;
@@ -208,8 +224,10 @@ export function explainRejected(
   }
   const heard = `${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`;
   const isActive = tally?.phase === 'preparing' || tally?.phase === 'accepting';
-  if (!isActive || isSameBallot(ballot, tally.ballot)) return [heard];
+  if (!isActive) return [heard];
   const [rejected, current] = [step.ballotText(ballot), step.ballotText(tally.ballot)];
+  if (isSameBallot(ballot, tally.ballot))
+    return [`${self} hears that ${sender} rejected ballot ${rejected}, but ${self} does not give up this ballot.`];
   return [`${sender} rejected only ballot ${rejected}, so ${self} does not give up ballot ${current}.`, heard];
 }
 
@@ -293,7 +311,8 @@ export function explainAccept(
 ): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);
-  const promised = statusBefore.clusterView.nodes.get(record.node)?.promisedBallot ?? null;
+  const node = statusBefore.clusterView.nodes.get(record.node);
+  const [promised, accepted] = [node?.promisedBallot ?? null, node?.acceptedProposal ?? null];
   const ballot = step.ballotText(proposal.ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
@@ -306,14 +325,13 @@ export function explainAccept(
     ];
   }
   const isVote = hasEvent(step.record, 'accepted');
-  if (!isVote && hasAcceptedBefore(step, proposal))
+  if (!isVote && accepted?.value === proposal.value && isSameBallot(accepted.ballot, proposal.ballot))
     return [`${self} has already accepted this proposal, and sends the same vote again.`];
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;
-  const despite = isBelow ? `, although ${self} has promised the higher ballot ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
     return [
       `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
-      `But ${self} votes for ${valueWords(proposal.value)} anyway. ${self} also fails to write this vote to disk.`,
+      `But ${self} sends a vote for ${valueWords(proposal.value)} anyway, without really accepting this value.`,
     ];
   if (!isVote) {
     const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
@@ -321,12 +339,17 @@ export function explainAccept(
     return [`${what}. After a crash, ${self} would not remember the vote.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
-    const what = `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}${despite}`;
-    return [`${what}. This vote breaks that promise.`, ...explainVoteCount(step, proposal)];
+    const what = `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}, although ${self} has`;
+    const higher = `the higher ballot ${step.ballotText(promised)}`;
+    const text =
+      accepted !== null && isSameBallot(accepted.ballot, promised)
+        ? `${what} voted in ${higher}. After a vote, an acceptor must reject all lower ballots.`
+        : `${what} promised ${higher}. This vote breaks that promise.`;
+    return [text, ...explainVoteCount(step, proposal)];
   }
   const forgotten = statusBefore.forgottenPromises.get(record.node);
   if (forgotten !== undefined && compareBallots(forgotten, proposal.ballot) >= 0) {
-    const lost = `${self} forgot the promise for ballot ${step.ballotText(forgotten)} in a restart`;
+    const lost = `${self} forgot the promise for ballot ${step.ballotText(forgotten)}`;
     const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
     const text = isSameBallot(forgotten, proposal.ballot)
       ? `${self} accepts ${vote}. This vote is allowed, because a vote needs no earlier promise. ` +
@@ -338,16 +361,11 @@ export function explainAccept(
   const how = isPromised
     ? `, because ${self} has promised no higher ballot`
     : ` without having promised this ballot. That is allowed, because ${self} has promised no higher ballot. ` +
-      `From now on, ${self} rejects lower ballots`;
+      `From now on, ${self} must reject lower ballots`;
   return [
     `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}${how}.`,
     ...explainVoteCount(step, proposal),
   ];
-}
-
-function hasAcceptedBefore({ statusBefore, record }: StepToExplain, { ballot, value }: Proposal): boolean {
-  const accepted = statusBefore.clusterView.nodes.get(record.node)?.acceptedProposal ?? null;
-  return accepted !== null && isSameBallot(accepted.ballot, ballot) && accepted.value === value;
 }
 
 /** Says how many votes the proposal has. No single node knows this number. */
@@ -356,13 +374,19 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
   const { quorumSize, isPaxosIntact } = statusBefore;
   const others = statusBefore.chosenProposals.filter((choice) => choice.value !== proposal.value);
   const chosen = statusBefore.chosenProposals.find((choice) => choice.value === proposal.value) ?? null;
-  const earlier = statusBefore.votersOf(proposal.ballot).filter((voter) => voter !== record.node);
+  const earlier = statusBefore.votersOf(proposal).filter((voter) => voter !== record.node);
   const voters = [...earlier, record.node];
   const { value } = proposal;
   const ballot = step.ballotText(proposal.ballot);
   if (voters.length > quorumSize) return [`One more vote changes nothing: ${valueWords(value)} is already chosen.`];
   if (voters.length < quorumSize) {
-    const votes = voters.length === 1 ? 'That is the first vote' : `That makes ${voters.length} votes`;
+    const count = voters.length === 1 ? 'That is the first vote' : `That makes ${voters.length} votes`;
+    const conflict = statusBefore.conflictingVotes(proposal);
+    const votes =
+      conflict === undefined
+        ? count
+        : `${nodeNames(step, conflict.voters)} accepted ${valueWords(conflict.proposal.value)} in the same ballot, ` +
+          `but a ballot must have only one value. ${count} for ${valueWords(value)}`;
     const [other] = others;
     if (other === undefined || chosen !== null)
       return [`${votes} in ballot ${ballot}. A value needs ${quorumSize} votes to be chosen.`];

@@ -42,6 +42,9 @@ export type BallotProgress = {
  */
 export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
 
+/** Votes are counted per ballot and value, because a broken proposer may use one ballot for two values. */
+const proposalKey = ({ ballot, value }: Proposal): string => `${formatBallot(ballot)} ${value}`;
+
 export class VotingStatus {
   clusterView: ClusterView & { fold(record: TraceRecord): void } = createClusterView();
   acceptors: readonly NodeId[] = [];
@@ -66,18 +69,25 @@ export class VotingStatus {
   readonly requestedValues = new Map<NodeId, string>();
   /** For each value, the client that submitted it first. */
   readonly submitterByValue = new Map<string, NodeId>();
-  /** For each acceptor that lost a promise in a restart, the ballot that it had promised. */
+  /** The highest promise that each acceptor has lost, in a restart or by wrongly promising a lower ballot. */
   readonly forgottenPromises = new Map<NodeId, Ballot>();
-  readonly #votesByBallot = new Map<string, ProposalVotes>();
-  /** The votes that each node has received, by node and ballot. */
+  readonly #votesByProposal = new Map<string, ProposalVotes>();
+  /** The votes that each node has received, by node and proposal. */
   readonly #receivedVotes = new Map<string, readonly NodeId[]>();
 
-  votersOf(ballot: Ballot): readonly NodeId[] {
-    return this.#votesByBallot.get(formatBallot(ballot))?.voters ?? [];
+  votersOf(proposal: Proposal): readonly NodeId[] {
+    return this.#votesByProposal.get(proposalKey(proposal))?.voters ?? [];
   }
 
-  votesReceivedBy(node: NodeId, ballot: Ballot): readonly NodeId[] {
-    return this.#receivedVotes.get(`${node} ${formatBallot(ballot)}`) ?? [];
+  /** Returns the votes for another value in the same ballot. Correct Paxos has no such votes. */
+  conflictingVotes({ ballot, value }: Proposal): ProposalVotes | undefined {
+    return [...this.#votesByProposal.values()].find(
+      ({ proposal }) => isSameBallot(proposal.ballot, ballot) && proposal.value !== value,
+    );
+  }
+
+  votesReceivedBy(node: NodeId, proposal: Proposal): readonly NodeId[] {
+    return this.#receivedVotes.get(`${node} ${proposalKey(proposal)}`) ?? [];
   }
 
   hasLearned(node: NodeId): boolean {
@@ -110,10 +120,11 @@ export class VotingStatus {
       this.quorumSize = quorums.phase2;
       this.isPaxosIntact &&= quorumsIntersect(quorums, this.acceptors.length);
     }
-    const promised = record.kind === 'step' ? this.#promiseOf(record.node) : null;
+    let promised = record.kind === 'step' ? this.#promiseOf(record.node) : null;
     this.clusterView.fold(record);
     if (this.clusterView.decree > this.decree) {
       this.decree = this.clusterView.decree;
+      promised = null;
       this.#clearDecree();
     }
     if (record.kind === 'step') this.#foldStep(record, promised);
@@ -132,12 +143,10 @@ export class VotingStatus {
    */
   #foldStep(record: StepRecord, promised: Ballot | null): void {
     const { node, input, effects } = record;
-    if (input.type === 'boot') {
-      this.#forgetVolatileState(node);
-      const found = this.#promiseOf(node);
-      if (promised !== null && (found === null || compareBallots(found, promised) < 0))
-        this.forgottenPromises.set(node, promised);
-    }
+    if (input.type === 'boot') this.#forgetVolatileState(node);
+    const others = [this.#promiseOf(node), this.forgottenPromises.get(node)];
+    if (promised !== null && others.every((other) => other == null || compareBallots(other, promised) < 0))
+      this.forgottenPromises.set(node, promised);
     if (input.type === 'message') this.#foldMessage(node, input.from, record);
     for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
@@ -197,8 +206,9 @@ export class VotingStatus {
     }
     if (message.type !== 'accepted') return;
     const { ballot } = message.proposal;
-    const received = this.votesReceivedBy(node, ballot);
-    if (!received.includes(from)) this.#receivedVotes.set(`${node} ${formatBallot(ballot)}`, [...received, from]);
+    const received = this.votesReceivedBy(node, message.proposal);
+    if (!received.includes(from))
+      this.#receivedVotes.set(`${node} ${proposalKey(message.proposal)}`, [...received, from]);
     if (tally === undefined || !isSameBallot(ballot, tally.ballot) || tally.acceptedBy.includes(from)) return;
     this.#updateProgress(node, { acceptedBy: [...tally.acceptedBy, from] });
   }
@@ -216,9 +226,8 @@ export class VotingStatus {
   }
 
   #recordVote(node: NodeId, proposal: Proposal): void {
-    const key = formatBallot(proposal.ballot);
-    const voters = [...this.votersOf(proposal.ballot).filter((voter) => voter !== node), node];
-    this.#votesByBallot.set(key, { proposal, voters });
+    const voters = [...this.votersOf(proposal).filter((voter) => voter !== node), node];
+    this.#votesByProposal.set(proposalKey(proposal), { proposal, voters });
     if (voters.length >= this.quorumSize && !this.isChosen(proposal.value))
       this.chosenProposals = [...this.chosenProposals, proposal];
   }
@@ -239,7 +248,7 @@ export class VotingStatus {
     this.chosenProposals = [];
     this.progressByProposer.clear();
     this.requestedValues.clear();
-    this.#votesByBallot.clear();
+    this.#votesByProposal.clear();
     this.#receivedVotes.clear();
     this.forgottenPromises.clear();
   }

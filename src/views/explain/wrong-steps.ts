@@ -37,13 +37,14 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const belief = learned.find(({ counted, decree }) => counted && decree === statusBefore.decree);
   if (belief === undefined) return null;
   const { ballot, value } = belief.proposal;
-  const isVote = message?.type === 'accepted' && isSameBallot(message.proposal.ballot, ballot);
-  const voters = [...new Set([...statusBefore.votesReceivedBy(record.node, ballot), ...(isVote ? [from] : [])])];
+  const vote = message?.type === 'accepted' ? message.proposal : null;
+  const isVote = vote !== null && isSameBallot(vote.ballot, ballot) && vote.value === value;
+  const received = statusBefore.votesReceivedBy(record.node, belief.proposal);
+  const voters = [...new Set([...received, ...(isVote ? [from] : [])])];
   if (voters.length >= statusBefore.quorumSize) return null;
   const self = step.label(record.node);
   const what = `${self} concludes too early that ${valueWords(value)} is chosen in ballot ${step.ballotText(ballot)}`;
   const needed = `"accepted" messages from a quorum (${formatQuantity(statusBefore.quorumSize, 'acceptor')})`;
-  const heard = voters.length === 0 ? 'has not received any' : `has heard only from ${nodeNames(step, voters)}`;
   if (message?.type === 'promise') {
     return [
       `${step.label(from)}'s promise reports a vote for ${valueWords(value)}, ` +
@@ -51,7 +52,13 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a reported vote is no proof: ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. For that, ${self} needs ${needed}, but ${heard}.`];
+  const votes = `${formatQuantity(statusBefore.quorumSize, 'vote')} for ${valueWords(value)} in this ballot`;
+  const held = voters.length === 0 ? 'none' : `only ${voters.length} (from ${nodeNames(step, voters)})`;
+  const miscounted =
+    vote === null || vote.value === value
+      ? []
+      : [`${self} wrongly counts ${step.label(from)}'s vote for ${valueWords(vote.value)}.`];
+  return [...miscounted, `${what}. ${self} needs ${votes}, but has ${held}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -71,7 +78,7 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
     const noun = cause.length === 0 ? 'promise' : 'valid promise';
     const held =
       promises.length === 0
-        ? `without having received any ${noun}`
+        ? `without any ${noun} for this ballot`
         : promises.every((node) => node === record.node)
           ? `with only ${self}'s own promise`
           : `with only ${formatQuantity(promises.length, noun)} (from ${nodeNames(step, promises)})`;

@@ -104,7 +104,7 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} without its original disk. It may have forgotten promises, so it cannot vote. If ` +
+      `${restarts} without its original disk. It may have forgotten promises, so it must not vote. If ` +
         `${label(record.node)} is a member, remove it and add it back, so that it can vote again`,
     );
   }
