@@ -26,14 +26,14 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. A search returns false if the caller should go on to search the whole run:
+ * Scrolls a pane or searches in it. Returns false to tell the caller to search the whole run. There are two cases:
  * - The pane has no match.
- * - The search is in the message pane, at a past event. It could miss matches there: a message that is lost later still
- *   reads "in flight".
+ * - The user searches the message pane while the screen shows the past. A search of the pane could miss matches: a
+ *   message may still be shown as "in flight", although its final state is "lost".
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
-  // The diagram builds its older rows only once it stops following new events. Scrolling needs those rows.
+  // Scrolling needs the diagram's older rows. Pass `follow: false` to make the diagram build them.
   const isDiagram = pane === 'diagram';
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
@@ -99,7 +99,7 @@ export async function searchWholeRun(
   else await runSearch(store, timeline, pane, direction, planLineSearch(store, timeline, pane, direction));
 }
 
-/** Runs the plan `search` in the background. If the plan is null, reports "not found" at once. */
+/** Searches the whole run in the background. If `search` is null, reports "not found" at once. */
 async function runSearch<Item>(
   store: Store,
   timeline: Timeline,
@@ -169,8 +169,8 @@ function planLineSearch(
 }
 
 /**
- * Returns the event at which to continue a search that found nothing in the pane. Returns null if the rest of the run
- * has nothing more to search.
+ * Returns the event at which a search of the whole run starts, after the pane's own lines gave no match. Returns null
+ * if nothing is left to search.
  */
 function lineSearchStart(
   { state, panes }: Store,
@@ -186,7 +186,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // Start at the event of the pane's oldest line. That event may have earlier lines that the pane has dropped.
+  // One event can produce several log lines, and the pane may have dropped some of them. So the search includes the
+  // event that produced the pane's oldest line.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -208,7 +209,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
-    // At a past event with no message selected, `from` is the last visible message. It may be the match, so include it.
+    // While the screen shows the past and no message is selected, the search starts at the last visible message. Check
+    // the starting message too.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();
@@ -225,8 +227,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane, if the pane lists it and its text contains `words`. Returns false
- * otherwise. The text depends on the event being shown: a message reads "in flight" before it reads "lost".
+ * Selects message `id` in the message pane, if the pane lists the message and its text contains `words`. Returns false
+ * otherwise. A message's text changes during the run, for example from "in flight" to "lost".
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

@@ -10,9 +10,10 @@ export const screenColumnsMin = 40;
 export const screenRowsMin = 10;
 
 /**
- * The shape of the node table. 'rows': each node has a full row. 'cells': proposers, acceptors, replicas and hosted
- * programs have full rows, and the other nodes have small cells, several to a line. 'all-cells': every node has a small
- * cell.
+ * The shape of the node table. A node gets either a full row or a small cell. Several cells fit in one row.
+ * - 'rows': every node has a full row.
+ * - 'cells': proposers, acceptors, replicas and hosted programs have full rows. All other nodes have cells.
+ * - 'all-cells': every node has a cell.
  */
 type NodeTableShape = 'rows' | 'cells' | 'all-cells';
 
@@ -58,7 +59,7 @@ export function screenLayoutOf(options: {
   readonly columns: number;
   readonly rows: number;
   readonly nodeCount: number;
-  /** Number of proposers, acceptors, replicas and hosted programs. They are the last to lose their full rows. */
+  /** Number of proposers, acceptors, replicas and hosted programs. In a crowded table, these nodes get a row first. */
   readonly voterCount: number;
   readonly footerRows: number;
   /** Extra rows that the header needs for a long status sentence. */

@@ -170,7 +170,10 @@ export class ScreenCanvas {
     this.#frame = frame;
   }
 
-  /** Returns all rows of the screen: the last frame, with its placeholder row replaced by freshly painted rows. */
+  /**
+   * Returns all rows of the screen. Ink's last frame may contain a placeholder row from `PaintedRows`. Freshly painted
+   * rows replace the placeholder.
+   */
   rows(input: PaintInput): readonly string[] {
     const frame = this.#frame;
     const at = frame.findIndex((row) => row.startsWith(paintedRowsPlaceholder));

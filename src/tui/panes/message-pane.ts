@@ -84,7 +84,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   });
   const view: ListView = {
     ...listSettingsOf(state, state.messages, facts),
-    level: 'info', // Messages have no level.
+    level: 'info', // A dummy value: messages have no log level.
     itemNoun: 'message',
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
@@ -179,8 +179,8 @@ const briefValue = (message: Message): string | null =>
   message.type === 'slot-accept' && message.values.length > 1 ? slotWords(message.first, message.values.length) : null;
 
 /**
- * Returns the messages to show, including the highlighted message `marked`. If too many newer messages follow it, it
- * stays in the top row.
+ * Returns the messages to show, including the highlighted message `marked`. If newer messages would push `marked` out
+ * of the pane, `marked` stays in the top row.
  */
 function withHighlightedMessage(
   items: readonly MessageView[],

@@ -191,8 +191,8 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
   const slots = Array.from({ length }, (_, index) => ({ id: firstSlot + index }));
   const words = state.eventLog.filter.toLowerCase();
-  // `window` caches the filter's results under this key. Any new event can change the results, so the key includes the
-  // event count.
+  // The `ListWindow` caches the filter's results under this key. Any new event can change the results, so the key
+  // includes the event count.
   const key = words === '' ? '' : `${facts.events.total} ${words}`;
   window.update(slots, `${state.atEvent} ${key}`, ({ id }) => words === '' || slotHasWords(id, words, facts));
 }

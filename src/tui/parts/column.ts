@@ -17,8 +17,8 @@ export type Column = {
   readonly grows?: boolean;
   readonly alignRight?: boolean;
   /**
-   * Whether this column applies only to clients or learners. It is hidden if the screen is too small to give those
-   * nodes whole rows.
+   * Whether this column applies only to clients or learners. A crowded table shows clients and learners as small cells
+   * instead of rows, and hides this column.
    */
   readonly isForClientsOrLearners?: boolean;
   /** Returns the text of the cell. `width` is the width of the column. */

@@ -114,7 +114,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` lacks the current second. Add it, or the screen could show a rate above the peak.
+  // `rates` covers only completed seconds. Include the current rate, or the screen could show a rate above the peak.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);

@@ -94,7 +94,7 @@ export const decreesScreen: ProtocolScreen = {
   slotPane: logScreen.slotPane,
 };
 
-/** An election at startup picks a node that assigns the roles. A node's role is dim until it has been assigned. */
+/** Dims the text of a node's role until the role is assigned. A node elected at startup assigns the roles. */
 function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }
@@ -105,8 +105,8 @@ function roleText(node: NodeView): string {
 }
 
 /**
- * Returns the process state, such as "up". At startup, the nodes elect a leader by passing tokens around a ring. During
- * that election, the text may be "sent token 3" instead.
+ * Returns the text for the node's state, such as "up". During the leader election at startup, the text may be "sent
+ * token 3". The election passes tokens around a ring of nodes.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;

@@ -157,8 +157,8 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   }
   if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
-  // While the election timer runs, we want to show its countdown. So return "up", which `stateColumn` replaces with the
-  // countdown.
+  // The countdown of the election timer takes priority over "catching up". `stateColumn` shows the countdown in place
+  // of "up".
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 

@@ -25,7 +25,7 @@ export type ProtocolScreen = {
   clientColumns(width: number): readonly Column[];
   /** The node's state, for the small cell that replaces the node's row in a crowded table. */
   stateText(node: NodeView, facts: RunFacts): string;
-  /** The node's progress, for the same small cell. */
+  /** The node's progress, for the small cell that replaces the node's row in a crowded table. */
   cellText(node: NodeView, facts: RunFacts): string;
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
   /** The warning shown before the user wipes this node's disk. */

@@ -207,7 +207,7 @@ export function listClipboardText(state: State, facts: RunFacts): string {
 
 // The code below paints the list of held messages.
 
-/** On screens at least this wide, a held message's line shows the arrival time as well as the waiting time. */
+/** On screens at least this wide, a held message's line also shows the time at which the wait began. */
 const sinceColumnsMin = 60;
 
 export const heldItems = ({ heldMessages }: RunFacts) => heldMessages.map((copy) => ({ key: String(copy.id), copy }));

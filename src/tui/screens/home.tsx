@@ -68,8 +68,8 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 }
 
 /**
- * Returns the width of the name column for the group of entries around line `index`. The column fits the group's
- * longest visible name. A name wider than half the available room overflows instead.
+ * Returns the width of the name column at line `index`. Each group of entries under a heading has its own width, which
+ * fits the group's longest visible name. Names wider than half the available room are ignored, and overflow.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;

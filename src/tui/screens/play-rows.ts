@@ -160,7 +160,7 @@ function playNodeDetailText(friend: PlayNode): string {
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
   // Whether Paxos forces the node to propose a different value than the one it wants.
   const isBound = value !== '' && requestedValue !== null && requestedValue !== value;
-  // The text names the value and the nodes that replied. It omits the ballot, which the node list already shows.
+  // Leave out the ballot, which the node list already shows.
   return [
     ...(phase === 'backing off' ? ['given up'] : []),
     ...(isBound

@@ -51,8 +51,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matches that were dropped from the list while or after `#older` was computed. They fill the gap between `#older`
-   * and `#matching`.
+   * Matching items that the list has dropped since the background search began. The search may not cover these items,
+   * so we keep them here.
    */
   #aged: Item[] = [];
   #key = '';
@@ -81,7 +81,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    * @param items The list. It holds only the newest items of the run.
    * @param key Identifies the filter. Pass a new key whenever the filter changes.
    * @param matches The filter.
-   * @param older Matches from the earlier part of the run, or null. Pass a new array whenever they change.
+   * @param older Earlier items of the run that pass the filter, or null. Pass a new array after every change.
    */
   update(
     items: readonly Item[],
@@ -91,8 +91,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` continues `#older`, so clear it when the search for older matches ends or restarts. A restarted search
-    // passes a new, empty array.
+    // `#aged` holds the matching items that the list dropped since the background search began. Clear `#aged` when the
+    // search is stopped or restarted. A restarted search passes a new, empty array as `older`.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -178,13 +178,14 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Selects the next item for which `hits` returns true, and scrolls it to the bottom of the page. The search starts at
-   * the bottom of the page. Returns false if nothing matches.
+   * Searches up or down from the bottom of the page, for an item that passes the test `hits`. Selects the item and
+   * makes it the last one on the page. Returns false if nothing matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // In a paused window, the bottom item may be the previous match, so skip it. A first upward search includes it.
+    // Normally skip the bottom item, which may be the previous match. The exception is an upward search in a window
+    // that is not paused yet.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
@@ -274,8 +275,9 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns the last `room` lines of `items`, or earlier lines if needed to keep `chosen` visible. If `items` has too few
- * lines, `itemsBelow` fills the rest.
+ * Returns the lines that fit on a page of `room` rows. One item can take several lines. The page normally ends with the
+ * last of `items`, but scrolls up to keep the selected item (`chosen`) visible. Any spare rows show the items that come
+ * next in the list (`itemsBelow`).
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

@@ -81,7 +81,7 @@ export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const named = ordered.filter(isNamed);
   const section = ordered.filter((entry) => entry.section.toLowerCase() === typed);
   if (named.length === 0 && section.length > 0) return { entries: section, match: null };
-  // Search for several words only once all entries have loaded. Until then, poor matches could come out on top.
+  // A query with several words must wait until all entries have loaded. Otherwise, poor matches could come out on top.
   const mayBeQuestion = typed.includes(' ');
   const { items, fits } =
     isLoaded || !mayBeQuestion ? searchByWords(ordered, searchedTextOf, filter) : { items: [], fits: false };
@@ -178,8 +178,8 @@ export type HomeTarget =
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
   /**
-   * A tour task or a challenge, by its name. In the first task, the student proposes a film title as the value. `film`
-   * carries that title to the later tasks.
+   * A step of the tour or a challenge, by its name. The values in the tour are film titles. `film` is the value that
+   * the student proposed in the first step. Later steps reuse it.
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**

@@ -83,7 +83,7 @@ type Overlay =
   /** A page with the full text of the line selected in `pane`. */
   | { readonly type: 'line'; readonly pane: 'eventLog' | 'messages'; readonly offset?: number }
   | { readonly type: 'violation'; readonly index: number; readonly offset?: number }
-  /** A page with computed content, such as the page about the run. */
+  /** A page whose text comes from the function `content`. */
   | { readonly type: 'page'; readonly content: PageContent; readonly offset: number }
   /** The comparison of two branches of a simulation. */
   | { readonly type: 'ways'; readonly offset: number }
@@ -158,7 +158,7 @@ export type UndoableChange = { readonly undoneText?: string } & (
 export type PendingFaults = {
   /** The fault settings before any of these requests was sent. */
   readonly previousFaultSettings: FaultSettings | null;
-  /** The faults that the network should have after each pending request, oldest request first. */
+  /** One entry for each requested change, oldest first: the network faults that we expect after the change. */
   readonly expectedFaults: readonly NetworkFaults[];
   readonly expiresAtMs: number;
 };
@@ -168,7 +168,7 @@ export type Tour = {
   /** The name of the current step. */
   readonly step: string;
   readonly isDone: boolean;
-  /** The value (a film title) that the student chose for the node Amy to propose. */
+  /** The value that the tour's first proposer, Amy, proposes. Values in the tour are film titles, such as "Alien". */
   readonly film: string;
   /** Set if the student has made the task impossible. The text says why, and how to recover. */
   readonly offTrackReason: string | null;
@@ -203,7 +203,7 @@ export type GuideStep = {
   readonly event: number | null;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;
-  /** The run to open before this step is shown, if the step belongs to a different run than the open one. */
+  /** The run that this step describes. Set if the dashboard must switch to another run before showing the step. */
   readonly target?: HomeTarget;
 };
 
@@ -231,13 +231,16 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * An open walkthrough of the run's violations, one per step. It hides `guide`, and limits the diagram to the events
-   * that prove the current violation.
+   * The walkthrough of the run's violations, or null while it is closed. Each step shows one violation, and the diagram
+   * shows only the events that prove it. The walkthrough hides any other walkthrough in `guide`.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
   readonly tourRows: number;
-  /** The steps at which the student resumes the tour, one for each part that is begun but not completed. */
+  /**
+   * The names of the steps at which to resume the tour. The tour has several parts. Each begun but unfinished part has
+   * one entry.
+   */
   readonly reachedTourSteps: readonly string[];
   /**
    * The current screen. 'opening' is shown until the processes have started, and 'closing' until they have ended.
@@ -462,7 +465,7 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
 /**
- * Returns the list that has the keyboard focus. The diagram shares the event log's settings, so the result is
+ * Returns the list whose settings the keys change. The diagram uses the event log's settings, so the result is
  * 'eventLog' while the diagram is shown.
  */
 export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>

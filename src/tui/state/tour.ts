@@ -41,7 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Updates `reached`, which holds the step at which the student will resume each track. A completed track gets no entry.
+ * Updates `reached`, the names of the steps at which the student will resume the tour. Each part of the tour ("track")
+ * has at most one entry. A completed track has none.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
@@ -110,15 +111,17 @@ export function nextStepTarget(
 ): Extract<HomeTarget, { type: 'step' }> {
   const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
   const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
-  // Keep the film that the student proposed in step 1, unless it is in `otherFilms`. Later steps use `otherFilms` as
-  // the rival values.
+  // Values in the tour are film titles. Later steps reuse the title that the student proposed in step 1. The titles in
+  // `otherFilms` are not reused, because rival proposers propose them.
   const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
   return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
 }
 
 const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
 
-/** Whether the tour step `name` continues the playground run of the previous step instead of starting afresh. */
+/**
+ * Whether the tour step `name` continues the previous step's game in the playground, instead of starting a new game.
+ */
 export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
   screen === 'play' && tour?.isDone === true && findStep(name)?.continues === true;
 

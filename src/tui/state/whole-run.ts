@@ -48,7 +48,7 @@ export async function findFirstAfter<Item>(
   return found;
 }
 
-/** Searches backwards from `event`, from one checkpoint to the previous one. Yields the matches of each stretch. */
+/** Searches backwards from `event`. Yields one array of matches for each interval between two checkpoints. */
 async function* searchBackwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -85,7 +85,7 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Estimate the progress as if each call covered one event. The estimate can exceed 1, so cap it.
+    // Estimate the fraction of events read, assuming one batch of items per event. Cap the estimate at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

@@ -32,8 +32,9 @@ export function truncate(text: string, width: number): string {
 }
 
 /**
- * Like `truncate`, but prefers to cut at the end of a clause, or else at the end of a word. A `width` below
- * `partialWidthMin` allows only whole clauses: if no clause fits, the result is empty.
+ * Like `truncate`, but prefers to cut at the end of a clause. If no clause fits:
+ * - With a `width` of at least `partialWidthMin`, prefers to cut at the end of a word.
+ * - With a smaller `width`, returns an empty text.
  */
 export function shorten(text: string, width: number, partialWidthMin = 24): string {
   const cut = truncate(text, width);

@@ -266,8 +266,8 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * Functions that update the node table from a step of a user's own program. The program is a black box, so its steps
- * contain only its input and output.
+ * Users' own programs are black boxes: their steps show only input and output. These functions update the node table
+ * from the input and output.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
@@ -302,7 +302,11 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row when its process starts, exits or otherwise changes state.
 
-/** Applies a process event. `announced` is 'stop' or 'kill' if the supervisor is shutting the process down. */
+/**
+ * Applies a process event.
+ *
+ * @param announced How the supervisor said it would end the process. Null if the supervisor has announced nothing.
+ */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,

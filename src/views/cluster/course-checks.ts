@@ -121,7 +121,8 @@ export function notLearnedReason(view: ClusterView): string | null {
   if (learnedValues === null)
     return 'there is no learner output to check, because this cluster does not run an atomic broadcast';
   const nodes = [...view.nodes.values()];
-  // Every node must have started. Clients outside the preset are exempt, since they have no planned values.
+  // Report nodes that have not started yet. Ignore clients that the preset does not list: we expect no values from
+  // them.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

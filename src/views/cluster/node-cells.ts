@@ -127,7 +127,7 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
-/** Whether the node's row has the cells of a client. */
+/** Whether the node's row uses the columns for clients instead of the normal columns. */
 export const hasClientRow = (node: NodeView): boolean => node.roles.includes('client') && !prefersWholeRow(node);
 
 /**

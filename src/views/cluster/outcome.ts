@@ -55,8 +55,8 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    // Two nodes have decided different values. Name both. A restart may have erased one node's decision, so fall back
-    // to "a node".
+    // Two nodes have decided different values. Name both. A restart may have erased the first node's decision. Then its
+    // name is unknown, and the text says "a node".
     const first =
       nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
     const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
@@ -161,12 +161,12 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// Split-brain danger in an atomic broadcast: an acceptor that loses its disk also loses the configuration. If such
-// acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
+// The functions below detect the risk of a split brain in an atomic broadcast. An acceptor that loses its disk also
+// loses the configuration. A quorum of these acceptors could start a second broadcast and decide other values.
 
 /**
- * Returns how many more acceptors can lose their disks without the risk of a split brain (see
- * `couldStartSecondBroadcast`). Returns null if that is unknown, or if the run is not an atomic broadcast.
+ * Returns how many more acceptors can safely lose their disks. A quorum of acceptors with empty disks could start a
+ * second, independent broadcast. Returns null if the number is unknown, or if the run is not an atomic broadcast.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);

@@ -48,8 +48,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of membership configurations to keep. This must cover the current one, and all that are decided but not active
- * yet. A configuration decided in slot s becomes active at slot s + `window`.
+ * Number of membership configurations to keep. The limit must leave room for the current configuration and all pending
+ * ones. A decided configuration stays pending for `window` slots.
  */
 const configurationsMax = 16;
 
@@ -191,8 +191,8 @@ export class LogClusterFold implements LogClusterView {
         for (const configuration of event.configurations) this.#configure(replica, configuration);
         break;
       case 'blocked':
-        // Remember which nodes the replica waits for at startup. If `leaving` or `change` is set, the event is about a
-        // blocked membership change instead.
+        // Remember which nodes the replica waits for at startup. Skip 'blocked' events with `leaving` or `change`,
+        // which are about a membership change.
         if (event.leaving === undefined && event.change === undefined) replica.nodesBlockingStart = event.nodes;
         break;
       case 'send':

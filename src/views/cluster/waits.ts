@@ -109,7 +109,7 @@ function timerWords(timer: Timer, effects: readonly Effect[], configuration: Clu
 }
 
 /**
- * Returns the proposer that the client will ask next. A client asks the proposers in turn: if this step sends a request
+ * Returns the proposer that the client will ask on its next retry. A client asks the proposers in turn: after a request
  * to p0, the result is p1. Returns null if the step sends no request, or if the cluster has only one proposer.
  */
 function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout): NodeId | null {
@@ -165,7 +165,7 @@ export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: numbe
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
-  // If nothing fits, "asks in 6 s" shrinks to "in 6 s", and any other countdown to "wait 6s".
+  // If every form above is too long, "asks in 6 s" becomes "in 6 s". Any other countdown becomes "wait 6s".
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 

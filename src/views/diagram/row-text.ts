@@ -67,9 +67,11 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
 const actingNodeNamesMax = 4;
 
 /**
- * Returns the node names that go in front of the row's sentence. The text is empty for a cluster-wide event.
- * - Before a verb, such as "learns": "l1", or "each of l1 and l2".
- * - Before a complete sentence: "l1 and l2:".
+ * Returns the node names that go in front of the row's sentence. The text is empty for a cluster-wide event. In these
+ * examples, the result is the part in brackets:
+ * - [l1] learns ...
+ * - [each of l1 and l2] learns ...
+ * - [l1 and l2:] a complete sentence
  */
 export function actingNodeNames(
   row: DiagramRow,
@@ -105,7 +107,10 @@ export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   joinActions(shortenActions(rowActions(row, diagramNames)), row, diagramNames);
 
-/** Joins a row's actions into sentences. Each action after the first names the acting node again. */
+/**
+ * Joins a row's actions into sentences. The first action has no subject, since the caller puts the node's name in
+ * front. Each later sentence gets its own subject.
+ */
 function joinActions(actions: readonly string[], { nodes }: DiagramRow, { label }: DiagramNames): string {
   const [node] = nodes;
   return actions
@@ -134,7 +139,8 @@ function shortenActions(actions: readonly string[]): readonly string[] {
       return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
     }
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
-    // Joining phrases that already contain commas would be unreadable. In that case, show the first and count the rest.
+    // A list of actions is unreadable if the actions contain commas. Then show only the first action, and count the
+    // rest.
     const isOfLists = rests.some((rest) => rest.includes(', '));
     return isOfLists
       ? [kind + first, `${rests.length - 1} similar events are not shown`]
@@ -185,7 +191,8 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
  * Adds phrases for the sent messages, such as "promises 1.r0", to a row's other phrases (`told`). Skips routine
  * messages, such as heartbeats.
  *
- * @param isNews Whether the row has a log line above debug level. If so, only replies to clients are added.
+ * @param isNews Whether `told` already reports something important, meaning a log line above debug level. An important
+ *   row gets extra phrases only for replies to clients.
  */
 function addSentMessages(
   messages: readonly MessageView[],

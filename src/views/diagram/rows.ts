@@ -172,9 +172,9 @@ export class DiagramRows {
   /**
    * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it.
    *
-   * Merging moves `row` up, but an effect must stay below its cause. So `row` never moves past:
-   * - an earlier step of its own node
-   * - the sending of a message that its node has already received
+   * Merging moves `row` up, but an effect must stay below its cause. So a row of node A never moves past:
+   * - an earlier step of A
+   * - a step that sent a message to A, if the message had arrived by the time of `row`
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;

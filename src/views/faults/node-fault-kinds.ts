@@ -91,7 +91,7 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly panelLines: readonly PanelLine[];
 };
 
-/** The "on" state or the "off" state of a fault that has only these two states. */
+/** Describes one state of an on/off fault, such as "a lying disk" (on) or "an honest disk" (off). */
 type FaultState<Name extends NodeFaultName> = {
   readonly fault: NodeFault<Name>;
   /** The verb of the command that sets this state, such as "lie" in "lie a3". */
@@ -114,7 +114,7 @@ const oneNodeParser =
     return node.ok ? parsedValue({ ...fault, node: node.value }) : node;
   };
 
-/** Creates a fault that is either on or off and survives a restart. Its texts come from `on` and `off`. */
+/** Creates a fault that is either on or off. The fault survives a restart. */
 function onOffFault<Name extends NodeFaultName>({
   on,
   off,
@@ -220,7 +220,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
   }),
 };
 
-// Parsing and formatting of the commands for node faults.
+// The code below parses and formats the commands for node faults.
 
 const kinds = nodeFaultNames.map((name) => nodeFaultKinds[name]);
 
@@ -265,7 +265,7 @@ export const breaksPaxos = (event: ProcessEvent): boolean =>
 const doesFaultBreakPaxos = (fault: NodeFault): boolean =>
   nodeFaultKinds[fault.type].breaksPaxos && isActiveFault(fault);
 
-// Texts about a fault.
+// The functions below return texts about a fault, such as its description or the reason why a node cannot have it.
 
 export const problemOfNodeFault = <Name extends NodeFaultName>(fault: NodeFault<Name>, target: FaultTarget) =>
   nodeFaultKinds[fault.type].problem(fault, target);

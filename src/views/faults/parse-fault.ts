@@ -41,7 +41,7 @@ export const faultUsage: readonly string[] = [
   ...nodeFaultUsage,
 ];
 
-/** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
+/** Returns a note on one line of `faultUsage`. Only "burst" has a note, which explains the numbers in its example. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ') ? 'each message has a 5% chance to start a burst of about 4 lost messages' : '';
 
@@ -53,11 +53,12 @@ const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
 const delayMaxMs = 60_000;
 
 /**
- * Parses a fault command that the user typed. The commands that end a fault are parsed too:
- * - "mend" gives the same result as "cut", so the caller must check the verb.
- * - "spare" and "honest" give a node fault in its "off" state.
+ * Parses a fault command that the user typed. Also parses the commands that end a fault:
+ * - "mend" repairs a cut link. "mend" and "cut" give equal results, so the caller must check the verb.
+ * - "spare" cancels a planned crash, and "honest" repairs a lying disk. Both return the fault in its "off" state.
  *
- * @param crashOf Supplies sample arguments for the error messages of "crash", such as "a3 before-persist accept".
+ * @param crashOf Returns example arguments for "crash", such as "a3 before-persist accept". The error message for a
+ *   malformed "crash" command shows the example.
  */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));

@@ -226,8 +226,8 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
 /**
- * For each request, the process phases in which it is refused, and the reason. The user sees the node's label and then
- * the reason, as in "a3 is not running".
+ * Says why a request is refused, for each state of the node's process. The user sees the node's label and then the
+ * reason, as in "a3 is not running".
  */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {

@@ -54,8 +54,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // Usually the 'election-silence' timer only sets itself again. If the node does more, it has restarted the
-      // election.
+      // Usually the 'election-silence' timer just sets itself again. A visible effect, such as a sent message, means
+      // that the node has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
@@ -223,7 +223,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const { ballot, value } = effect.proposal;
   const { ballotText } = context;
   const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
-  // Claim a quorum only if we saw one. The proposer may be broken, or the recording may begin after its promises.
+  // Do not mention a quorum if the trace shows too few promises. The proposer may be broken, or the promises may be
+  // older than the recording.
   if (promises !== undefined && promises.size < (context.phase1Quorum?.() ?? 0))
     return `proposes ${valueWords(value)} in ballot ${ballotText(ballot)}`;
   const names =
@@ -231,8 +232,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
-    // The proposer uses its own value. Paxos allows this only if no promise reports a vote, but a deliberately broken
-    // proposer may ignore that rule.
+    // The proposer uses its own value. Check whether a promise reported a vote. A deliberately broken proposer may
+    // ignore the vote, and then the sentence must point out the mistake.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${valueWords(value)}`;
     if (reporter === undefined || !report)
@@ -339,7 +340,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'start-query':
       return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
     case 'json':
-      return null; // JSON occurs only in runs of users' own programs. See hosted-sentences.ts.
+      return null; // Only users' own programs send 'json' messages. See hosted-sentences.ts.
     case 'query':
       return debug(`asks ${formatNodes(to, label)} what was decided`);
     default:
@@ -387,7 +388,7 @@ function promiseSentence(
 
 /**
  * Whether this `promise` or `accepted` is a resend: the step does not write it to disk, and the node has sent it
- * before. The missing write alone is no proof, since a broken node may skip the write for a first send.
+ * before. We check both conditions, because a broken node may skip the write even for a first send.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -42,8 +42,8 @@ export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Returns `text` at level info the first time, and at level debug when it repeats. A repeat is a call with the same
- * `key` and `detail` as last time. Example: the key "node 3 waits" with the detail "for node 4".
+ * Returns `text` at level info, or at level debug for a repeat. A call is a repeat if `detail` has not changed since
+ * the last call with this `key`. An example key is "node 3 waits", with the detail "for node 4".
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
@@ -88,7 +88,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       logTracker.forgetMention(`${node} pre-vote`);
       logTracker.isFirstMention(`${node} leads`);
       const [ballot, names] = [ballotText(effect.ballot), promisersText(effect.promises, label)];
-      // Phase 1 ends with a message. If a timeout makes the node leader, a suspended leader is resuming.
+      // A new leader finishes phase 1 on receiving a promise, never on a timeout. So a timeout here means that a former
+      // leader resumes its old ballot.
       return info(
         timer === 'election-timeout' || timer === 'pre-vote-timeout'
           ? `leads again with its old ballot ${ballot}, without a new phase 1. The old promises came from ${names}`
@@ -444,8 +445,8 @@ const snapshotText = ({
 // Sentences for traces that record only protocol events and counters, instead of every step of a node.
 
 /**
- * Describes protocol events. Events about proposing, accepting or applying a slot get level debug, because they are
- * frequent and do not contain the slot's value.
+ * Describes protocol events. Events about proposing, accepting or applying a slot get level debug. They are frequent,
+ * and the trace omits their values.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

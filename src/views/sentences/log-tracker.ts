@@ -37,7 +37,7 @@ export class LogTracker {
   private readonly mentions = new Map<string, string>();
   /** For each command, the first slot in which the event log reported it as decided. */
   private readonly slotsOfCommands = new Map<string, number>();
-  /** For each node, the slot at which the latest membership change that it knows takes effect. */
+  /** Each node's latest known membership change. The value is the slot at which the change takes effect. */
   private readonly changeSlots = new Map<NodeId, number>();
 
   constructor(
@@ -107,7 +107,7 @@ export class LogTracker {
     return this.userOperations.get(`${node} ${sequence}`) ?? null;
   }
 
-  /** Detects duplicate commands. Returns the slot below `slot` that already decided this command, or null. */
+  /** Detects duplicate commands. Returns an earlier slot in which this command was already decided, or null. */
   earlierSlotOf(session: number, sequence: number, slot: number): number | null {
     const key = `${session} ${sequence}`;
     const known = this.slotsOfCommands.get(key);

@@ -136,7 +136,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   );
 }
 
-// The state and the text for a process that has exited.
+// The code below describes processes that have exited.
 
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 

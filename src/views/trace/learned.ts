@@ -9,7 +9,8 @@ import { update } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
 
 /**
- * The first disagreement between learners: `node` printed `value` on a line where `expectedValue` was printed before.
+ * The first disagreement between learners. A learner printed `expectedValue` as its n-th line. Later, `node` printed
+ * `value` as its n-th line.
  */
 export type OrderViolation = {
   readonly node: NodeId;
@@ -33,8 +34,8 @@ export type LearnedValuesView = {
   linesLearnedBy(node: NodeId): number;
   readonly orderViolation: OrderViolation | null;
   /**
-   * Values that a learner printed more often than clients have submitted them so far. The submission may still appear
-   * later in the trace.
+   * Values that were printed more often than submitted, for example printed twice but submitted once. The missing
+   * submission may still appear later in the trace.
    */
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */
@@ -43,7 +44,7 @@ export type LearnedValuesView = {
   readonly hasLearnedLines: boolean;
   /** Number of acknowledged submissions. Clients that are gone do not count. */
   readonly acknowledgedCount: number;
-  /** Whether the trace begins in the middle of a learner's output. If so, we count only the output in the trace. */
+  /** Whether the trace begins in the middle of a learner's output. Lines printed before the trace began are ignored. */
   readonly isHistoryPartial: boolean;
   /** Number of submissions that were still unacknowledged when their client exited. Their values may be lost. */
   readonly abandonedSubmissions: number;
@@ -74,8 +75,9 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients may exit by themselves after sending their last value, as students' clients do. Normally, we stop
-     * expecting a client's unacknowledged values once it exits. With this flag, we stop only if it was shut down.
+     * Whether clients may exit by themselves after sending their last value, as students' clients do.
+     * - False: after any exit, the learners need not learn the client's unacknowledged values.
+     * - True: the learners must still learn these values, unless we stopped or killed the client.
      */
     private readonly mayEnd = false,
   ) {

@@ -14,7 +14,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
   readonly firstIdByStep: Map<number, number>;
-  /** The newest step that has had a message dropped from the message list. */
+  /** Old messages are removed from the list. This is the step that sent the newest removed message. */
   lastDroppedStep: number;
 };
 
@@ -34,8 +34,9 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Store the id of the step's first message. If the trace repeats a step, store the id from the repetition. Within
-    // one step, an id exceeds the first id by at most `key.part`, so a larger gap reveals a repetition.
+    // Store the id of the step's first message. If a step appears twice in the trace, use the second appearance.
+    // `key.part` is the message's position within its step. So the first message of the current appearance is at most
+    // `key.part` ids back.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -126,7 +127,10 @@ export class HeldMessageView {
     return this.#placeOf(node, key) >= 0;
   }
 
-  /** Fills in `message` in the copies held at `node`. The trace may report a hold before it reports the send. */
+  /**
+   * Stores the content of a message that is held at `node`. The content may be missing, because the trace can report a
+   * message as held before reporting it as sent.
+   */
   attachMessage(node: NodeId, key: MessageKey, message: Message): void {
     for (const copy of this.copies) if (copy.node === node && isSameMessageKey(copy.key, key)) copy.message = message;
   }

@@ -264,7 +264,7 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // If the network duplicates a message, the first copy that arrives or is lost decides the message's state.
+  // The network may duplicate a message. Once one copy has arrived or is lost, ignore what happens to later copies.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   // A duplicated message stays 'duplicated' after delivery, so that the user still sees the fault.
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
@@ -295,8 +295,8 @@ function answeredBallot(message: Message): Ballot | null {
   return message.type === 'accepted' ? message.proposal.ballot : null;
 }
 
-// Finds messages of a replicated log that came too late to matter: replies to an old ballot, and duplicate replies to a
-// client.
+// The code below finds messages of a replicated log that came too late to matter. These are replies to an old ballot,
+// and duplicate replies to a client.
 
 /** A replica's latest own ballot, as candidate or leader. `isOver` means that the ballot was preempted. */
 type LeaderBallot = { readonly ballot: Ballot; readonly isOver: boolean };

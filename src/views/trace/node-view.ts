@@ -30,7 +30,10 @@ export type NodeView = {
    * node's role. In a replicated log, roles are fixed from the start.
    */
   readonly hasAssignedRole: boolean;
-  /** The candidate in the last election token that this node sent. Null if it has sent no token since its start. */
+  /**
+   * The election at startup passes tokens around a ring, and each token names a candidate. This is the candidate in the
+   * last token that this node sent. Null if the node has sent no token since its start.
+   */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -39,8 +42,8 @@ export type NodeView = {
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
   /**
-   * The proposer's ballot. On a replica, it is the leader's ballot or the replica's own. In single-decree Paxos, this
-   * field and the next four refer to the current decree (Paxos instance).
+   * The proposer's ballot. A replica has its own ballot here as a candidate or leader, and the leader's ballot as a
+   * follower. In single-decree Paxos, this field and the next four refer to the current decree (Paxos instance).
    */
   readonly ballot: Ballot | null;
   /** 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another ballot was decided), or empty. */
@@ -88,8 +91,9 @@ export type Wait = {
   readonly words: string;
   readonly setAtMs: number;
   /**
-   * The longest wait, counted from `setAtMs` and without slow motion. It is the timer's maximum random delay.
-   * For a periodic resend timer it can be twice that (see `isTick` in waits.ts).
+   * The length of the countdown at normal speed, starting at `setAtMs`. Normally this is the timer's maximum random
+   * delay. A periodic resend timer may get twice as long, because a resend can take two periods (see `isTick` in
+   * waits.ts).
    */
   readonly maxMs: number;
 };

@@ -57,16 +57,16 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The last time at which some node is known to have lacked the value: the start of the latest read that missed it.
-   * Initially `acknowledgedAtMs`. The value's time to reach all nodes is measured up to this moment.
+   * The start time of the latest read that did not return the value. Initially `acknowledgedAtMs`. We treat this time
+   * as the moment when the value reached all nodes, which is a lower bound.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
 };
 
 /**
- * Whether the record shows an injected fault: a network fault, a pause or a restart. Kills are ignored, because every
- * run ends by killing all programs. A kill in the middle of a run counts once the node restarts.
+ * Whether the record shows an injected fault: a network fault, a pause or a restart. A kill is not counted by itself,
+ * because every run ends by killing all programs.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||

@@ -60,7 +60,11 @@ export type SlotsView = {
 export type UpdatableSlotsView = SlotsView & {
   readonly keptSlots: readonly SlotView[];
   fold(record: TraceRecord): void;
-  /** Returns an independent copy. If `views` is given, the copy contains those slots instead of `keptSlots`. */
+  /**
+   * Returns an independent copy.
+   *
+   * @param views The slots to put in the copy. Defaults to the slots of the original.
+   */
   fork(views?: readonly SlotView[]): UpdatableSlotsView;
 };
 
@@ -180,7 +184,7 @@ class SlotsFold implements UpdatableSlotsView {
     });
   }
 
-  /** Records that a replica has executed the slot. This also means that the slot is decided. */
+  /** Marks the slot as executed by `node`. An executed slot is also decided. */
   #apply(node: NodeId, slot: number, digest: number, atMs: number): void {
     this.#updateSlot(slot, atMs, (view) => {
       const appliedBy = addNode(view.appliedBy, node);
@@ -206,8 +210,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // A membership change creates an entry for the future slot at which it takes effect. That entry must not advance
-    // `last`, so require a proposal or a decision.
+    // Only a slot with a proposal or a decision can become the last slot of the log. An entry can exist without either:
+    // a membership change creates an entry for the future slot at which it takes effect.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

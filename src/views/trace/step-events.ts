@@ -11,7 +11,7 @@ import type { ProtocolEvent, StepRecord } from '../../schema/trace.js';
 /** In single-decree Paxos, a vote or decision has a decree and a proposal. In a replicated log, `decree` is null. */
 type DecreeOrSlots = { decree: Decree; proposal: Proposal } | { decree: null };
 
-/** A disk write of a node. `decree` is null for a round or a promise in Multi-Paxos, since these cover all slots. */
+/** A disk write of a node. In Multi-Paxos, 'began-round' and 'promised' cover all slots, so their `decree` is null. */
 export type DiskEvent = Readonly<
   | { type: 'began-round'; decree: Decree | null; round: number }
   | { type: 'promised'; decree: Decree | null; ballot: Ballot }

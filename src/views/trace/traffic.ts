@@ -32,11 +32,13 @@ export type TrafficView = {
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
-  /** Returns the message count and response times. Measured only in runs with the protocol 'guests'; else null. */
+  /**
+   * Returns the message count and response times of users' own programs (protocol 'guests'). Null for other protocols.
+   */
   cost(): RunCost | null;
   /**
-   * False if users' own programs (protocol 'guests') have run without any injected fault. The screen then shows a
-   * warning. Always true for the other protocols, including 'course'.
+   * Whether a fault was injected. If not, the screen shows a warning. Only runs of users' own programs with the
+   * protocol 'guests' need the warning. For all other protocols, including 'course', the field is fixed at true.
    */
   readonly hadFaults: boolean;
 };

@@ -50,7 +50,11 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If `kept` is given, the copy takes its turning points and votes from there. */
+  /**
+   * Returns an independent copy.
+   *
+   * @param kept An earlier value of `savedState`, to restore in the copy.
+   */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 
@@ -61,8 +65,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of decrees or slots to track, including decided ones. Without the decided ones, a late vote could
- * produce a second "chosen" turning point.
+ * Maximum number of decrees or slots to track. Decided ones stay tracked, so that a late vote does not report a value
+ * as chosen twice.
  */
 const trackedDecreesMax = 5_000;
 

@@ -130,7 +130,8 @@ export function slotMessageParts(
   message: SlotMessage,
   ballotText: BallotFormatter,
 ): { readonly ballot: string; readonly value: string } {
-  // Omit the ballot of a pre-vote reply. The reader only needs to know whether the sender still has a leader.
+  // Omit the ballot of a pre-vote reply. All that matters on the screen is whether the replying node still has a
+  // leader.
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
   return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
 }

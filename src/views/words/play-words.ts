@@ -27,7 +27,7 @@ function ballotProgressText(
   }
 }
 
-/** Says what a timer will do. For example, "back-off 1.p0" becomes "will try a ballot above 1.p0". */
+/** Says what a timer will do, given the timer's name. Example: "back-off 1.p0" gives "will try a ballot above 1.p0". */
 export function timerActionText(words: string): string {
   const [type = '', ...rest] = words.split(' ');
   const [ballot = '', repeating = ''] = rest;

@@ -8,7 +8,7 @@
 
 import { formatList } from './words.js';
 
-/** A pattern for a whole string, and its replacement. Applying the rewordings twice must equal applying them once. */
+/** A pattern for a whole string, and its replacement. A reworded string must stay unchanged if it is reworded again. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -105,8 +105,8 @@ export function failureReason(result: string): string | null {
 const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
 
 /**
- * You may reword the replacements below, but keep their node names, numbers and quotations. Users' scenario files
- * compare those parts with their expected output (see src/sim/scenario/released-wording.ts).
+ * You may reword the replacements below, but keep their node names, numbers and quoted text. Users' scenario files
+ * contain expected output, and these parts must still match it (see src/sim/scenario/released-wording.ts).
  */
 const ignoredReasons: readonly Rewording[] = [
   [
