@@ -44,7 +44,7 @@ export function runCached(name: string): void {
 
 /**
  * Classifies the command line, so that each kind of command gets its own cache file. A cache holds only code that has
- * run. With the cache from `--help`, the home screen would take almost twice as long to start.
+ * run. If the home screen shared a cache with `--help`, it could take almost twice as long to start.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';
@@ -52,8 +52,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after `cacheSaveDelayMs`. Saving takes 40 ms, so a program that exits sooner saves only if
- * there is no cache yet.
+ * Saves V8's code cache after `cacheSaveDelayMs`. If the program exits before then, saving would delay the exit by 40
+ * ms. So we save at exit only if there is no cache yet.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

@@ -19,8 +19,8 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the multicast address on which a program listens. The relay listens there too, to catch messages within a
- * role, such as from a proposer to all proposers.
+ * Returns the multicast address on which a program listens. The program also sends to this address, for example when a
+ * proposer writes to all proposers. So the relay, which intercepts all datagrams, listens there too.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -46,8 +46,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * A `roleIndex` that marks a datagram as unicast. The relay delivers it to the address that the receiver last sent
- * from.
+ * A `roleIndex` that marks a datagram as unicast. The relay delivers a unicast for program P to the source address of
+ * P's latest datagram.
  */
 export const directDatagramRoleIndex = 255;
 

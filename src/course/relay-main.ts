@@ -29,11 +29,12 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Catches the program's messages to its own role, such as from a proposer to all proposers. Null until the program
-   * listens. Stays null if we use an inherited socket instead.
+   * Catches what the program sends to its own group, such as from a proposer to all proposers. This socket shares the
+   * program's port.
    *
-   * The socket shares the program's port. We let the program bind first: unless it enables port sharing, it cannot bind
-   * a port that we already hold.
+   * Null until the program listens. The program must bind first, since it may not enable port sharing.
+   *
+   * Always null if `inheritedSockets` already has a socket for the port.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -51,7 +52,7 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * We send a program at most this many datagrams between two checks of its receive buffer, and queue the rest. The
+ * After sending a program this many datagrams, we queue the rest until we have checked its receive buffer for room. The
  * buffer holds only about 200 small datagrams, so a burst could overflow it.
  */
 const socketCapacityMax = 60;
@@ -114,8 +115,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.on('message', (bytes, { address, port }) => {
     // Ignore datagrams that the relay itself has forwarded.
     if (proxyPorts.has(port)) return;
-    // The sender is normally `program`. But programs can learn each other's addresses from messages, so check the
-    // source port first.
+    // Normally only `program` sends to this address. But another program may have read the address in a message, and
+    // send here too. So we first try to identify the sender by its source port.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -302,7 +303,8 @@ type UdpListener = {
  * Options for sharing a port with a program's socket. Our socket needs the same option as the program's, so we set both
  * SO_REUSEADDR and SO_REUSEPORT where we can.
  *
- * Node.js supports `reusePort` only from 22.12, and not on macOS. So we prefer `inheritedSockets` if there are any.
+ * Node.js supports `reusePort` only from 22.12, and not on macOS. So we prefer sockets that a Perl script has opened
+ * for us (`inheritedSockets`).
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

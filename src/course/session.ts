@@ -282,7 +282,8 @@ class CourseSession {
       folder: this.#folderOf(name),
       encoding: 'latin1',
       // If the program under test is paxos-tui itself, PAXOS_RUN gives all its nodes the same cluster id. By default, a
-      // node derives the id from its multicast addresses, and here those differ from node to node.
+      // node derives the id from its multicast addresses. But we give each node different addresses, so that the relay
+      // can intercept its datagrams.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });

@@ -4,7 +4,7 @@
  */
 import type { MessageKey } from '../paxos/node-runner.js';
 
-/** The ways in which a user can release a held message. */
+/** What the user can do with a message that is held back at its receiver. */
 export const releaseActions = ['deliver', 'drop', 'duplicate'] as const;
 export type ReleaseAction = (typeof releaseActions)[number];
 

@@ -19,7 +19,7 @@ export type { HostedRunPlan } from './session/plan.js';
 export { type FailedSchedule, Hunt, type PlayedSchedule } from './hunt/hunt.js';
 export { type ReadSchedule, readSchedule, scheduleJson, scheduleText } from './hunt/schedule-file.js';
 
-// For src/course, which runs programs that exchange UDP datagrams instead of JSON lines.
+// The exports below are for src/course. Its programs exchange UDP datagrams instead of JSON lines.
 export { HostedNetwork } from './clients/network.js';
 export {
   createProgramNode,

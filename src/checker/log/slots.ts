@@ -26,11 +26,9 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /**
-   * The number of `voters`, not counting those that voted after the quorum was complete. Used in violation messages.
-   */
+  /** The length of `voters` at the time of `lastVote`. Violation messages name only these first voters. */
   votesAtLastVote: number;
-  /** Whether the safe-at check of this proposal is done. Also true if the trace shows too little for the check. */
+  /** Whether we have checked this proposal against phase 1. Also true if the trace shows too little for the check. */
   isProposalJudged: boolean;
   /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
   isConflictReported?: true;
@@ -60,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * Extends `liveSlotsMax` by this much for an applied slot whose votes are still missing from the trace. Late votes then
- * have a few seconds to arrive, even at top throughput.
+ * An applied slot may still lack its votes in the trace. We then keep its history longer: for `liveSlotsMax` plus this
+ * many slots. Even at top throughput, late votes have a few seconds to arrive.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;

@@ -283,13 +283,13 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether this is an atomic broadcast and `value` is already chosen in the slot. If so, an acceptor may list the value
- * in a promise without having voted for it.
+ * Whether this is an atomic broadcast and `value` is already chosen in the slot. In an atomic broadcast, acceptors
+ * learn chosen values from each other. So a promise may list a chosen value that its sender never voted for.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
 
-/** Says why the checker may not have counted a vote, even if the acceptor stored it. Null if there is no reason. */
+/** The checker does not count every vote that an acceptor stores. Returns a reason to ignore this vote, or null. */
 function uncountedVoteText(
   { violations, configurations }: LogProperties,
   acceptor: Acceptor,
@@ -369,8 +369,7 @@ function inferLostReport(
       for (const [index, value] of message.values.entries()) {
         const slot = slotPlus(message.first, index);
         const candidate = logProperties.recordProposal(message.ballot, slot, digestOfText(value), value, record);
-        // We cannot check this proposal against phase 1: the trace does not show which promises the leader had
-        // received.
+        // Skip the check against phase 1: the trace does not show which promises the leader had received.
         if (candidate !== null) candidate.isProposalJudged = true;
       }
       break;
@@ -384,10 +383,11 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Call this if `receiver` learned the decisions of the slots before `below` through a step whose record is lost.
+ * Notes that `receiver` learned from a lost step that all slots before `below` are decided. A step is lost if its
+ * record is missing from the trace.
  *
- * Without that record, we cannot sort the votes ahead of the decisions. So when `receiver` applies these slots, the
- * checker waits for missing votes instead of reporting a violation at once.
+ * The checker may then see a decision before the votes for it. So when `receiver` applies these slots, the checker
+ * waits for missing votes instead of reporting a violation at once.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

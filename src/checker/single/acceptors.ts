@@ -31,7 +31,10 @@ export type AcceptorHistory = {
     readonly promised: Ballot | null;
     readonly origin: EvidenceRecord;
   } | null;
-  /** The latest step that lowered the promise on disk. Avoids a second report when the step sends that promise. */
+  /**
+   * The latest step that violated promise-monotone by writing a lower promise to disk. The step may also send the lower
+   * promise. We do not report the sending as a second violation.
+   */
   lastViolatingStep: EvidenceRecord | null;
 };
 
@@ -175,7 +178,7 @@ export function judgePromiseWritten(
     acceptor.promised = { value: ballot, origin };
     return;
   }
-  acceptor.lastViolatingStep = origin; // We do not lower `acceptor.promised`.
+  acceptor.lastViolatingStep = origin; // `acceptor.promised` stays: the higher promise still binds the acceptor.
   const text = loweredPromiseText(violations, origin, ballot, promised.value);
   const second = newPromiseEvidence(violations, ballot, origin);
   violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), second);
@@ -295,8 +298,8 @@ export function judgeRecovery(
 }
 
 /**
- * Checks a promise or vote that an acceptor sent, but never reported because it was killed. We know the ballot only
- * from the receiver's record. After a restart, the acceptor's disk must hold this ballot or a higher one.
+ * Checks a promise or vote that we know only from the receiver's record. The acceptor was killed before its own record
+ * reached the trace. After a restart, the acceptor's disk must hold this ballot or a higher one.
  */
 export function judgeUnreportedBallot(
   violations: Violations,

@@ -51,7 +51,7 @@ export class DecreeStepReader {
     return this.#validity.unknownReasons;
   }
 
-  /** Increases whenever the reasons for an unknown verdict change. */
+  /** A version number for `unknownReasons`: it increases whenever the reasons change. */
   get unknownCount(): number {
     return this.#validity.changeCount;
   }
@@ -201,8 +201,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Infers the sender's step from a received message, when the sender's own trace record is lost. The result does not
-   * depend on the order in which messages arrive.
+   * Infers from a received message what the sender did. Used when the sender's own trace record is lost. Messages may
+   * be passed in any order: we infer the same facts.
    */
   #inferFromMessage(record: StepRecord, cause: MessageKey, message: Message): void {
     if (!('decree' in message)) return;
@@ -250,8 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor has restarted since it sent this message, and its disk held nothing for this decree. Record an
-      // empty disk, so that the check below reports the forgotten `ballot`.
+      // The acceptor sent this message, and later restarted with nothing on disk for this decree. So it has forgotten
+      // `ballot`. We note the empty disk here, and the check below reports the violation.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

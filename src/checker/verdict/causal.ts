@@ -9,9 +9,9 @@
  *   same time.
  *
  * Some records never arrive:
- * - A node that was started by hand may not report to us. We wait for its records only while it is reporting.
- * - A process may be killed after it sends a message, but before it reports the sending. Once we know of the exit, we
- *   pass on the receiver's record with the flag `senderLost`.
+ * - A node that was started by hand can run without reporting to us. During that time, we do not wait for its records.
+ * - A process sends a message, and is killed before it reports the sending. Once we know of the exit, we pass on the
+ *   receiver's record with the flag `senderLost`.
  *
  * We also track which later records depend on a lost record, so that the checker does not mistake the loss for a bug.
  */
@@ -58,8 +58,8 @@ type IncarnationRecords = {
    */
   isSuperseded: boolean;
   /**
-   * Earlier incarnations of this node whose processes overlapped with this one. We deliver this incarnation's records
-   * without waiting for theirs.
+   * Earlier incarnations of the node that were still running when this incarnation started. We do not wait for their
+   * records.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
   /** The latest gaps in the sequence numbers, each with its first and last missing number. */
@@ -67,8 +67,9 @@ type IncarnationRecords = {
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set if a step is missing from the trace and may have influenced this incarnation. `node` took the missing step.
-   * `sequence` is the first record of this incarnation that may be affected.
+   * Set if this incarnation may depend on a step that is missing from the trace.
+   * - `sequence`: the first record of this incarnation that may be affected.
+   * - `node`: the node whose step is missing. It may be any node.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -85,21 +86,21 @@ const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 const waitingRecordsMax = 100_000;
 
 /**
- * Maximum number of gaps that we remember in the sequence numbers of one process. Forgetting older gaps is safe, since
- * the first gap has already made the verdict unknown.
+ * Maximum number of gaps that we remember in the sequence numbers of one process. A gap means lost records, and a
+ * single gap already makes the verdict unknown. So older gaps are safe to forget.
  */
 const sequenceGapsMax = 1_000;
 
 export class CausalOrder {
   readonly #streams = new Map<number, IncarnationRecords>();
   #supervisorArrived = 0;
-  /** For each node, the first incarnation that reported to us. Null unless the nodes are started by hand. */
+  /** If the nodes are started by hand, maps each node to its first incarnation that reported to us. Otherwise null. */
   #firstIncarnations: Map<NodeId, number> | null = null;
   readonly #notReporting = new Set<NodeId>();
   readonly #persisted = new Map<NodeId, PersistedRecords>();
   /**
-   * A work list of the incarnations whose next record may now be deliverable. It replaces recursion, which could
-   * overflow the stack on a long chain of waiting records.
+   * The incarnations to check again, since their next record may no longer have to wait. We use a work list because
+   * recursion could overflow the stack on a long chain of waiting records.
    */
   readonly #streamsToCheck: IncarnationRecords[] = [];
   waiting = 0;
@@ -119,7 +120,10 @@ export class CausalOrder {
     return oldest;
   }
 
-  /** Returns the node whose unreported step may have influenced the given record, or null. */
+  /**
+   * If the given record may depend on a step that is missing from the trace, returns the node that took the step.
+   * Otherwise returns null.
+   */
   nodeOfLostCause(node: NodeId, incarnation: number, sequence: number): NodeId | null {
     const lost = this.#streams.get(streamKey(node, incarnation))?.lostCause ?? null;
     return lost !== null && sequence >= lost.sequence ? lost.node : null;
@@ -241,10 +245,10 @@ export class CausalOrder {
   }
 
   /**
-   * A step that is missing from the trace may have influenced the disk (`recovered`) of a restarted node. Returns the
-   * node that took that step, or null. There are two cases:
-   * - The restarted node itself wrote to its disk, and died before reporting the write.
-   * - A missing step had already influenced one of the node's earlier incarnations (see `lostCause`).
+   * Checks whether the disk of a restarted node (`recovered`) may depend on a step that is missing from the trace.
+   * Returns the node that took the missing step, or null. Two examples, in which node A has restarted:
+   * - A wrote to its disk, and died before reporting the write. We return A.
+   * - Before the restart, A received a message from B, but B's step is missing. We return B.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -263,7 +267,7 @@ export class CausalOrder {
       if (effect.type !== 'persist') continue;
       const { record } = effect;
       const { count } = this.#persisted.get(node) ?? noPersistedRecords;
-      // A checkpoint replaces the content of the disk by its own records.
+      // A checkpoint overwrites the whole disk with `record.records`, so we count from scratch.
       if (record.type !== 'checkpoint') this.#persisted.set(node, { count: count + 1, lastRecord: record });
       else this.#persisted.set(node, { count: record.records.length, lastRecord: record.records.at(-1) ?? null });
     }
@@ -308,8 +312,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the earlier incarnations that `stream` may have to wait for, newest first. Skips any whose process ran at
-   * the same time as the process of `stream`.
+   * Yields the node's earlier incarnations, newest first. `stream` may have to wait for their records. Skips an old
+   * process that was still running when the process of `stream` started.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
@@ -317,7 +321,7 @@ export class CausalOrder {
       const before = this.#stream(stream.node, incarnation);
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
-      // If we have delivered a record of this incarnation, all older incarnations are already done.
+      // Once the listener has a record of `before`, nobody needs to wait for incarnations older than `before`.
       if (before.nextDeliverySequence > 0) return;
     }
   }

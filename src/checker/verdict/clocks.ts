@@ -14,7 +14,7 @@ export type NodeClock = {
 
 const incarnationKey = (node: NodeId | null, incarnation: number): string => `${node}.${incarnation}`;
 
-/** The time of a report. `node` is null for the supervisor. */
+/** A timestamp, and the process that took it. `node` is null for the supervisor. */
 type ReportTime = { readonly node: NodeId | null; readonly incarnation: number; readonly atMs: number };
 
 const virtualClock: NodeClock = { name: 'virtual', isMonotonic: true };
@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * The timestamp of each step, by incarnation and sequence number. Filled only if the run uses the wall clock, to
-   * detect that the clock was set back.
+   * The timestamp of each step, by incarnation and sequence number. We use these to detect that the wall clock was set
+   * back. Empty if the run uses another clock.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -35,8 +35,9 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // No clock is named, so we infer it. Simulations and bug searches (`hunt`) have no `url`, and use one virtual
-      // clock. A record with a `url` comes from a real cluster of version 0.1.0, which used the wall clock.
+      // The record names no clock, so we infer the clock. Simulations and bug searches (`hunt`) have no `url`, and use
+      // one virtual clock. Real clusters have a `url`. Among real clusters, only version 0.1.0 names no clock, and that
+      // version used the wall clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;

@@ -30,7 +30,7 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /** Whether the checker gave up on causal order, so that it may see a restart after a later promise or vote. */
+  /** Whether the checker gave up on causal order. A node's restart and its votes or promises may then be swapped. */
   #isOutOfOrder = false;
   /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
   readonly #unexplained = new Set<string>();
@@ -68,7 +68,10 @@ export class Violations {
     return `${label} ${deed}, but ${label}'s disk did not show this at a restart. ${doubt}`;
   }
 
-  /** Says that the log lacks `what`. If agreement is broken, a node's own log may contain it all the same. */
+  /**
+   * Says that no slot contains `what`. The checker knows only the first value decided in each slot. After an agreement
+   * violation, `what` could be a slot's second value, so the text adds a caveat.
+   */
   missingFromLogText(what: string): string {
     return this.violations.some(({ property }) => property === 'agreement')
       ? `the log lacks ${what}. If a slot was decided twice, only its first value counts`
@@ -80,7 +83,10 @@ export class Violations {
     this.#checked = new Set(checked);
   }
 
-  /** Reports a violation in which records contradict each other. Lost records cannot make this a false alarm. */
+  /**
+   * Reports a violation in which records contradict each other. Unlike a missing event, a contradiction is certain even
+   * if other records were lost.
+   */
   addViolation(
     property: PropertyName,
     text: string,
@@ -98,15 +104,16 @@ export class Violations {
   }
 
   /**
-   * Sets the lookup for lost steps: steps that a node took but never reported, because it was killed.
+   * Sets the lookup for lost steps. A step is lost if its node was killed before reporting it.
    *
-   * If `origin` causally follows a lost step, `lostBefore` must return the killed node. Otherwise it must return null.
+   * `lostBefore` takes a record. If the record causally follows a lost step, the result is the killed node. Otherwise
+   * the result is null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
   }
 
-  /** Whether the record causally follows a step that a killed process never reported. */
+  /** Whether the record causally follows a lost step. A step is lost if its node was killed before reporting it. */
   followsLostStep(origin: EvidenceRecord): boolean {
     return this.#lostCauseOf(origin) !== null;
   }
@@ -128,7 +135,8 @@ export class Violations {
   /**
    * Reports a violation: a required event never happened. Call this only after all relevant records have arrived.
    *
-   * The report is ignored once `addUnknownReason` has been called, since the event's record may have been lost.
+   * Does nothing after a call to `addUnknownReason`. The trace is then incomplete, and may just lack the event's
+   * record.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -150,7 +158,10 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
-  /** Notes that `waiting` records will be checked without their causes, and so possibly in the wrong order. */
+  /**
+   * Notes that the checker has stopped waiting for missing records. `waiting` is the number of records that were held
+   * back. They will now be checked, possibly in the wrong order.
+   */
   addMissingCause(waiting: number): void {
     this.#isOutOfOrder = true;
     this.addUnknownReason(missingCauseText(waiting));
@@ -200,7 +211,10 @@ export function missingReportsText(
   return `the recording is missing ${what} of ${label}${earlierRestartsText(label, incarnation)}`;
 }
 
-/** Returns a suffix such as ". This gap came after r0 had restarted once". Empty if the node had not restarted. */
+/**
+ * Returns a sentence to append to a message about a gap in the recording: ". This gap came after r0 had restarted
+ * once". The result is empty if the node had not restarted.
+ */
 export function earlierRestartsText(label: string, incarnation: number): string {
   if (incarnation <= 1) return '';
   return `. This gap came after ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
@@ -258,7 +272,10 @@ function configurationWords(violations: Violations, configuration: MemberConfigu
   );
 }
 
-/** Describes a membership configuration, as evidence for a violation. `start` is the first words, such as "r0 has". */
+/**
+ * Describes a membership configuration, as evidence for a violation. The description begins with `start`, such as "r0
+ * has".
+ */
 export const configurationEvidence = (
   violations: Violations,
   origin: EvidenceRecord,

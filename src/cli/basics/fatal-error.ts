@@ -66,8 +66,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // The writes below hang if nobody reads our output, so ctrl-c must still work. Exiting at once is safe: the cluster
-  // has already stopped.
+  // The writes below hang if nobody reads our output. These handlers let ctrl-c end the process anyway. Exiting at once
+  // is safe: the cluster has already stopped.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }

@@ -248,8 +248,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Wait until all requests are answered. If the user has just posted a message, only the answer tells us its number.
-    // Without the number, we would mistake the message for another user's.
+    // Do not poll while a request is pending. The user may have just posted a chat message, whose number comes with the
+    // answer. We need the number to tell the user's own message from those of others.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

@@ -211,14 +211,14 @@ export type ReplicaOutput = {
 };
 
 /**
- * A replica prints a hash of its executed commands after every second slot (1, 3, 5, ...), so that the user can see
- * that the replicas agree. It prints no hash after a slot that holds a no-op.
+ * A replica prints a hash of its executed commands after slots 1, 3, 5 and so on. The hashes show the user that the
+ * replicas agree. No hash is printed after a slot that holds a no-op.
  */
 const slotsPerHistoryHash = 2;
 
 /**
- * While the cluster is forming, we reply to each `join` with a `bootstrap-probe`. Version 0.1.0 ignores probes. After
- * this many joins from a peer that never answers, we warn that the peer may run an old version.
+ * While the cluster is forming, a peer sends us `join`, and we send back `bootstrap-probe`. The peer should answer the
+ * probe, but version 0.1.0 does not. After this many unanswered probes, we warn that the peer may run an old version.
  */
 const unansweredJoinsMax = 5;
 
@@ -342,8 +342,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 /**
  * Returns the line that lists the members.
  *
- * `isTold` leaves out the words "all members are running". Set it if this replica cannot know who is running: it has
- * read the list from its disk, or it is not a voter.
+ * `isTold` means that this replica has the list only second-hand: from its disk, or as a non-voter. The replica then
+ * cannot know who is running, so the line omits "all members are running".
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'stores' : 'store'} the log`;
@@ -400,7 +400,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
 }
 
 /**
- * Explains the "EXECUTION HISTORY" lines to the user. Their format is copied from a Python chat service (see
+ * Explains the lines that `historyLine` prints. They imitate the output of the "message log" project (see
  * docs/your-files.md).
  */
 const historyLineLegend =

@@ -271,8 +271,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that recognises the load generator's operations. While the generator runs, these are all operations
- * that the user did not type.
+ * Creates a filter that recognises the load generator's operations. While the generator runs, we assume that every
+ * operation comes from the generator unless the user typed it.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

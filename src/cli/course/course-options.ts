@@ -38,7 +38,10 @@ type CourseArgumentsResult =
   | { readonly ok: 'help'; readonly role: CourseRole | null };
 
 type CourseFlag = {
-  /** The environment variable that can also set this option. Null if the option must differ from process to process. */
+  /**
+   * The environment variable that can also set this option. Null if each process needs its own value, since the
+   * processes usually share one environment.
+   */
   readonly environmentVariable: string | null;
   readonly placeholder: string;
   readonly about: string;

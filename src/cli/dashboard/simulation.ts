@@ -57,7 +57,7 @@ export function startSimulation(preset: Preset, options: Pick<RunOptions, 'recor
 function saveTrace(session: Session, file: string): string | null {
   const kept: TraceRecord[] = [];
   session.subscribe((records) => kept.push(...records))();
-  // Truncates an overlong recording. Whoever opens the file later is told that the end is missing.
+  // Truncates an overlong recording. When the file is opened later, paxos-tui says that the end is missing.
   kept.splice(traceRecordsMax);
   return writeRecording(file, kept);
 }

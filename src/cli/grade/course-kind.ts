@@ -75,8 +75,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests that inject no faults. In these tests, signs of two leaders may only mean that the election was not over yet.
- * So we retry the test, and start the clients later.
+ * Tests that inject no faults. If one of these tests shows signs of two leaders, perhaps the election was just not over
+ * yet. So we retry the test, and start the clients later.
  */
 const faultFreeTests: readonly string[] = [
   'run',

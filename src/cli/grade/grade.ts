@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // Once time is up or a signal has arrived, no retry is possible. A failure that slowness could explain then counts as
-  // no result.
+  // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
+  // retry. So we discard an unconfirmed failure, and the test has no result.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;

@@ -29,7 +29,10 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** Whether every test either passed or ended as 'too busy'. Callers must handle "all tests passed" first. */
+/**
+ * Whether no test failed. A test that ran on an overloaded machine ('too busy') is not a failure. The result is also
+ * true if all tests passed, so callers must check for that case first.
+ */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

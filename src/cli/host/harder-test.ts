@@ -22,7 +22,8 @@ export function harderTestLines(
   { hasNemesisFired, hasUsedNetwork }: SeenFaults,
 ): readonly string[] {
   const hadDelays = rules.length > 0 && (nodes > 1 || hasUsedNetwork);
-  // A partition, pause or restart makes a run hard enough. In a run without `--nemesis`, so does latency or loss.
+  // We suggest no harder test if the run had a partition, pause or restart. Latency or loss is enough too, unless the
+  // user asked for more with `--nemesis`.
   if (hasNemesisFired || (hadDelays && nemesis.length === 0)) return [];
   const possible = nemesis.filter((name) => nodes > 1 || name !== 'partition');
   const faults = possible.length > 0 ? possible : [nodes > 1 ? 'partition' : 'kill'];

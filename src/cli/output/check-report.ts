@@ -77,8 +77,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // The state of the properties with no listed violation. We can trust the list: although it is capped, it keeps the
-  // first violation of every property.
+  // The state of each property that has no entry in `verdict.violations`. That list is capped, but it always keeps the
+  // first violation of every property. So no violated property is overlooked.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

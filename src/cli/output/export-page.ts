@@ -38,7 +38,8 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // Suggest where to cut the run. Stay 2% below the record limit, since records are only roughly sorted by time.
+    // Suggest a time at which to cut the run. Records are only roughly sorted by time, so the cut may keep a few more
+    // records than we expect. Leave a margin of 2%.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

@@ -20,9 +20,10 @@ import type { RunOptions } from '../basics/run-options.js';
 export type SessionWatch = {
   verdict(): Verdict;
   /**
-   * Returns the result so far. Once a real cluster has shut down, returns the result from just before the shutdown.
+   * Returns the run's result so far. After a real cluster has shut down, returns the result from just before the
+   * shutdown.
    *
-   * `elapsedMs` is the time since all nodes became ready. Pass null to use the time of the latest record.
+   * `elapsedMs` is the time since all nodes became ready. If it is null, we use the time of the latest record.
    */
   result(elapsedMs: number | null): RunResult;
   /** Prints the records that were held back for reordering. */
@@ -97,10 +98,11 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording is truncated, so a missed deadline is not a failure. Evaluate at time 0, before any deadline.
+      // The recording is truncated, so a missed deadline is not a failure. Passing time 0 makes the expectation ignore
+      // its deadline.
       const inTime = expectation.state(0);
-      // A recording that ends during the shutdown can make a successful run look unfinished. If the run had succeeded
-      // before the shutdown, and nothing has failed since, report that success.
+      // The shutdown stops nodes, so `last` may look unfinished even though the run succeeded. Prefer `beforeEnd`, the
+      // result from before the shutdown, if it was a success and nothing has failed since.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },
@@ -113,8 +115,8 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Save the result whenever a node is asked to stop, since the final shutdown may be starting. If the run
-        // continues instead, a later stop overwrites the saved result.
+        // A request to stop a node may begin the final shutdown. Save the run's result now, since stopped nodes could
+        // make the run look unfinished. If the run continues instead, a later stop overwrites the saved result.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -133,7 +135,10 @@ export function watchSession(
   return watch;
 }
 
-/** Picks the result that has the expected outcome. On a tie, picks `before` if there is one. */
+/**
+ * Chooses between an earlier and a current result of the run. Keeps `before`, unless `before` is null or only `now`
+ * meets the preset's expectation.
+ */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

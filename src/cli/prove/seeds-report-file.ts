@@ -34,7 +34,7 @@ const reportFileSchema = v.object({
   fewestEvents: v.nullable(countSchema),
   decrees: countSchema,
   repeated: countSchema,
-  /** Names of the coverage goals ("sometimes" assertions). */
+  /** Names of the coverage goals: edge cases of Paxos that at least one seed should reach. */
   sights: textsSchema,
   /** How often each coverage goal was reached, summed over all seeds. */
   sightings: v.record(textSchema, countSchema),
@@ -210,7 +210,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // A short run misses many coverage goals. List only a few, so that the result stays on the screen.
+  // A short run misses many coverage goals. Unless `isTame`, list only a few, so that the result stays on the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [

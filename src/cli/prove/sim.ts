@@ -69,8 +69,8 @@ async function mergeReportFiles(
 /**
  * Loads the preset. Its random settings are drawn with a fixed seed, so --seed does not change them.
  *
- * A simulation has no user. So if a log or broadcast preset expects a user to type input, we add sample input. We skip
- * this for --seeds and --swarm, which generate their own requests.
+ * Some log and broadcast presets expect a user to type input. A simulation has no user, so we add sample input. --seeds
+ * and --swarm need no sample input: they generate their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,

@@ -83,7 +83,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';
-    this.#notes.delete(place); // Print a suffix such as ", late by 30 ms" only for the message's first copy.
+    this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [
       this.#line(record, this.#route(cause, node), `${formatMessage(input.message, this.#ballotText)}${note}`),
       ...lines,

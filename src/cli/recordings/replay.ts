@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * Limit on the records that we buffer after a node is asked to stop. A final shutdown produces fewer records, so beyond
- * the limit we know that the run continues.
+ * A request to stop a node may begin the final shutdown, which we print differently. So we buffer the records that
+ * follow, up to this limit. A shutdown produces fewer records: beyond the limit, we know that the run continues.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -79,7 +79,9 @@ class TeardownDetector {
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the record at which the supervisor last began to stop nodes. */
+  /**
+   * The supervisor stops nodes in batches. This is the sequence number of the first stop request in the latest batch.
+   */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -102,8 +104,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // If we are still buffering, the buffered records are the final shutdown. In a truncated recording we cannot be
-    // sure, since the run may have continued.
+    // We buffer records from the moment a node is asked to stop. If the recording ends while we are buffering, that
+    // stop began the final shutdown. A truncated recording proves nothing, since the run may have continued.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -56,8 +56,8 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
 });
 
 /**
- * Builds the step-by-step explanation of a scenario. Each command that caused events becomes a step. The step shows the
- * scenario's comments since the previous step, and then a sentence about the command.
+ * Builds the step-by-step explanation of a scenario. Each command that caused events gets one `GuideStep`. Its text has
+ * two parts: the scenario's comments that were not shown yet, and a sentence about the command.
  */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
@@ -79,8 +79,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
 }
 
 /**
- * Returns a function that summarises events `first + 1` to `last`: who became leader, and which values were chosen. If
- * neither happened, the function returns the last log line of these events.
+ * Returns a function that summarises a range of events: who became leader, and which values were chosen. If neither
+ * happened, the summary is the last log line in the range. The range excludes `first` and includes `last`.
  */
 function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
   const turns = new TurningPointFold(Number.POSITIVE_INFINITY);
@@ -110,7 +110,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 /**
  * Opens the example run for a question of `paxos-tui ask`, shortly before the event that answers the question.
  *
- * `withoutRule` is 0 for correct Paxos. A value n > 0 opens a run that breaks the question's n-th rule of Paxos.
+ * Each question lists the rules of Paxos that it is about. If `withoutRule` is 2, the run breaks the second rule in the
+ * list. If it is 0, the run uses correct Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -201,13 +202,13 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Builds the step-by-step explanation of a scenario that demonstrates a bug. The scenario's comments appear as previews
- * ("Coming next: ..."), one step before the commands that they describe.
+ * Builds the step-by-step explanation of a scenario that demonstrates a bug. A comment in the scenario announces its
+ * command in advance: it appears in the previous step, as "Coming next: ...".
  */
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
     const event = script.steps[index - 1]?.eventCount ?? eventCount;
-    // The file begins with an introduction to the bug, which we skip. Only its last paragraph describes commands.
+    // The file's opening comment introduces the bug. Keep only the last paragraph, which describes the first commands.
     return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
   });
   const steps = script.steps.map((step) => ({ ...step, comment: [] }));
@@ -255,8 +256,8 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
 }
 
 /**
- * Hides the verdict until two different values are chosen, or the scenario ends. The checker detects the bug earlier,
- * before a student could see any harm.
+ * Hides the verdict until two different values are chosen, or the scenario ends. Otherwise the verdict would announce a
+ * violation before a student could see any harm.
  */
 const hideEarlyVerdict = (state: PlayState): PlayState =>
   state.chosenValues.length > 1 || state.scenarioProgress?.nextCommand === null

@@ -107,8 +107,8 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // Disconnect the viewer once our send buffer is empty; the kernel still delivers the last bytes. Also
-        // disconnect if the buffer is unchanged since the last check, since the viewer has stopped reading.
+        // The hub is closing. Disconnect the viewer once our send buffer is empty; the kernel still delivers the last
+        // bytes. Also disconnect if the buffer is unchanged since the last check: the viewer has stopped reading.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }

@@ -34,7 +34,7 @@ export function startOrphanGuard(options: {
   readonly guardPath: string;
   /** The guard removes nothing outside of this folder. */
   readonly runtimeFolder: string;
-  /** The folder that the guard removes; null if there is none. */
+  /** The folder to remove if paxos-tui is killed; null if there is none. */
   readonly runFolder: string | null;
   /** Whether the guard inherits the terminal, so that it can restore the terminal modes. */
   readonly attachTerminal: boolean;

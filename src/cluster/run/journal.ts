@@ -62,8 +62,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // A saved recording keeps this file's permissions, so use the usual ones (0o666 minus the umask). During the run,
-    // the private folder protects the file.
+    // This file may later become the saved recording, so give it the usual permissions (0o666 minus the umask). During
+    // the run, the private folder protects the file.
     this.#file = openSync(path, 'wx', 0o666);
   }
 

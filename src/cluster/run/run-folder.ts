@@ -43,7 +43,8 @@ export type RunFolder = {
  * Matches the name of a run folder: run-PID-KERNELID-RANDOM. KERNELID identifies the machine. PID is only informative,
  * since pids are not unique across containers.
  *
- * Also matches run-PID-RANDOM, the format of version 0.1.0. That version cleans up by PID, but only in its own format.
+ * Also matches run-PID-RANDOM, the format of version 0.1.0. That version trusts the PID when it removes old folders. It
+ * does not recognise the new format, so it leaves our folders alone.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -244,12 +245,13 @@ const temporarySocketName = 'new';
 
 /** Takes the lock by listening on a Unix socket. Returns null if that is unsupported or the path is too long. */
 function takeLock(path: string): Lock | null {
-  // Listen under a temporary name, and then rename the socket file. Between bind and listen, a socket refuses
-  // connections, so another process would think that the lock's owner had died.
+  // Other processes test the lock by connecting to its socket. A refused connection means that the owner has died. But
+  // a new socket also refuses connections between bind and listen. So we listen under a temporary name, and then rename
+  // the socket file.
   const place = socketAddressFor(join(dirname(path), temporarySocketName));
   if (place === null) return null;
   const server = createServer((visitor) => visitor.destroy());
-  // Errors are ignored here. `listen` binds the socket synchronously, so `server.listening` below shows a failure.
+  // Ignore the error event. `listen` binds the socket synchronously, so we can check `server.listening` instead.
   server.on('error', () => {});
   server.listen(place.address);
   server.unref();
@@ -309,7 +311,10 @@ export function startRunFolderGuard(options: {
   readonly teardown: Teardown;
   /** Returns the journal in which to write warnings. */
   readonly journal: () => Journal;
-  /** Completes the warning "If paxos-tui is killed now, ...". Example: "the nodes might be left running". */
+  /**
+   * The second half of a warning that begins "If paxos-tui is killed now, ". For example: "the nodes might be left
+   * running".
+   */
   readonly leftoverWarning: string;
 }): OrphanGuard {
   const { guardPath, folder, teardown, journal, leftoverWarning } = options;

@@ -153,8 +153,9 @@ export class ClientLoad {
   }
 
   /**
-   * Repeats the final read until all nodes give the same answer twice in a row. Gives up if the nodes disagree and no
-   * answer changes any more, or if the total time is up.
+   * Repeats the final read until all nodes give the same answer twice in a row. Gives up in two cases:
+   * - The nodes disagree, and their answers have stopped changing.
+   * - `unstableReadsTimeoutMs` has passed.
    */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;

@@ -29,7 +29,7 @@ type PendingRequest = {
   readonly onAnswer: (answer: MessageBody) => void;
   /** How many messages the target program had sent and received when we sent this request. */
   readonly messageCountAtSend: number;
-  /** Set if a late answer to the previous request arrives while we wait for this request's answer. */
+  /** Set if the program seems one request behind: we are waiting for answer 8, say, and answer 7 arrives. */
   isOneRequestBehind: boolean;
 };
 
@@ -51,8 +51,8 @@ export const isSyntheticAnswer = (answer: MessageBody): boolean =>
 
 type TimeoutOptions = {
   /**
-   * Called when a request times out. `isBehind` is true if the program answered request n only after we had sent
-   * request n + 1.
+   * Called when a request times out. `isBehind` is true if the program seems to be one request behind. For example,
+   * request 8 has timed out, but the answer to request 7 arrived while we waited.
    */
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */
@@ -77,10 +77,11 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * Helps to detect a common bug: a program prints its answer to request 7 only when request 8 arrives.
+   * The id of the last request that timed out. It is 0 if the program sent or received other messages before the
+   * timeout.
    *
-   * Holds the id of the last request that timed out, or 0 if the program sent or received other messages during the
-   * wait.
+   * Helps to detect a common bug: a program prints its answer to request 7 only when request 8 arrives. In this
+   * example, the field holds 7, and we recognise the late answer by this id.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -195,8 +196,8 @@ export class HostedClient {
   #handleTimeout({ onTimeout, messageCountOf }: TimeoutOptions): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some buggy programs print an answer only when their next input arrives. We suspect this bug only if the program
-    // has sent and received nothing since it got our request.
+    // Some buggy programs print an answer only when their next input arrives. We suspect this bug if the program has
+    // received our request (the + 1), and has sent or received nothing else since.
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);

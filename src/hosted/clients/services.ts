@@ -101,8 +101,8 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Return the value that the key had at a random moment in the past. A reader never goes back before a write that
-      // it has already seen. We keep only the latest values of a key, which also limits how far back a read can go.
+      // Return the value that the key had at a random moment in the past. The moment has two lower bounds: the latest
+      // write that the reader has seen, and the oldest value that we still keep.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

@@ -168,7 +168,10 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** The workload regularly retires a key and starts a new one. The final read also covers this many older keys. */
+/**
+ * The workload regularly replaces a key by a new one. At the end, it reads the newest `keyCount` keys, and up to
+ * `replacedKeysMax` older ones.
+ */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

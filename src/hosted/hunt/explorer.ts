@@ -17,8 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Schedules are numbered, and run in parallel. Schedule 100 may copy commands only from schedules up to 84 (100 - 16),
- * because newer ones may still be running. This keeps the search independent of timing.
+ * A new schedule may begin with commands copied from an earlier one. Schedules run in parallel, so the latest ones may
+ * still be running. Schedule 100 therefore copies only from schedules up to 84 (100 - 16). This keeps the search
+ * independent of timing.
  */
 export const scheduleDistance = 16;
 
@@ -46,8 +47,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan for the schedule with the given number. The plan may copy commands from schedules that are at
-   * least `scheduleDistance` older, so call `learn` for all of those first.
+   * Returns the plan for the schedule with the given number. The plan may copy commands from an earlier schedule.
+   * Before you plan schedule n, call `learn` for all schedules up to n - `scheduleDistance`.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -64,8 +65,8 @@ export class Explorer {
   }
 
   /**
-   * Updates the coverage after a schedule has finished. If, say, command 12 was the last to add coverage, we save
-   * commands 1 to 12 as a starting point for later schedules.
+   * Adds the behaviours seen in a finished schedule to the coverage. Suppose that command 12 was the last to cause a
+   * new behaviour. We then save commands 1 to 12 as a starting point for later schedules.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

@@ -48,8 +48,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Safety factor for waiting on the programs' timers. If the slowest timer took 100 ms in our trial runs, the search
- * waits up to 400 ms for a timer. `patienceMs` is the upper limit.
+ * The search waits for a program's timer up to this many times the longest pause in our trial runs. After a pause of
+ * 100 ms, it waits up to 400 ms. The wait never exceeds `patienceMs`.
  */
 const patiencePauses = 4;
 /**
@@ -207,8 +207,8 @@ export class Hunt {
   }
 
   /**
-   * Shrinks the shortest failing schedules: removes commands as long as the same property is still violated. Returns
-   * the shortest result.
+   * Shrinks the first few schedules in `failed`, and returns the shortest result. Shrinking removes commands as long as
+   * the same property is still violated.
    */
   async shrink(failed: readonly FailedSchedule[], onReplay: () => void): Promise<FailedSchedule> {
     const shrunk = await Promise.all(

@@ -47,7 +47,8 @@ export type HuntedProgram = {
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
   /**
-   * The longest time that an idle program has taken to send a message on a timer. It is 0 until we see such a message.
+   * The longest pause so far, from when all programs were idle until one of them sent a message on its own. It is 0 if
+   * no idle program has sent a message yet.
    */
   longestPauseMs: number;
 };
@@ -109,8 +110,8 @@ export class HuntedCluster {
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * Total time spent waiting for expected messages. We limit the total because a program may send heartbeats forever
-   * without ever sending the message that we expect.
+   * Time that `#findMessage` has spent waiting during this schedule. We limit the sum of all waits, because a program
+   * may send heartbeats forever and never the message that we expect.
    */
   #searchedMs = 0;
   #isClosed = false;
@@ -137,7 +138,7 @@ export class HuntedCluster {
   }
 
   /**
-   * Prepares the cluster for a new schedule. Starting a program is slow, so a running one is reused: we empty its
+   * Resets the cluster for the next test run. Starting a program is slow, so a running one is reused: we empty its
    * folder and send another `init`. Returns null, or the reason why a program did not start.
    */
   async start(): Promise<string | null> {
@@ -353,8 +354,8 @@ export class HuntedCluster {
   async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
     const node = this.nodes.find(({ name }) => name === to);
-    // A request that a node forwards may still have the client's name in `src`. We give the service the node's name
-    // instead. Saved schedules were recorded that way, and might otherwise replay differently.
+    // A node may forward a client's request to a built-in service, with the client's name still in `src`. We replace
+    // `src` by the node's name. Saved schedules rely on this replacement, and might replay differently without it.
     if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
     else if (node?.program != null) {
       deliverToProgram(this.#reporter, envelope, node.program);
@@ -363,8 +364,9 @@ export class HuntedCluster {
   }
 
   /**
-   * Creates a client. Its requests arrive at once, without a `deliver` command. Its default target, `nodes[0]`, is
-   * never used, because each `ask` command names a node.
+   * Creates a client. Its requests reach the node immediately, and need no `deliver` command.
+   *
+   * `nodes[0]` is only a placeholder for the default target: each `ask` command names its own node.
    */
   #createClient(participant: NetworkParticipant): HostedClient {
     return new HostedClient(participant, this.nodes[0] as HuntedNode, {

@@ -17,8 +17,8 @@ export type SchedulePlan = {
   /** The commands to play first, taken from an earlier schedule. */
   readonly beginning: readonly HuntCommand[];
   /**
-   * The seed for generating client requests. If `beginning` comes from an earlier schedule, this is that schedule's
-   * seed, so that we generate the same requests again.
+   * The seed for generating client requests. If we copy commands from an earlier schedule, we also take its seed, to
+   * generate the same requests again.
    */
   readonly requestSeed: number;
   readonly requestsMax: number;
@@ -74,8 +74,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Makes some links fast and others slow. Each link gets a random number n. A message on the link is due 2^(n-1) to
-   * 2^n commands after it was sent: 4 to 8 commands if n is 3.
+   * Makes some links fast and others slow. Time is measured in commands played. Each link gets a random number n, and
+   * delays its messages by 2^(n-1) to 2^n commands. For n = 3, the delay is 4 to 8 commands.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -106,7 +106,7 @@ export async function playRandomSchedule(
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
-   * Only one schedule in four may kill a node while a client waits for that node's answer. Otherwise too few clients
+   * In three schedules out of four, we spare a node while a client waits for its answer. Otherwise too few clients
    * would get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
@@ -136,8 +136,8 @@ export async function playRandomSchedule(
       (each) => sent.get(each)?.due ?? now,
     );
     const isWaiting = cluster.clients.some(({ isFree }) => !isFree);
-    // A program with timers may refuse a request because it needs more time, for example to elect a leader. So the
-    // refused requests are sent again later.
+    // A program with timers may refuse requests at first, for example until it has elected a leader. So we send the
+    // refused requests again later.
     const isRefused = isTimed && refusedRequests > 0 && waits < waitsMax;
     for (; isRefused && refusedRequests > 0; refusedRequests--) planRequest(now + retryAfterCommands);
     // Ends the schedule if no client is waiting and nothing more is planned. Further deliveries could not change what

@@ -1,9 +1,9 @@
 /**
  * Detects when a program has finished handling the message that we sent. We then call the program "silent".
  *
- * On Linux, we wait until all threads of the program and of its child processes are asleep. We cannot check too early:
- * when our write to standard input returns, the kernel has already woken the reading thread. This method needs no fixed
- * wait, but misses an answer that a timer sends later.
+ * On Linux, we wait until all threads of the program and of its child processes are asleep. It is safe to check right
+ * away: when our write to standard input returns, the kernel has already woken the reading thread. This method needs no
+ * fixed wait, but misses an answer that a timer sends later.
  *
  * There are two fallbacks:
  * - A program that busy-polls for input hardly ever sleeps. It gets a fixed time for each message.
@@ -18,7 +18,10 @@ const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /** If a program's threads are not all asleep this long after a message, we assume that it busy-polls for input. */
 const awakeMsMax = 500;
-/** A program that busy-polls never looks idle, so we assume that it handles each message within this time. */
+/**
+ * Normally, a program has handled a message once its threads are asleep. A program that busy-polls hardly ever sleeps,
+ * so it gets this fixed time for each message.
+ */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {
