@@ -5,8 +5,9 @@ import { customApp } from '../paxos/log/apps/custom.js';
 /**
  * Returns the `--set` overrides that make a preset run `app`.
  *
- * A user's own state machine (`custom`) needs more changes. Its clients get new commands, since the preset's commands
- * are for a built-in app. Its replicas take frequent snapshots, since each snapshot is checked for divergence.
+ * A user's own state machine (`custom`) needs two more changes:
+ * - The clients get new commands, since the preset's commands are for a built-in app.
+ * - The replicas take frequent snapshots, since comparing snapshots reveals replicas that have diverged.
  */
 export function appSettings(app: AppName | undefined): readonly string[] {
   if (app === undefined) return [];

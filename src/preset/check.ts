@@ -224,7 +224,8 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
       replicas === count
         ? 'one port for each node, including the clients'
         : 'one port for each replica and each client';
-    // The clients of a replicated log need no fixed port. A client always sends first, so the replica learns its port.
+    // A replicated log may list ports for its replicas only. A replica learns a client's port from the client's
+    // request.
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }

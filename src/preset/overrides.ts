@@ -94,7 +94,7 @@ function withValueAtPath(data: unknown, [part, ...rest]: DataPath, value: unknow
   return { ...mapping, [part]: withValueAtPath((mapping as Record<string, unknown>)[part], rest, value) };
 }
 
-// Shorthands that --set accepts.
+// The functions below expand the shorthands that --set accepts.
 
 type PathAndValue = { readonly path: DataPath; readonly value: unknown };
 

@@ -147,7 +147,7 @@ export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;
   readonly zeroMs: number;
 } {
-  // If we read the same monotonic clock as the hub, the hub's start time is exact for us too.
+  // If we share the hub's monotonic clock, its start time needs no conversion.
   if (clock !== undefined && clock.name === machineClockName()) return clock;
   // With a different clock, estimate the start time from the wall clock. That is good enough for display.
   return { name: null, zeroMs: machineClockMs() - (Date.now() - startedAtMs) };

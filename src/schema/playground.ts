@@ -55,13 +55,13 @@ export type PlayMessage = {
   readonly dropCommand: string;
   readonly duplicateCommand: string;
   /**
-   * The command that delivers all in-flight messages of this type to this receiver. For a held message, it is the same
-   * as `deliverCommand`.
+   * A command such as "deliver all prepare to=a1", with this message's type and receiver. A held message is always
+   * delivered alone, with `deliverCommand`.
    */
   readonly deliverSameTypeCommand: string;
   /**
-   * The command that drops all in-flight messages of the same type, such as "drop all prepare". If `isHeld` is true,
-   * this is the same as `dropCommand`.
+   * A command such as "drop all prepare", with this message's type. A held message is always dropped alone, with
+   * `dropCommand`.
    */
   readonly dropSameTypeCommand: string;
 };

@@ -12,10 +12,10 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long reads stayed stale after a write. This is measured from the write's acknowledgement to the start of the
-   * last stale read, and is 0 if no read was stale.
+   * How long reads stayed stale after each write. The time starts when the write is acknowledged, and ends when the
+   * last stale read begins. A write with no stale read counts as 0.
    *
-   * Null if no write was seen on all nodes.
+   * Null until at least one write has been seen on every node.
    */
   shownByAll: v.nullable(timeDistribution),
 });

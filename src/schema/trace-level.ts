@@ -192,7 +192,10 @@ export type LatencyCounter = {
 
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
-  /** The current streak of equal latencies. It is added to `counts` in one update, which is faster. */
+  /**
+   * The latest latency, and how many times in a row it occurred. Counting repeats here is faster than updating the
+   * `counts` map for each one.
+   */
   const row = { us: 0, count: 0 };
   const count = (): void => {
     if (row.count === 0) return;

@@ -30,7 +30,7 @@ export type RingElection = {
   candidateState: 'idle' | 'red' | 'black';
   /** Candidates whose token has arrived in this election. A second copy of a token is ignored. */
   readonly seenCandidates: Set<NodeId>;
-  /** Tokens that the next node has not acknowledged, by candidate. */
+  /** Tokens that we passed along the ring and that still await an acknowledgement. The key is the token's candidate. */
   readonly unacknowledgedTokens: Map<NodeId, { readonly token: Token; to: NodeId }>;
   electionMessageCount: number;
   /**
@@ -129,8 +129,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node runs as a candidate, even if it has seen a higher id. This way someone can still win if the highest node
-  // cannot receive messages, and so never gets its token back.
+  // Every node becomes a candidate, even after seeing a higher id. A node wins when its own token comes back. The
+  // highest node may be unable to receive messages, and then a lower node has to win.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -141,7 +141,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node is not a candidate. Its token must be left over from before a restart, so ignore it.
+  // A node sends its own token only as a candidate. An idle node's token therefore dates from before a restart. Ignore
+  // the token.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -262,8 +263,8 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // Give up on the nodes that have not acknowledged. The `start` message must still follow the `role` messages. A node
-  // that misses the `start` message will ask for it.
+  // Stop resending. If we were sending `role` messages, move on to the `start` message anyway. A node that misses
+  // `start` will ask for it.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

@@ -36,13 +36,13 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * An idle proposer waits for this many queries from one node. Then it runs a ballot to find out whether a value was
- * chosen. It waits for 8 queries before a second ballot, and for 16 before a third.
+ * After this many queries from one node, an idle proposer starts a ballot to find out whether a value was chosen. The
+ * number doubles for each further ballot: 4, 8, 16.
  */
 export const queriesBeforeBallot = 4;
 /**
- * The most queries from one node that an idle proposer waits for before it runs a ballot. A node repeats its query at
- * least every 3 seconds (`learnQuery`), so this takes under a minute if none is lost.
+ * `queriesBeforeBallot` doubles with each ballot, up to this limit. A node sends a query at least every 3 seconds
+ * (`learnQuery`), so 16 queries take under a minute.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */
@@ -54,7 +54,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * When a node asks about an old decree (see `activeDecreesMax`), the proposer may retry this many times. That is enough
- * to resend a few lost messages and to start one higher ballot.
+ * A query about an old decree (see `activeDecreesMax`) lets the proposer's retry timers fire this many more times. Six
+ * timers can resend a few lost messages and start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

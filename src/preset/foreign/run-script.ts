@@ -278,9 +278,10 @@ class ScriptInterpreter {
   /**
    * If the command writes to hosts.txt, updates `hostsLines` to match.
    *
-   * Returns false if the command makes the content of hosts.txt unpredictable:
-   * - It writes an unknown value to hosts.txt.
-   * - It writes lines such as "localhost 10000 con" to another file, which the script might later rename to hosts.txt.
+   * Returns false if we can no longer predict the content of hosts.txt. There are two cases:
+   * - The command writes an unknown value to hosts.txt.
+   * - The command writes a line like "localhost 10000 con" to another file. The script might later rename that file to
+   *   hosts.txt.
    */
   #writeHostsLines(
     printed: readonly string[],

@@ -1,4 +1,4 @@
-/** The shapes of faults in a preset file: rules for messages, partitions and crashes. */
+/** Validation schemas for the faults in a preset file: message rules, partitions and crashes. */
 import * as v from 'valibot';
 import type { FaultSettings } from '../../faults/settings.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
@@ -194,7 +194,8 @@ export const partitionGroupsOf = (partition: readonly (readonly number[])[] | un
 
 export const omitCrashNode = ({ point, on, nth }: Crash): Crash => ({ point, on, nth });
 
-// How presets name nodes: by id, such as 4, or by label, such as a2. Presets of an atomic broadcast use labels.
+// The code below defines how presets name nodes: by id, such as 4, or by label, such as a2. Presets of an atomic
+// broadcast use labels.
 
 /** Maximum number of nodes in each role. Clients count as a role. */
 export const nodesPerRoleMax = 64;
@@ -250,7 +251,7 @@ export const labelledNodeNaming: NodeNaming = {
   linkExample: ['p1', 'a1'],
 };
 
-/** The highest number of a node within its role. */
+/** The highest number allowed in a node's label, such as the 2 in a2. */
 export const idInGroupMax = idsPerGroup - 1;
 
 // Planned faults, such as "kill this node after 2 s". A user can write them in a preset file, or save the faults of a

@@ -308,8 +308,8 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
  */
 const keptRecordsMax = 40_000;
 /**
- * The records just before the diagram's time window show which messages are in flight when it starts. This share of
- * `keptRecordsMax` is reserved for them.
+ * The share of `keptRecordsMax` reserved for records just before the diagram's time window. We need those records to
+ * find the messages in flight at the start of the window.
  */
 const recordsBeforeWindowRatio = 0.25;
 /** Maximum time by which a record may be out of order in the recording, since workers send records in batches. */
@@ -347,8 +347,8 @@ export class TimeWindowRecords {
     const recent = (begin < 0 ? this.keptRecords.length : begin) - this.#lookBackLength;
     if (recent <= 0) return;
     const gone = this.keptRecords.slice(0, recent);
-    // Keep one old record per node: the newest. The causal sort holds back a received message until its sender's
-    // records have reached the step that sent it. With no record of the sender left, the sort would stall.
+    // Keep the newest old record of each node. The causal sort waits for the sender's records before it places a
+    // received message. Dropping all records of a sender would stall the sort.
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];

@@ -45,8 +45,8 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
 }
 
 /**
- * Merges events that are on the same shared lifeline and at nearly the same time. In the result, `newIndexes` maps each
- * old index in `moments` to its new index.
+ * Several nodes may share one lifeline. This function merges their events that happen at nearly the same time. In the
+ * result, `newIndexes` maps each old index in `moments` to its new index.
  */
 function mergeMoments(
   { moments, arrows }: Diagram,

@@ -62,8 +62,10 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
     // complete.
     const isRoutine = phase === 'other' || phase === 'decision' || isSurplus || shown.has(key);
     const isOfLast = (sender === last && sender?.input.type !== 'boot') || causesOfLast.includes(copy);
-    // Routine messages are hidden. We still show those that had an effect, led to the slide's last step, or were sent
-    // by that step.
+    // A routine message is hidden, with three exceptions:
+    // - The message had an effect.
+    // - The message led to the slide's last step.
+    // - The slide's last step sent the message.
     if (from === to || (isRoutine && !hasEffect && !isOfLast)) return null;
     shown.add(key);
     const isLate = event <= after && deliveryOutcome === 'delivered';

@@ -289,7 +289,7 @@ const legendArrow = (x: number, y: number, end: Arrow['deliveryOutcome']): strin
   return element('line', line) + arrowTip(end, start, tipAt, colour);
 };
 
-// Boxes on the lifelines.
+// The code below draws the boxes on the lifelines.
 
 const boxCharactersMax = 22;
 /** A box may show several marks, one per line. It takes the colour of the mark whose type comes first in this list. */

@@ -43,6 +43,6 @@ function timeNamespaceId(): string {
   try {
     return readlinkSync('/proc/self/ns/time');
   } catch {
-    return 'none'; // Only Linux 5.6 and later has time namespaces.
+    return 'none'; // The link is missing on systems other than Linux 5.6 or later.
   }
 }

@@ -31,7 +31,7 @@ function decodeUtf8(bytes: Uint8Array): string | null {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
-    return null; // The bytes have another encoding.
+    return null; // The bytes are not valid UTF-8.
   }
 }
 

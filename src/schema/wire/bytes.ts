@@ -104,8 +104,8 @@ export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
 /**
- * Size of a new buffer, large enough for any datagram. Later writers reuse what is left of it. A buffer that has grown
- * beyond this size is not reused.
+ * Size of a new buffer, large enough for any datagram. A finished writer passes the buffer's free space to the next
+ * writer. A buffer that has grown beyond this size is not passed on.
  */
 const spareBufferBytesMax = 0x4_0000;
 /**

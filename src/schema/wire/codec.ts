@@ -185,14 +185,15 @@ export const encodings = {
 type WithType = { readonly type: string };
 
 /**
- * Defines the binary format of messages or disk records, with one row per type. `Traits` adds extra columns.
+ * Defines the binary format of each type of message or disk record. `Traits` adds extra properties to each type's
+ * entry.
  *
  * A message or record is written as a numeric code, followed by the fields that `codes` lists for that code.
  *
  * Never change, remove or reuse a code: existing disks and other versions of this program depend on it.
  * - To add a type, give it the next free code.
- * - To add a field, give its type one more code. List the old fields there, then the new one, which must be optional.
- *   The old code stays in use whenever the new field is absent.
+ * - To add a field to a type, keep the old code and add a new code. Under the new code, list the old fields and then
+ *   the new field, which must be optional. A value without the new field is still written with the old code.
  *
  * test/schema/codes.test.ts checks the bytes of every code, so add each new code there too.
  */
@@ -207,7 +208,10 @@ export type LayoutTable<Value extends WithType, Traits = unknown> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** The optional field that this layout adds to the previous layout of the same type. Null in the first layout. */
+  /**
+   * A type gets a new code for each optional field added to it. This is the added field, or null for the type's first
+   * code.
+   */
   readonly newFieldName: string | null;
 };
 

@@ -122,8 +122,8 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
 }
 
 /**
- * A datagram from another version of paxos-tui. `found` names the part that we did not recognise: a format version
- * ('datagrams 2') or a message type ('message 41').
+ * A datagram from another version of paxos-tui. `found` names the part that we did not recognise. For example,
+ * 'datagrams 2' means format version 2, and 'message 41' means message type 41.
  */
 type UnsupportedVersion = { readonly ok: false; readonly reason: 'other version'; readonly found: string };
 

@@ -41,8 +41,8 @@ type NodeState = {
 /**
  * The disk of a node. The search treats two disks as equal if they have the same `key`.
  *
- * The key holds the node's state after a restart, and its highest promised and accepted ballots. That is enough,
- * because equal disks stay equal when the same record is appended to both.
+ * The key holds the state that the node would restart with, and its highest promised and accepted ballots. The records
+ * need no comparing: two disks with matching keys still match after the same record is appended to both.
  *
  * In a search without crashes, disks are never read and `key` is empty.
  */
@@ -151,7 +151,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We report no violations here. The search also runs this step without a crash, and finds them then.
+      // This step ends in a crash, and we skip checking it for violations. The search checks the same step without the
+      // crash.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {
@@ -215,7 +216,7 @@ function timersAfter(
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
-      return true; // `bounds.rounds` limits this timer, since each firing starts a higher round.
+      return true; // Needs no limit here. Each firing starts a higher round, and the search stops at `bounds.rounds`.
     case 'phase-resend':
     case 'decision-resend':
     case 'learn-query':

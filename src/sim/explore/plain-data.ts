@@ -11,8 +11,8 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * The renaming code cannot tell ids from other numbers. It assumes that the numbers in a `Set` are acceptor ids, and
- * that no other number is. Proposers and learners must follow this rule.
+ * The renaming code cannot tell ids from other numbers. It renames every number in a `Set`, and nothing else. Proposers
+ * and learners must therefore keep all acceptor ids in sets, and keep other numbers out of sets.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -45,8 +45,8 @@ export function serializableNodeOf({ canVote, proposer, acceptor, learner }: Sin
 }
 
 /**
- * Rebuilds a node that another thread sent. Only its data was sent, so its functions come from `fresh`, a new node with
- * the same id.
+ * Rebuilds a node object from the data that another thread sent. Functions cannot be sent between threads. We take the
+ * functions from `fresh`, a new node with the same id.
  */
 export function restoreSerializableNode(portable: SerializableNode, fresh: SingleDecreeNode): SingleDecreeNode {
   const { canVote, proposer, acceptor, learner } = portable;
@@ -96,8 +96,8 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
 }
 
 /**
- * Describes where `acceptor` appears in the node's state. The string has a 1 for each set that contains the acceptor,
- * and a 0 for each other set. One such set is the acceptors that have promised.
+ * A node keeps sets of acceptors, such as the acceptors that have promised. Returns a string with one digit per set: 1
+ * if the set contains `acceptor`, and 0 if not.
  */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;

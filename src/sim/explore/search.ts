@@ -160,8 +160,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * A step at the current depth that violates a property, or null. Ties go to the lowest fingerprint of the resulting
-   * state. This keeps the result independent of the number of threads.
+   * A step at the current depth that violates a property, or null. Among several violating steps, we pick the one whose
+   * resulting state has the lowest fingerprint. The choice is then independent of the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -302,7 +302,10 @@ type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
-/** Each state in a `StateBatch` is followed by four numbers: two for its fingerprint, and two for its parent's. */
+/**
+ * Each state in a `StateBatch` is followed by its own fingerprint and its parent's. A 64-bit fingerprint takes two
+ * 32-bit numbers.
+ */
 export const numbersPerFingerprintPair = 4;
 
 export type StateSpace = {
@@ -324,7 +327,7 @@ export type StateSpace = {
   readonly lastFingerprint: Int32Array;
   /**
    * Returns a function that packs states into a `StateBatch`, for `createStateReceiver` to unpack. Create one function
-   * per receiving thread, because it sends each definition only once.
+   * per receiving thread: the function sends the meaning of each id only once.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;

@@ -5,7 +5,7 @@ import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../pa
 export type BugDescription = {
   /** Describes the bug in a few short sentences. */
   readonly sentence: string;
-  /** The first property that the bug violates, even if it later breaks agreement too. */
+  /** The first property that the bug violates. The bug may go on to violate others, such as agreement. */
   readonly breaks: PropertyName;
   /** A real system that had this bug, or a paper that describes it. Null if we know of none for certain. */
   readonly known: string | null;

@@ -30,7 +30,7 @@ export type Question = {
 export type QuestionRule = {
   /** The deliberate bug that breaks this rule of Paxos. */
   readonly bug: BugName;
-  /** The built-in scenario to play. Null means the example scenario that belongs to `bug`. */
+  /** The built-in scenario to play. If null, we play the gallery's example of the bug. */
   readonly scenario: string | null;
 };
 
@@ -39,8 +39,8 @@ export type QuestionRule = {
  * - the question
  * - the answer
  * - optional lines "also WORDS", with more search terms
- * - "without BUG, BUG, ...": a list of deliberate bugs. Each bug breaks a rule of Paxos that the answer relies on, and
- *   the user can watch a run with that bug. "BUG in SCENARIO" also names the scenario to play.
+ * - "without BUG, BUG, ...": the rules of Paxos that the answer relies on. Each rule is given as the deliberate bug
+ *   that breaks it, so the user can watch a run without the rule. "BUG in SCENARIO" also names the scenario to play.
  *
  * A line that begins with # names the topic of the questions after it.
  */
@@ -153,9 +153,9 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // In a scenario file, a comment precedes the commands that it describes. We show it at one of two times:
-  // - 'with the events': at the first of those commands. The file's opening comment is a summary, and is not shown.
-  // - 'after the events': when the next comment is reached. Until then, it waits in `open`.
+  // In a scenario file, a comment precedes the commands that it describes. `comments` says when we show it:
+  // - 'with the events': at the first of its commands. The file's opening comment is a summary, and is not shown.
+  // - 'after the events': once all its commands have been played. `open` holds the comment until then.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -178,11 +178,11 @@ function questionRunOf(
 }
 
 /**
- * A bug's scenario ends at the violation. Correct Paxos may not have decided by then, so we append this command when we
- * play the scenario without the bug.
+ * The scenario command that lets correct Paxos finish. We append it when we play a bug's scenario without the bug. The
+ * scenario ends at the violation, which may be before correct Paxos has decided.
  */
 const soundEnding = 'deliver everything';
-/** The commands that let a correct log or broadcast finish its work. `wait` gives clients time to resend requests. */
+/** The scenario commands that let a correct log or broadcast finish. `wait` gives clients time to resend requests. */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';
 const looksOnly = /^(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/;
 const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|timer \S+ heartbeat)\b/;

@@ -83,8 +83,10 @@ const networkGroupsIn = (text: string): string =>
 type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly string[]) => string];
 
 /**
- * Returns the message's name, ballot and slot from the `filter` that selects it, such as "accept 1.r0 slot 0". The rest
- * of a filter is not a name, and may stop in mid-sentence. Returns '' if the filter names no message.
+ * Extracts a message's name, ballot and slot, such as "accept 1.r0 slot 0". Returns '' if there is no name.
+ *
+ * A scenario command selects a message by the start of its description, given here as `filter`. We drop any text after
+ * the slot, since that text may be incomplete.
  */
 const messageNameIn = (filter: string): string =>
   /^[a-z][a-z\d-]*(?: \d+\.[^\s:,]+)?(?: slot \d+)?/.exec(filter.trim())?.[0] ?? '';
@@ -223,7 +225,10 @@ function startSentence(records: readonly TraceRecord[]): string | null {
   return `${names(started)} ${started.length === 1 ? 'starts' : 'start'}.${formed}`;
 }
 
-/** Describes a delivery in which a network fault stopped a message. Returns null if no fault did. */
+/**
+ * Describes a `deliver` command during which the network lost or held back a message. Returns null for any other
+ * outcome.
+ */
 function blockedSentence(records: readonly TraceRecord[]): string | null {
   const fates = records.flatMap((record) => (record.kind === 'fate' ? [record.fate] : []));
   const verbs = [...(fates.includes('lost') ? ['loses'] : []), ...(fates.includes('held') ? ['holds back'] : [])];

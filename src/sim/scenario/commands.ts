@@ -396,8 +396,8 @@ function processCommand(verb: string): ScenarioCommand {
     if (action === 'pause') pauseNode(world.nodes, node);
     else if (action === 'resume') resumeNode(world.nodes, node);
     else {
-      // After `hold-disk`, the node may have a pending sync, which must not complete after the crash. Calling
-      // `holdDisk` again discards that sync.
+      // A sync that is pending must not complete after we kill the node. `holdDisk` also clears the node's pending
+      // sync, so we call it here.
       if (world.heldDisks.has(node)) holdDisk(world, node);
       endNode(world.nodes, node, 'kill', action === 'kill-written');
     }
@@ -417,8 +417,7 @@ function restartAndDescribe(
   const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
   skipElection(cluster.world, [node]);
   scenario.newRecords = [];
-  // Print only the "starts with ..." line. The restarted node also sends election messages, but this scenario skips the
-  // election.
+  // Print only the "starts with ..." line. Hide the node's election messages, since this scenario skips the election.
   return commandSucceeded(
     boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
   );

@@ -27,18 +27,18 @@ import type { Timer } from '../../paxos/effect.js';
  * other nodes are dropped.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
-  // `found p1 with a1,a2` bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
+  // `found p1 with a1,a2` makes p1 the founder of a new atomic broadcast, with a1 and a2 as the voting acceptors.
   found: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, ({ bootstrap }, election) => bootstrap(election)),
-  // `campaign r2 with r1` makes r2 start phase 1:
+  // `campaign r2 with r1` makes r2 start phase 1, with r1 as a voter:
   // 1. r1's timers fire until r1 forgets its current leader.
   // 2. In a replicated log, r2 wins a pre-vote. In an atomic broadcast, r2 probes the acceptors until it has an active
   //    configuration.
   // 3. r2 sends its prepares, which stay in flight.
   campaign: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, (electionSteps, election) => electionSteps.campaign(election)),
-  // `lead r2 with r1` goes further than `campaign`: r2 receives the promises and becomes leader, and r1 receives r2's
-  // first heartbeat. The proposals of r2 stay in flight.
+  // `lead r2 with r1` runs a whole election. r2 receives the promises and becomes leader, and r1 receives r2's first
+  // heartbeat. Any accept messages from r2 stay in flight.
   lead: (scenario, cluster, words) =>
     electionCommand(
       scenario,

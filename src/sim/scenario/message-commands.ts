@@ -100,8 +100,9 @@ type MessageParser = {
   /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
   expected(name: string): string;
   /**
-   * Parses a sender with a disk number: "a1#9" means a1 with its ninth disk. Returns null if there is no "#". To forge
-   * a stale message from an earlier cluster, a scenario names a disk that the node never had.
+   * Parses a sender with a disk number: "a1#9" means a1 with disk number 9. Returns null if there is no "#".
+   *
+   * A scenario may make up the disk number. The message then looks like a stale one from an earlier cluster.
    */
   parseSender(
     sender: string,

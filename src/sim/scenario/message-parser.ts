@@ -138,7 +138,7 @@ export function parseLogMessage(words: string): Message | null {
 
 const parseSlot = (text: string): Slot => Number(text) as Slot;
 
-// Messages of an atomic broadcast.
+// The code below parses the messages of an atomic broadcast.
 
 type NodesByName = ReadonlyMap<string, NodeId>;
 

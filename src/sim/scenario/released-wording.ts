@@ -24,7 +24,10 @@ import {
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
-/** Returns the current output for a malformed operation. Earlier releases cut this error text short with "…". */
+/**
+ * Returns the error text that this release prints for a malformed operation. Earlier releases cut the text short with
+ * "…".
+ */
 const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
@@ -35,8 +38,8 @@ const syntaxErrorOf = (app: AppName, operation: string): string =>
  * The entries are applied in order. They are also applied to current output, so both wordings must end up as the same
  * text.
  *
- * Verdicts, refusals and the output of `obstacle` usually need no entry, because we compare only the node names,
- * numbers and values in them (see `factsOf`). Add an entry if the sentence has none of these.
+ * In verdicts, refusals and the output of `obstacle`, we compare only node names, numbers and values (see `factsOf`).
+ * Rewording them usually needs no entry. The exception is a text with no node name, number or value.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -62,7 +65,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/^held from now on: /, 'messages held from now on: '],
   [/^nothing more is held$/, 'new messages are no longer held'],
 
-  // Refusals that name no node or number:
+  // A node's reasons for refusing a message. These contain no node name or number that `factsOf` could compare:
   [
     'the message is meant for another node, or for this node before it lost its disk',
     datagramRefusalWords({ reason: 'not for this disk' }),
@@ -268,7 +271,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['the recording has a gap: it shows an event, but not the earlier event that caused it', missingCauseText(1)],
   // Earlier releases sometimes showed a no-op by its checksum.
   [/(?:a value with checksum|value) 811c9dc5/g, 'no-op'],
-  // Earlier releases mentioned "the slots below N" when a learner printed the wrong number of lines.
+  // Remove "the slots below N". Earlier releases added these words when a learner printed the wrong number of lines.
   [/(?<= printed .*) the slots below \d+/, ''],
   [
     /the order of (?:operations of some clients is not known|some operations is unknown): .* cannot be compared/,
@@ -288,8 +291,9 @@ const newQuotePatterns: readonly RegExp[] = [
 ];
 
 /**
- * Converts current output back to the layout of earlier releases, which had fewer quotes and another word order. For
- * example, "lost: X" becomes "X is lost". Applied before `replacedTexts`.
+ * Converts current output back to the form that earlier releases printed. Applied before `replacedTexts`.
+ * - Some entries change the word order: `lost: X` becomes `X is lost`.
+ * - Others remove quotation marks: `invokes "X"` becomes `invokes X`.
  */
 const releasedForms: readonly (readonly [current: RegExp, released: string])[] = [
   [/^(\S+) receives from (\S+): (.*)$/, '$1 receives $3 from $2'],
@@ -327,13 +331,13 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Inserts "=" before a proposed value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". Earlier
- * releases wrote "2.p0 = x", so the comparison recognizes a value by the "=" before it.
+ * Inserts "=" before a proposed value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". `factsOf` needs
+ * the "=" to recognize x as a value. Output of earlier releases already has the "=", as in "2.p0 = x".
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/** Matches the start of each checker verdict that may contain a slot's value in quotes. */
+/** Some checker verdicts quote a slot's value. These patterns recognize those verdicts by their first words. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
@@ -341,8 +345,8 @@ const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
 
 /**
  * Writes a slot's value as earlier releases did, after "=" and without quotes.
- * - Before: `"put a 1" for slot 3 in ballot 2.r0`
- * - After: `= put a 1 for slot 3 in ballot 2.r0`
+ * - Input: `"put a 1" for slot 3 in ballot 2.r0`
+ * - Output: `= put a 1 for slot 3 in ballot 2.r0`
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence

@@ -36,7 +36,10 @@ export type ScenarioState = {
   /** Records since the current command began. */
   newRecords: TraceRecord[];
   cluster: ScenarioCluster | null;
-  /** Whether the command's output shows only the main events, as with `quietly`. */
+  /**
+   * Whether the command's output shows only the main events. A scenario asks for this by writing `quietly` before a
+   * command.
+   */
   showsOnlyMilestones: boolean;
 };
 

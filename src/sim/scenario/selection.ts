@@ -173,8 +173,8 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 }
 
 /**
- * Updates a message's description from an earlier release to the current wording. For example, "decisions no slot from
- * 3 on" becomes "decisions none for slot 3".
+ * Updates a message's description from an earlier release to the current wording. For example, "redirect nobody"
+ * becomes "redirect leader unknown".
  */
 export const withCurrentMessageDetails = (text: string): string =>
   text

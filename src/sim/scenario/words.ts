@@ -127,7 +127,7 @@ export function formatTimer(timer: Timer, ballotText: BallotFormatter = formatBa
   }
 }
 
-/** Describes a disk record as it is stored, since scenarios show what each write puts on the disk. */
+/** Describes a disk record in its stored form, since scenarios show what each write puts on the disk. */
 export function formatPersist(
   record: PersistRecord,
   ballotText: BallotFormatter,
@@ -324,7 +324,7 @@ const formattersByProtocol: { readonly [Name in Protocol]: ProtocolFormatter } =
     effect: (effect, ballotText) =>
       describeBroadcastEffect(effect, ballotText) ?? describeSlotEffect(effect, ballotText),
     milestoneTypes: broadcastMilestoneTypes,
-    // No note is needed here: the printed configuration already lists the nodes that may vote.
+    // We do not mark a node that may not vote. The printed configuration already lists the voters.
     notMemberText: '',
     request: (value) => `submit ${shortOperation(value)}`,
   },

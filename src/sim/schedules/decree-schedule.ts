@@ -40,7 +40,7 @@ export type SingleDecreeScheduleOptions = WorldOptions & {
    * The test keeps adding rounds of faults, each with a new decree, until it has produced at least this many events.
    */
   readonly eventsMin?: number;
-  /** How often a run ends by stopping all nodes but a bare quorum. For example, 3 means one run in three. */
+  /** With a value of 3, one run in three has a final phase that leaves only a minimal quorum running. */
   readonly runsPerMinimalQuorum?: number;
 };
 
@@ -299,8 +299,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // `chosen` means that the node has counted a quorum of votes. That is not enough for a learner, which must also
-        // output the value (`decide`).
+        // A learner knows a decree once it outputs the value (`decide`). Any other node also knows the decree once it
+        // has counted a quorum of votes (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

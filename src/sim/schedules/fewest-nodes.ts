@@ -17,8 +17,9 @@ import { pick, type FaultContext, setFaults } from './faults.js';
  */
 export const survivorRecoveryMaxMs = 120_000;
 
-/** Upper limits for two random delays: until a node restarts, and until the next node is stopped for good. */
+/** Upper limit for the random delay before a node restarts. */
 const restartDelayMaxMs = 1500;
+/** Upper limit for the random delay before the next node is stopped for good. */
 const stopDelayMaxMs = 2500;
 
 type StopOptions = {

@@ -22,7 +22,7 @@ import { canonicalKeyOf } from '../plain-data.js';
 export type RequestMessage = LogMessage & { readonly type: 'slot-prepare' | 'slot-accept' | 'heartbeat' };
 export type ReplyMessage = LogMessage & { readonly type: 'slot-promise' | 'slot-accepted' };
 
-/** A request or a reply between two replicas. In both, `ballot.node` is the replica that sent the request. */
+/** A request or a reply between two replicas. `ballot.node` is the sender of a request, and the receiver of a reply. */
 export type LogEnvelope = RequestMessage | ReplyMessage;
 
 export type LogEnvelopes = InternTable<LogEnvelope>;

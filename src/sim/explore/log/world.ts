@@ -3,8 +3,8 @@
  * the real protocol code. The network can deliver a message late, repeatedly or never.
  *
  * A cluster state is a vector of numbers:
- * - First, the id of each replica's state, starting with the replicas that may lead.
- * - Last, one number that packs two counters: the crashes left and the catch-ups left.
+ * - One state id per replica. The replicas that may lead come first.
+ * - One last number, which says how many more crashes and catch-ups the search allows.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -128,8 +128,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The candidate picks its ballot from the highest round in the pre-vote replies. Two quorums with the same highest
-    // round lead to the same ballot, so we try only one of them.
+    // The candidate picks its ballot from the highest round in the pre-vote replies. Quorums with the same highest
+    // round lead to the same ballot. The search therefore tries one quorum per round.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -278,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // `holding` counts the acceptors whose latest vote is for this value. Checking latest votes is enough: once a value
-    // is chosen, all higher ballots propose it too, so its voters never switch to another value.
+    // Check that the value was chosen. `holding` is the number of acceptors whose latest vote is for the value. Older
+    // votes can be ignored: once a value is chosen, every higher ballot proposes it too.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value. A quorum is ${formatQuantity(phase2, 'acceptor')}`;
@@ -323,10 +323,11 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops a replica's in-flight replies to `asker` that are no longer needed. Returns the replica's new state id.
+     * Drops a replica's in-flight replies that `asker` no longer waits for. Returns the replica's new state id.
      *
      * @param state The state id of the replica that sent the replies.
-     * @param number Identifies what `asker` is still waiting for (from `leadershipIdOf`).
+     * @param number The result of `leadershipIdOf` for `asker`. The leadership state tells which replies `asker`
+     *   awaits.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

@@ -22,7 +22,7 @@ export type SingleDecreeBounds = {
    * at once.
    */
   readonly crashes: number;
-  /** How often each retransmission timer may fire. */
+  /** Maximum number of times that each retransmission timer may fire. */
   readonly timers: number;
   /**
    * Whether the search has an explicit step that drops a message. Even without that step the search covers message
@@ -88,8 +88,8 @@ export type StateLayout = {
   /** Number of proposers and learners. Their states come first in the state vector. */
   readonly proposerLearnerCount: number;
   /**
-   * Index in the state vector of the messages in flight that involve no acceptor, such as the initial client requests.
-   * Messages to or from an acceptor are stored with that acceptor.
+   * The state vector's entry at this index holds the in-flight messages that involve no acceptor. The initial client
+   * requests are an example. Messages to or from an acceptor are stored with that acceptor.
    */
   readonly linksIndex: number;
   /**

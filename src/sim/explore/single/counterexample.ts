@@ -131,7 +131,10 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /** The receiver of the message. Equals `node`, unless the step drops a message sent by an acceptor. */
+  /**
+   * The receiver of the message, which is usually `node`. Dropping a message from an acceptor counts as a step of that
+   * acceptor, so `node` is then the sender.
+   */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */

@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. In `from` and `to`, null stands for an acceptor. The acceptor's id is not
- * needed, because the envelope is stored with that acceptor's state.
+ * A message with its sender and receiver. An acceptor's messages are stored with that acceptor's state, so they need no
+ * acceptor id. `from` or `to` is then null.
  */
 export type Envelope = {
   readonly from: NodeId | null;

@@ -33,7 +33,8 @@ import type { NodeStates } from '../node-states.js';
  * @param next The state after the step. The array is reused, so copy it to keep it.
  * @param who The node that takes the step.
  * @param what The id of the step's message, or the index of its timer.
- * @param place The index of the acceptor involved in the step, or `missingAcceptorIndex`.
+ * @param place The index of the acceptor that takes the step or that sent the message. If no acceptor is involved, the
+ *   value is `missingAcceptorIndex`.
  */
 export type VisitSuccessor = (
   next: Int32Array,
@@ -70,8 +71,9 @@ export function createExpansion(options: ExpansionOptions) {
    * flight, or with a crash of the receiver.
    *
    * @param parcel The id of the message.
-   * @param place The index of the acceptor that sent the message, or `missingAcceptorIndex`.
-   * @param holder Where the state stores the message: `next[holder] = without` removes it from the network.
+   * @param place The sender's index among the acceptors. Any other sender has `missingAcceptorIndex`.
+   * @param holder The index of the entry in the state vector that contains the message.
+   * @param without The value of that entry once the message is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -204,8 +206,9 @@ export type StepCheck = {
   /**
    * Returns the violations caused by a step of node `who`, which led to the state `next`.
    *
-   * @param own The violations found by checking that node alone.
-   * @param isNews Whether the node promised, voted, proposed or decided something new.
+   * @param own The violations already found by checking that node alone. They are included in the result.
+   * @param isNews Whether the node promised, voted, proposed or decided something new. If so, we also check the
+   *   properties that span nodes.
    */
   findingsOfStep(next: Int32Array, who: NodeId, own: readonly Finding[], isNews: boolean): readonly Finding[];
 };

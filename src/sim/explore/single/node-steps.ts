@@ -1,8 +1,8 @@
 /**
  * Computes and caches the steps that the model checker can take from a node's state.
  *
- * An acceptor's steps depend only on its state and on the messages in flight to and from it. Together these form the
- * cache key, `AcceptorWithLinks`. Variables of that type are named `column`.
+ * An acceptor's steps depend only on its state and on the messages in flight to and from it. `AcceptorWithLinks` holds
+ * both, and serves as the cache key.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -57,8 +57,8 @@ export type AcceptorWithLinks = {
 };
 
 /**
- * A step that changes only one acceptor and its messages. `envelopeOrTimerIndex` says which message the step handles or
- * drops, and is -1 if the step is a crash.
+ * A step that changes only one acceptor and its messages. `envelopeOrTimerIndex` is the id of the step's message, or
+ * the index of its timer. A plain crash has -1.
  */
 type AcceptorMove = {
   readonly type: MoveType;
@@ -69,8 +69,8 @@ type AcceptorMove = {
 };
 
 /**
- * Delivers a message that an acceptor sent. `nextStateId` is the acceptor's state with that message no longer in
- * flight.
+ * Delivers a message that an acceptor sent. In-flight messages are stored with the acceptor, in `AcceptorWithLinks`.
+ * `nextStateId` identifies the `AcceptorWithLinks` without the delivered message.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -257,7 +257,7 @@ export type ProposerLearnerSteps = {
    *
    * @param state The id of the receiver's state.
    * @param parcel The id of the message.
-   * @param place The index of the acceptor that sent the message, or `missingAcceptorIndex`.
+   * @param place The sender's index among the acceptors. Any other sender has `missingAcceptorIndex`.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
   /** Returns the steps that need no message: timers and crashes. */

@@ -274,8 +274,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // A lower ballot without any votes must be safe too. So a quorum must have promised the proposal's ballot, which
-      // rules out its future votes in all lower ballots.
+      // `lower` lists only the ballots that have votes. The other lower ballots could still get votes later. To rule
+      // that out, a quorum must have promised the proposal's ballot or a higher one.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -160,8 +160,12 @@ function drawClient({ world, random, preset }: LogFaultContext): NodeId | null {
 }
 
 /**
- * Requests a random membership change. The change adds, removes or replaces a replica, or removes a member and adds it
- * back with its current disk. Sometimes it removes several members, or also changes the quorum sizes.
+ * Requests a random membership change, which is one of these:
+ * - Add, remove or replace a replica.
+ * - Remove a member and add it back with its current disk.
+ * - Remove several members.
+ *
+ * Sometimes the request also changes the quorum sizes.
  */
 function proposeMemberChange(logFaultContext: LogFaultContext): void {
   const { world, random, logSettings, progress } = logFaultContext;
@@ -236,24 +240,28 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
   /** The targets of fault injection. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
-  /** Each run picks a random value from each of these lists. The preset's own setting is an upper limit. */
+  /**
+   * Each run picks a random value from each of the next three lists. If the preset's own value is lower, the run uses
+   * the preset's value.
+   */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
   /** One run in this many proposes very large values, which split promises and snapshots into several messages. */
   readonly runsPerLargeValues: number;
   /**
-   * One run in this many simulates high load; 0 means never. Under high load, messages queue up during each disk write.
-   * The node then handles them as one batch and combines its replies.
+   * With a value of N, one run in N simulates high load; 0 means never. Under high load, messages queue up during each
+   * disk write. The node then handles them as one batch and combines its replies.
    */
   readonly runsPerHighLoad: number;
   /**
-   * One run in this many injects a permanent fault after the cluster has recovered from the temporary faults. 0 means
-   * never.
+   * With a value of N, one run in N gets a permanent fault. The fault comes after the cluster has recovered from the
+   * temporary faults. 0 means never.
    */
   readonly runsPerPermanentFault: number;
   /**
-   * One run in this many ends by permanently stopping nodes until just enough remain to form quorums. 0 means never.
+   * With a value of N, one run in N has a final phase that stops nodes for good. The remaining nodes can just form
+   * quorums. 0 means never.
    */
   readonly runsPerMinimalQuorum: number;
   /**

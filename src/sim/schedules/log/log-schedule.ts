@@ -158,7 +158,7 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
   runsPerPermanentFault > 0 && hashNumbers(seed, 0x1a57) % runsPerPermanentFault === 0;
 
 /**
- * Whether to use `pauseLeaderAndLoseMembers` if this run gets a permanent fault. We hash the seed, because a draw from
+ * Chooses the kind of permanent fault: true means `pauseLeaderAndLoseMembers`. We hash the seed, because a draw from
  * the shared random generator would shift all later random choices of the run.
  */
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
@@ -166,8 +166,8 @@ const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4
 /**
  * Runs until the healthy clients have their answers and the healthy replicas have the same log.
  *
- * If there is no permanent fault (`isWhole`), all healthy voting members must also follow the same leader. A permanent
- * fault may make that impossible, for example by cutting a member's link to the leader.
+ * `isWhole` means that the run has no permanent fault. All healthy voting members must then also follow the same
+ * leader. We cannot require this after a permanent fault, which may cut a member's link to the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,
