@@ -149,9 +149,10 @@ export class StandaloneNodes implements RequestReceivers {
     void link.closedNormally.then((hasSaidGoodbye) => {
       if (this.#reportingNodes.get(node)?.link === link) this.#removeNode(node, hasSaidGoodbye ? 'left' : 'lost');
     });
-    // The node starts to report as soon as we send it anything. So we add the `reporting` record to the trace first.
+    // The `reporting` record must precede the node's own records in the trace. So we add the record before calling
+    // `link.send`, which makes the node start reporting.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // `onFound` stores a start count for each node id. That is useless for a node that gets a new id at each start.
+    // `onFound` stores a start count for each node id. So we call `onFound` only for nodes that keep their id.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

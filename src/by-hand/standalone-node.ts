@@ -266,15 +266,15 @@ function createPeerTracker(
     known,
     /** Remembers the address of a datagram's sender. Ignores datagrams that are meant for another node or cluster. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // If this node is a client, it trusts only the addresses of authenticated datagrams (those with a `peerIndex`).
+      // `node` is the local node. On a client, we ignore unauthenticated datagrams, which have no `peerIndex`.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender has a different configuration. A replica still replies to a client, so that the client notices the
-        // mismatch and does not wait forever.
+        // The sender has a different configuration, so we ignore its datagram. A replica first replies to a client, to
+        // reveal the mismatch. Otherwise the client would wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }

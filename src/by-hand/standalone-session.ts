@@ -150,8 +150,8 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}, which does not have the cluster's secret key (--key)`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // Remote nodes use our clock's id to tell whether they share our clock. We send the id only on Linux, because on
-    // other systems all machines have the same id.
+    // Remote nodes compare clock ids to tell whether they share our clock. We send our clock id only on Linux.
+    // Elsewhere, the id is derived from the platform's name alone, and cannot tell machines apart.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());

@@ -90,7 +90,7 @@ export function createStandaloneWorker(options: StandaloneWorkerOptions): {
 const endThisProcess = (how: 'stop' | 'kill'): void =>
   void process.kill(process.pid, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
 
-/** Returns the worker's options. Those that apply only under a supervisor, such as `hubUrl`, are left empty. */
+/** Returns the worker's options. A standalone node has no supervisor, so options like `hubUrl` are left empty. */
 const workerOptionsOf = ({ node, incarnation, cluster, configuration, udp, seed }: StandaloneWorkerOptions) => {
   const options: WorkerOptions = {
     node,

@@ -90,14 +90,14 @@ export function undecidedReason(
 }
 
 /**
- * Judges the expectation for a recording that was cut short. Returns 'unknown' if the rest of the run might still have
- * met the expectation.
+ * A run is expected to reach some outcome before a deadline. This function judges a run whose recording was cut short.
+ * Returns 'unknown' if the rest of the run might still have reached the outcome.
  *
- * - `last` is the result at the end of the recording.
- * - `inTime` is what that result would be without a deadline.
+ * - `last` is the judgement at the end of the recording.
+ * - `inTime` is the judgement with the deadline ignored.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
-  // A success is final. So is a failure, unless its only cause is the deadline.
+  // A success is final. A failure is final too if it would occur even without a deadline (`inTime`).
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. Last recorded state: ${inTime.text}` };
 }
@@ -187,7 +187,8 @@ function allLearnedText(view: ClusterView): string {
 // - every running client has an answer to each of its planned operations, and
 // - every running replica has applied all decided slots.
 //
-// We only count each client's calls and answers. The trace levels `decisions` and `counters` show no more than that.
+// To check the clients, we just count their calls and answers. The trace levels `decisions` and `counters` show no more
+// about a client.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 
@@ -196,7 +197,10 @@ class LogAnswerTracker {
   /** For each replica, the first slot that it has not applied yet. */
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
-  /** The latest answer that clients received from each replica. `#isLate` uses it to detect a lagging trace. */
+  /**
+   * For each replica, the latest answer that a client received from the replica. If the replica's own trace does not
+   * show the answer yet, that trace is lagging (see `#isLate`).
+   */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;
 

@@ -175,8 +175,8 @@ function missingRoleSentence(view: ClusterView): string | null {
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {
     return `no proposer can propose: ${unavailableNodesText(proposers, true)}`;
   }
-  // A running client can get the decision directly from the proposers, without a learner. So we blame unavailable
-  // learners only if all clients are unavailable, too.
+  // A running client can get the decision directly from the proposers, without a learner. So unavailable learners block
+  // nothing while a client is available.
   const isSilent = (node: NodeView): boolean => unavailableReason(node, false) !== null;
   return nodesWithRole(view, 'client').every(isSilent) ? noLearnerSentence(view) : null;
 }

@@ -63,8 +63,8 @@ export class LogBlockedReason {
   /** Maps each unanswered request ("session.sequence") to its client. */
   private pendingRequests = new Map<string, NodeId>();
   /**
-   * Incremented to reset the inactivity timer. This happens on every answer to a client, and on a request that starts
-   * while no other request is pending.
+   * Grows with every answer to a client, and with a request that starts while no other is pending. The inactivity timer
+   * restarts whenever this number changes.
    */
   activityCount = 0;
 
@@ -410,8 +410,8 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice for a cluster that is `missing` members short of a quorum, such as "To continue, bring back r1". If
- * too many disks are lost, the advice is to start a new cluster. Returns '' if no disk is lost.
+ * Returns advice on regaining a quorum after a disk was lost, such as "To continue, bring back r1". Returns '' if no
+ * disk is lost. `missing` is the number of additional members that a quorum needs.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -100,8 +100,8 @@ class BroadcastChecker {
       this.#readClientEffects(record, senderLost);
       return;
     }
-    // If a client's trace record of a submission is lost, we infer the submission from the `submit` message that this
-    // node received. We ignore `submit` messages that a proposer has only forwarded.
+    // The sender's trace record may be lost (`senderLost`). A message that came straight from a client then shows what
+    // the client submitted. A message forwarded by a proposer does not count.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;

@@ -5,8 +5,8 @@
  * - A quorum is a majority of the maximum number of acceptors, even if fewer are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
  * - An acceptor stores configurations in the order of their numbers.
- * - Members are never removed. Once a quorum knows that a configuration is active, every later active configuration
- *   must include all members of that configuration.
+ * - Once a quorum knows that a configuration is active, its members are permanent. Every later active configuration
+ *   must include them all.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/settings/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
@@ -31,7 +31,7 @@ export class ConfigurationChecker {
   readonly #inForce = new Map<number, MemberConfiguration>();
   /** Maps a configuration's text to the acceptors that know the configuration to be active. */
   readonly #activatedBy = new Map<string, Set<Acceptor>>();
-  /** Configurations that a quorum knows to be active. */
+  /** Configurations that a quorum of acceptors has started to use. */
   readonly #activatedByQuorum = new Map<string, MemberConfiguration>();
   /** The latest configuration that each acceptor knows to be active. */
   readonly #latestActive = new Map<Acceptor, MemberConfiguration>();
@@ -51,7 +51,7 @@ export class ConfigurationChecker {
     this.#acceptorsMax = acceptorsMax;
   }
 
-  /** Records that an acceptor stored a configuration, and checks that it may replace the acceptor's previous one. */
+  /** Records that an acceptor stored a configuration. Checks that the change from the previous one is allowed. */
   recordPersistedConfigurations(
     node: NodeId,
     { configurations }: PersistRecord & { type: 'log-members' },
@@ -66,8 +66,8 @@ export class ConfigurationChecker {
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
     if (before === undefined || configurationKey(before.configuration) === text) return;
-    // An acceptor stores a proposed configuration c as [c], and an active one as [c, c]. So a length above 1 means
-    // "active".
+    // An acceptor stores a proposed configuration as a list of one entry. For an active configuration, the acceptor
+    // stores the entry twice. So a length above 1 means "active".
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -106,8 +106,8 @@ export class ConfigurationChecker {
   /**
    * Records that a node has begun to use a configuration.
    *
-   * If `isCausal` is true, we have seen all steps that led to this one. We then also check that a quorum of acceptors
-   * has stored the configuration.
+   * `isCausal` means that we have seen all steps that led to the record `origin`. We then also check that a quorum of
+   * acceptors has stored the configuration.
    */
   recordActiveConfiguration(
     node: NodeId,
@@ -129,7 +129,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // Check each configuration number only once. If two configurations share a number, log/acceptors.ts reports it.
+      // Remember the number, so that the checks below run once per number. Two different configurations with one number
+      // are reported by log/acceptors.ts.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);

@@ -20,7 +20,7 @@ type DecidedSequences = { allDecidedUpTo: number; readonly outOfOrder: Set<numbe
 
 /** Number of recent lines whose text is kept. Of older lines, only a digest remains. */
 const recentLinesMax = 4_096;
-/** Limit on `#decidedAhead`, which holds the values of decided slots that come after an undecided slot. */
+/** Values can be decided while an earlier slot is still undecided. We remember about this many of them at most. */
 const outOfOrderValuesMax = 100_000;
 
 export class DeliveredLog {

@@ -119,8 +119,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Call this for a value that no client reported submitting. If a client was killed, its report may simply be lost. In
-   * that case, makes the verdict 'unknown' and returns true.
+   * Call this for a value that no client reported submitting. A killed client's report may simply be lost. So after any
+   * client was killed, this method makes the verdict 'unknown' and returns true.
    *
    * `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */

@@ -29,8 +29,8 @@ type CertificateNames = {
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /**
-   * Converts the proposer id in a ballot to a node id. For example, in a replicated log, 3, 103 and 203 all give node
-   * 3. A node's proposer id grows by 100 each time the node is removed and added again.
+   * Converts the proposer id in a ballot to a node id. In a replicated log, a node's proposer id grows by 100 each time
+   * the node is removed and added again. So the proposer ids 3, 103 and 203 all belong to node 3.
    */
   nodeOf(node: NodeId): NodeId;
 };

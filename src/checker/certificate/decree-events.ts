@@ -40,7 +40,7 @@ export type Vote = {
   readonly promised: Ballot | null;
   /** Set if a restart made the acceptor forget its promise before it cast this vote. */
   readonly isPromiseForgotten?: true;
-  /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
+  /** If the acceptor's trace record is lost, we infer the vote from the node that received it. Null otherwise. */
   readonly heardBy: NodeId | null;
   /**
    * Set if the acceptor recovered this vote from its disk at `atMs`. The vote was cast at an unknown time before
@@ -77,8 +77,8 @@ export class HighestPromises {
   }
 
   /**
-   * Marks the promise of a restarted acceptor as forgotten. Calling `record` with the promise from its disk clears the
-   * mark.
+   * Marks a restarted acceptor's promise as forgotten until its disk proves otherwise. If the disk still has the
+   * promise, the caller clears the mark by calling `record`.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);
@@ -175,7 +175,7 @@ export class LatestDecrees {
     return this.#eventsByDecree.get(decree) ?? null;
   }
 
-  /** Returns null if the decree was forgotten. */
+  /** Returns null for an old decree whose events we no longer keep (see `decreesMax`). */
   getOrAdd(decree: Decree): DecreeEvents | null {
     if (decree <= this.#newest - decreesMax && decree !== this.keptDecree) return null;
     if (decree > this.#newest) {

@@ -12,7 +12,7 @@ export type CourseFinding = {
   readonly line: number | null;
   /** The value, with one character for each byte. Null if the finding does not concern a particular value. */
   readonly value: string | null;
-  /** A sentence without a full stop. */
+  /** Describes the finding to the user, in a sentence without a full stop. */
   readonly text: string;
 };
 
@@ -115,9 +115,9 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // Report each value at only one line of the learner's file. Suppose that a value was proposed 3 times:
-    // - If it was learned 5 times, we point to the 4th copy, the first one too many.
-    // - If it was learned 2 times, we point to the last copy.
+    // Report a value with a wrong count only once per file. Suppose that a value was proposed 3 times:
+    // - If it was learned 5 times, we point to the line of the 4th copy.
+    // - If it was learned 2 times, we point to the line of the last copy.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -240,7 +240,7 @@ export type CourseCheck = {
    * the check that all values were learned must fail.
    */
   readonly mustFail: boolean;
-  /** A sentence without a full stop. */
+  /** Describes the check's outcome to the user, in a sentence without a full stop. */
   readonly text: string;
   readonly findings: readonly CourseFinding[];
   readonly findingCount: number;
@@ -347,7 +347,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
     tooFewAcceptorsText !== null && isNothing
       ? `this failure is expected. With only ${tooFewAcceptorsText}, there is no quorum, so nothing was learned`
       : `${formatList(each)} ${of}`;
-  // Without a quorum, every value is expected to be missing, so we do not list them.
+  // Without a quorum, nothing can be learned. So we do not list the unlearned values.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
   return {
     ...createCheck('all-learned', 3, findings, good, bad),
@@ -367,8 +367,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // Unproposed or unlearned values also fail this check. They get no findings here, because `checkOnlyProposed` and
-  // `checkAllLearned` already list them.
+  // A value that was never proposed, or never learned, has a wrong count too. So the check `as-often` fails. We do not
+  // list these values again, because `checkOnlyProposed` and `checkAllLearned` already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
   const others = 'some values were learned but never proposed, or proposed but never learned';

@@ -17,10 +17,7 @@ import { getOrAdd } from '../../paxos/update.js';
 type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
-  /**
-   * How many times a learner may print this value. This is `submittedCount`, minus the submissions that are still
-   * waiting for a quorum of acceptors to run.
-   */
+  /** How many times a learner may print this value. A submission counts as soon as a quorum of acceptors is running. */
   countWithQuorum: number;
 };
 

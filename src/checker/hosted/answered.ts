@@ -49,7 +49,8 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // A timeout is recorded just like an error reply. Only the step's input differs: it is 'act' for a timeout.
+      // A timeout is recorded just like an error reply. But no message causes a timeout, so the step has the
+      // placeholder input 'act'.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
       const asked = this.#pendingRequests.get(id);

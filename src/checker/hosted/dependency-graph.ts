@@ -10,8 +10,8 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: T1 read x = 1, and T2 wrote x = 2. We know that 2 is the newer value only because T2 began after the
- *   write of 1 was answered.
+ * - `staleRead`: like `overwrite`, but inferred from real time alone. For example, T1 read x = 1, and T2 wrote x = 2.
+ *   T2 began after the write of 1 was answered, so 2 is the newer value.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -24,10 +24,10 @@ export type Dependency = {
 };
 
 /**
- * Decides whether a path may continue with an edge of this `kind`. Returns null to forbid the edge. Otherwise returns
- * one bit, which the rule gets back as `memory` at the next edge.
+ * Decides whether a path may continue with an edge of this `kind`. Returns null to forbid the edge. Otherwise returns 0
+ * or 1. The search passes this bit as `memory` in the call for the next edge.
  *
- * For example, the rule for snapshot isolation uses the bit to forbid two anti-dependency edges in a row.
+ * For example, snapshot isolation uses the bit to forbid two `overwrite` edges in a row.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -67,18 +67,18 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * Searching for one path is enough, even if several paths and real-time order form a cycle together. Among those
-   * paths, take the one whose last transaction was answered earliest. That path alone contradicts real time.
+   * We need not search for combinations of paths. Suppose that several paths, joined by real-time order, form a cycle.
+   * Then one path contradicts real time by itself: the path whose last transaction was answered earliest.
    *
-   * This search may miss a path if the graph has a cycle. `findCycle` reports the cycle in that case.
+   * The search is reliable only if the dependencies alone form no cycle. `findCycle` checks for those cycles.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each transaction T, `earliest` is the time of the earliest answer among the transactions reachable from T. If
-    // that time is before T began, a path from T contradicts real time.
+    // A transaction T must come before every transaction that is reachable from T. So none of those may be answered
+    // before T began. For each T, `earliest` holds the time of their earliest answer.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
-    // `earliest` of a transaction depends on that of its successors. `finished` lists successors first (postorder).
+    // Visit the transactions in postorder, because each one needs the results of its successors.
     for (const state of finished) {
       this.#forEachNext(state, rule, (next) => {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
@@ -94,8 +94,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Calls `visit` for each outgoing edge that `rule` allows. `state` packs two things into one number: the index of a
-   * transaction, and in the lowest bit the rule's `memory`.
+   * Calls `visit` for each outgoing edge that `rule` allows. `state` is 2 * (index of a transaction) + `memory`.
+   * `memory` is the bit that `rule` returned for the previous edge.
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
@@ -141,8 +141,9 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Start a depth-first search at each unvisited transaction. Transaction i has the start state 2i (see
-    // `#forEachNext`).
+    // Start a depth-first search at each unvisited transaction.
+    // Transaction i has two entries in the arrays: 2i and 2i + 1, one for each `memory` bit of `rule`.
+    // A search starts with the bit 0.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

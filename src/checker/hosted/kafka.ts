@@ -13,8 +13,8 @@ import { getOrAdd } from '../../paxos/update.js';
 type SeenMessage = { readonly offset: number; readonly message: string; readonly operation: HostedOperation };
 
 /**
- * Offsets that a poll skipped: all offsets strictly between `after` and `before`. A poll that returns 4 and then 7 has
- * a gap with `after` 4 and `before` 7. If the gap is at the start of the poll, `after` is the requested offset minus 1.
+ * A range of offsets that a poll skipped, with both bounds excluded. For example, a poll that returns 4 and then 7 has
+ * the gap `{ after: 4, before: 7 }`. For a gap at the start of a poll, the lower bound is the requested offset minus 1.
  */
 type Gap = { readonly after: number; readonly before: number; readonly poll: HostedOperation };
 
@@ -159,8 +159,8 @@ export class KafkaChecker implements WorkloadChecker {
       const key = String(name);
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
-      // After a commit of offset 5, a program may return 5, or 6 (the next offset to read). Before any commit, it may
-      // return 0.
+      // Suppose that a client commits offset 5, and then asks for the committed offset. The program may answer 5, or 6
+      // (the next offset to read). Before any commit, the program may answer 0.
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} claimed that ${committedOffsetText(key, String(offset))}`;
         const highest = `no client had marked it beyond offset ${highestCommit}`;

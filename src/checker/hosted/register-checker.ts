@@ -99,8 +99,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // If the trace is incomplete, a missing write could explain the results. `addNeverReportedEvent` then reports no
-    // violation.
+    // If the trace is incomplete, a write that we never saw could explain what the clients read. So we use
+    // `addNeverReportedEvent`, which reports a violation only for a complete trace.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -145,8 +145,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Look for a stale read. Example: 5 is written, then 6 is written, and then `culprit` reads 5. Here `contrary` is the
-  // write of 6, or a read that returned 6.
+  // Look for a stale read. Example: 5 is written, then 6 is written, and then a client reads 5. The stale read of 5 is
+  // `culprit`. The proof that 5 is outdated is `contrary`: the write of 6, or a read of 6.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -288,7 +288,8 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
  * Shortens the history by dropping old operations that can no longer affect the linearizability check. We cut the
  * history at a moment when no operation is running and the register's value is known.
  *
- * The cut never comes after `pendingFrom`, the index of the earliest call that may still be answered.
+ * `pendingFrom` is the index of the earliest call that may still be answered. That call counts as running, so we never
+ * cut later.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
@@ -299,7 +300,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Try each cut point `at`, the latest first. `earliest` is the oldest write whose value is read after the cut.
+  // Search backwards for an index `at` before which we can drop the history. The operations from `at` onwards read some
+  // values. `earliest` tracks the oldest write of any of these values.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -309,10 +311,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
-    // A cut needs two things:
-    // - No operation is running at the cut (`isCalm`).
-    // - The register's value at the cut is known. It is known if a value is written before the cut and read after the
-    //   cut.
+    // We may drop the operations before index `at` if both conditions hold:
+    // - Operation `at` does not overlap an earlier answered operation, and no earlier call is pending (`isCalm`).
+    // - We know the register's value at that point: some value was written before `at`, and read at `at` or later.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -321,7 +322,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Drops the operations before index `at`. Returns null if that would be unsafe. Two kinds of operations stay:
+ * Returns the history without the operations before index `at`. Returns null if dropping them could hide a violation.
+ * Two kinds of earlier operations stay:
  * - the write at index `wroteAt`, which set the register's current value;
  * - unanswered operations that may still take effect.
  */
@@ -339,8 +341,8 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
     ({ until, writtenValue, observedValue }) =>
       until === Number.POSITIVE_INFINITY && !wasSeen.has(writtenValue) && !isGone(observedValue),
   );
-  // Do not drop a failed `cas` while we keep an unanswered write. The `cas` may prove that the write has already taken
-  // effect. For example:
+  // While an unanswered write stays in the history, every failed `cas` must stay too. The `cas` may prove that the
+  // write has already taken effect. For example:
   // 1. The register holds 1.
   // 2. A write of 2 gets no answer.
   // 3. A `cas` that expects 1 fails, so 2 has been written.
@@ -395,10 +397,11 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the first operation may have seen the value that the second operation wrote.
+ * Whether the operation `one` may have seen `writtenValue`, which another operation wrote.
  *
- * A failed `cas` may have seen any value but the expected one. We rule out only values that were certainly overwritten
- * before the `cas` began.
+ * If `one` is a failed `cas`, we do not know which value it saw. We can rule out only:
+ * - the value that the `cas` expected;
+ * - values that were certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

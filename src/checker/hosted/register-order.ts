@@ -5,8 +5,8 @@
  * must fall in this period. So we need not try all orders of operations. We only check that the periods can be arranged
  * without overlap.
  *
- * A failed compare-and-set (`cas`) needs backtracking. Suppose that a `cas` expected the value 1 and failed. Either 1
- * was not written yet, or 1 was already overwritten. We try both explanations.
+ * One case is harder: a failed compare-and-set (`cas`). Suppose that a `cas` expected the value 1 and failed. Either 1
+ * was not written yet, or 1 was already overwritten. We try both explanations by backtracking.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -35,13 +35,16 @@ type RegisterValue = {
 type ValueChain = readonly RegisterValue[];
 
 /**
- * The guesses made so far in the backtracking search. Each guess explains why a `cas` failed: for example, its expected
- * value was not written yet, or was already overwritten.
+ * What the backtracking search currently assumes about the order of writes. The search adds an assumption to explain a
+ * failed `cas`. Example: "5 was written only after the `cas` that expected 5".
  */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** Guessed orders of two chains, each named by its first value. ['1', '7'] puts the chain 1 -> 2 before 7 -> 8. */
+  /**
+   * Pairs of `ValueChain`s whose order we have guessed. A chain is identified by its first value. For example, ['1',
+   * '7'] means that the register held the values 1 -> 2 before the values 7 -> 8.
+   */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -146,7 +149,10 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
 
 type ChainBounds = { readonly valueChain: ValueChain; readonly latestStart: number; readonly earliestEnd: number };
 
-/** Sorts the chains of values so that neither real time nor `assumptions` is contradicted. Null if impossible. */
+/**
+ * Finds an order in which the register could have held its values. Values linked by `cas` operations form a chain, and
+ * stay together. The order must agree with real time and with `assumptions`. Returns null if there is none.
+ */
 function orderChains(
   chains: readonly ValueChain[] | null,
   assumptions: OrderAssumptions,
@@ -169,8 +175,9 @@ function orderChains(
 }
 
 /**
- * Returns the latest start time and the earliest end time among a chain's writes and reads. We need these times to
- * order the chains: if any operation of chain A ends before any operation of chain B starts, A must come first.
+ * A chain is a series of values linked by `cas` operations. Returns the latest start time and the earliest end time
+ * among the chain's writes and reads. We need these times to order the chains: if any operation of chain A ends before
+ * any operation of chain B starts, A must come first.
  *
  * Returns null if the chain contradicts real time. For example, the chain is 1 -> 2, but a read of 1 began after a read
  * of 2 ended.
@@ -194,11 +201,11 @@ function boundsOf(
 }
 
 /**
- * Checks that each failed `cas` (in `refused`) could have failed with this `order` of values. A `cas` that expected 5
- * can fail only if the register held another value at some moment during the `cas`.
+ * Suppose that the register held its values in the given `order`. Returns a failed `cas` that this order does not
+ * explain, or null. For example, a `cas` expected 5 and failed, but the register held 5 throughout the `cas`.
  *
- * Returns null if the check passes. Otherwise returns a `cas` for the backtracking search to branch on. `decided` holds
- * each `cas` that the search has already branched on.
+ * - `refused` lists every failed `cas`.
+ * - `decided` lists those for which the search has already guessed a cause.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -217,9 +224,9 @@ function firstUnplacedAccess(
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
-    // In this order, the `cas` would have succeeded, so the search must backtrack. It can branch on each `cas` only
-    // once. If it has already branched on this `cas`, we return an earlier one, which may be the real cause of the
-    // conflict.
+    // A negative `position` means that `order` cannot explain why this `cas` failed. The caller then guesses a cause,
+    // but only once per `cas`. If this `cas` has had its turn, we return an earlier failed `cas`. The earlier one
+    // limits the positions of this one, and so may be the real obstacle.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -228,10 +235,10 @@ function firstUnplacedAccess(
 }
 
 /**
- * Guesses why the `cas` in `access` failed: for example, its expected value was not written yet, or was already
- * overwritten. For each guess, returns a copy of `assumptions` with the guess added.
+ * `access` is a failed `cas`. This function guesses why it failed: for example, its expected value was already
+ * overwritten. `assumptions` holds the earlier guesses. The result has one extended copy for each new guess.
  *
- * The likeliest guess comes last, because the caller pops them from a stack.
+ * The likeliest guess comes last, because the caller pops the guesses from a stack.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -273,9 +280,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have made the `cas` fail. We try:
-    // - each write whose value some failed `cas` expected (`told`);
-    // - only the earliest of the other writes (`first`), since those are interchangeable.
+    // The `cas` may have failed because an unanswered write replaced the expected value. Which write should we try?
+    // - A write of 7 is special if some failed `cas` expected 7. We try every special write (`told`).
+    // - The remaining writes are interchangeable. We try only the earliest (`first`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -49,12 +49,12 @@ type Transaction = {
 /** The writes and reads of one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** The longest list that was read at this key. For each element, `reader` is a transaction that saw the element. */
+  /** The elements of this key's list, in order, from the longest read so far. `reader` saw the element. */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
   readonly conflicts: { readonly reader: Transaction; readonly elements: readonly string[] }[] = [];
-  /** Whether a value was written twice, so that a read does not show which write it saw. */
+  /** Whether a value was written twice. We then cannot tell which write a read saw. */
   isAmbiguous = false;
 
   constructor(
@@ -63,7 +63,7 @@ class KeyHistory {
   ) {}
 }
 
-/** A version of a key, with the transactions that read this version and then wrote the key. */
+/** The `writers` each read `value` from `key`, and then replaced the value. Two writers mean a lost update. */
 type Replacement = { readonly key: KeyHistory; readonly value: string | null; readonly writers: Transaction[] };
 
 /**
@@ -85,8 +85,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. When we cannot tell which writer
- * came next, we add edges to several writers, but to at most this many.
+ * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. Sometimes several writers could
+ * be T2. Then each of them gets an edge from T1, up to this limit.
  */
 const unorderedWritesMax = 8;
 
@@ -96,8 +96,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation permits write skew: a cycle with two anti-dependency edges (`overwrite`) in a row. The search
-  // must not find such cycles, so this rule forbids the second edge.
+  // Snapshot isolation permits write skew: a cycle with two `overwrite` edges in a row. Such a cycle is no violation,
+  // so the search does not follow the second edge.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -356,7 +356,7 @@ export class TransactionChecker implements WorkloadChecker {
     };
     /**
      * For each key, the committed writers whose order we do not know, sorted by call time. For a register, these are
-     * all writers. For a list, they are the writers of elements that no read has returned.
+     * all writers. For a list, a read reveals the order of its elements, so only the writers of unread elements remain.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -414,9 +414,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An edge to or from an unanswered transaction gets the kind `openWrite`. We know only that a client read the
-      // transaction's append. This proves a commit in every model except `read-uncommitted`, which therefore ignores
-      // these edges.
+      // An unanswered transaction may have been aborted, so its edges get a separate kind, `openWrite`. A client did
+      // read the transaction's append. Under `read-uncommitted`, this read does not prove a commit, so the edges are
+      // ignored. All stronger consistency models use the edges.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -533,7 +533,7 @@ export class TransactionChecker implements WorkloadChecker {
 
   /**
    * Reports two reads of one key that returned lists in different orders, such as [a, b] and [b, a]. The report names
-   * the weakest model that forbids the difference.
+   * the weakest consistency model that forbids the difference.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -545,8 +545,9 @@ export class TransactionChecker implements WorkloadChecker {
     const what =
       `transactions T1 and T2 read conflicting versions of the list at key ${key.name}. ` +
       `At position ${place + 1}, T1 found the value ${first?.element}, but T2 found the value ${elements[place]}`;
-    // `read-uncommitted` is violated only if the two reads disagree on the order of committed appends. If they differ
-    // only in uncommitted appends, the weakest violated model is `read-committed`.
+    // If the two reads disagree on the order of committed appends, even the weakest model, `read-uncommitted`, is
+    // violated. Any other disagreement involves an append that may be uncommitted. We report that as a violation of
+    // `read-committed`.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 

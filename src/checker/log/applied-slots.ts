@@ -56,7 +56,8 @@ export class AppliedSlots {
 
   /**
    * Records that a replica has started with a snapshot of the slots below `nextSlot`. These slots count as applied,
-   * even if the replica never reported them. The replica may apply later slots a second time.
+   * even if the replica never reported them. After a restart, the replica resumes at `nextSlot`, so it may apply some
+   * slots a second time.
    */
   recordBoot(node: NodeId, nextSlot: Slot, origin: EvidenceRecord): void {
     this.#byNode.set(node, { nextSlot, origin });
@@ -163,7 +164,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // If the checker computed this snapshot itself (`node` is null), it becomes the reference for later comparisons.
+    // Prefer the checker's own snapshot (`node` is null) as the reference for later comparisons.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

@@ -117,7 +117,8 @@ export class ClientChecker {
   /**
    * Checks for commands that were executed in this client's name, but that the client never reported sending.
    *
-   * Skips commands that are newer than `origin`, the client's latest trace record. Their reports may still arrive.
+   * `origin` is the client's latest trace record. We skip commands that were executed after its timestamp, because the
+   * client may still report them.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -181,8 +182,8 @@ export class ClientChecker {
     before: string,
     origin: EvidenceRecord,
   ): void {
-    // A leader adds the joining node's disk id to a membership command, and two leaders may add different ids to the
-    // same request. So we compare the commands without disk ids.
+    // A leader adds the joining node's disk id to a membership command. Two leaders may know different disk ids for one
+    // node. So we ignore disk ids when we compare the two commands.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
@@ -205,7 +206,8 @@ export class ClientChecker {
       // No replica has reported applying this command, so no client can have seen its effect. There is nothing to
       // check.
       if (!executed.isReported) return;
-      // A killed process can break the causal chain from the request to the command. The request may then arrive later.
+      // We normally see a client's request before its command is executed. If a killed process lost a trace record in
+      // between, we may see the request later. So the command may have to wait.
       const mayWait = this.violations.followsLostStep(executed.origin) && !this.#commandsWithoutCall.isFull;
       if (this.#wasKilled || mayWait) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
@@ -275,8 +277,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // A null in `results` is an expected answer that we cannot compute yet. It may turn out to be the answer that the
-    // client got, so we check again later.
+    // `results` has the correct answer for each time that a replica served the read. Null means that we cannot compute
+    // the answer yet. The client may have got exactly that answer, so we check again later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -300,7 +302,7 @@ export class ClientChecker {
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
-  /** Checks a read that was served at an unknown slot, because the replica was killed before reporting the slot. */
+  /** Checks a read whose replica was killed before reporting how many slots it had applied. */
   #judgeLostRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): void {
     const finding = this.#lostReads.judgeRead(asked, answer, isOver);
     if (finding === 'waits') return;
@@ -323,8 +325,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The replica answered the client, but was killed before it reported which slot holds the command. Another replica
-    // may still report that slot. So it is too early to call this a violation.
+    // The answered command is not in the log that we know. But the replica may have been killed before reporting the
+    // command's slot. Another replica may still report the slot, so we wait.
     if (!isOver && answer.followsLostStep) return;
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
@@ -493,16 +495,18 @@ class CommandsWithoutCall {
 }
 
 /**
- * At most this many commands wait for a request that a lost step has delayed. Without the limit, a client that never
- * reports would fill the memory. The limit does not apply once a client has been killed.
+ * After a kill, we may see an executed command before the client's trace record of the request. At most this many
+ * commands wait for their record. Without the limit, a client that never reports would fill the memory.
+ *
+ * The limit does not apply once a client has been killed.
  */
 const lateRequestsMax = 1_000;
 
 const noOperations: readonly ClientOperation[] = [];
 
 /**
- * Checks reads whose replica was killed before it reported the slot at which it served the read. Without the slot, only
- * a weaker check is possible: the answer must have been correct at some moment after the client sent the read.
+ * Checks reads that were served by a killed replica. The trace does not show how many slots the replica had applied. So
+ * only a weaker check is possible: the answer must have been correct at some moment after the client sent the read.
  */
 export class ReadsOfKilledReplicas {
   /** Reads that cannot be judged yet, since too little of the log is known. */
@@ -519,7 +523,12 @@ export class ReadsOfKilledReplicas {
     return this.#waiting.size === 0 ? noOperations : [...this.#waiting];
   }
 
-  /** Checks that a read's answer matches some state that the read could have seen. */
+  /**
+   * Checks that a read's answer was correct at some moment after the read was sent. Returns:
+   * - 'settled' if the check passed, or a violation was reported;
+   * - 'waits' if we need more of the log, and the trace has not ended (`isOver`);
+   * - 'unknown' if we cannot tell.
+   */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;
     this.#waiting.delete(asked);
@@ -527,9 +536,9 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
-    // No replayed state gives this answer, but the read may have seen a state that we have not replayed yet. So we wait
-    // until the replay includes an operation that began after the read ended. The read cannot have seen any later
-    // state.
+    // No state replayed so far gives this answer, but a state further on in the log might. So we wait until we have
+    // replayed some operation X that began after the read ended. The read must come before X, so states after X cannot
+    // explain the answer.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

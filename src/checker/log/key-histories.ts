@@ -34,7 +34,7 @@ type KeyHistory = {
 const reportDelayMaxMs = 1_000;
 
 /**
- * The linearizability search gives up on a key after trying this many operations. The count starts over whenever no
+ * The linearizability search gives up on a key after simulating this many operations. The count starts over whenever no
  * operation on the key is pending.
  */
 const triedOperationsMax = 20_000;
@@ -46,12 +46,18 @@ export class KeyHistories {
   #model: SequentialModel | null;
   readonly #keys = new Map<string, KeyHistory>();
   readonly #pendingCalls = new Map<string, { readonly id: number; readonly key: string; readonly operation: string }>();
-  /** The latest answers that each client received, all with the timestamp `atMs`. Used to set `after` in a call. */
+  /**
+   * For each client, the time of its latest answer, and the ids of all operations answered at that time. The client's
+   * next call may have an equal timestamp. We use the ids to order the call after these operations.
+   */
   readonly #lastAnswers = new Map<NodeId, { readonly atMs: number; readonly ids: number[] }>();
   #ids = 0;
   #nowMs = 0;
 
-  /** `isLogTold` returns false while the value of some applied slot is unknown. We then report no violation. */
+  /**
+   * We report a violation only while the callback `isLogTold` returns true. True means that the checker knows the value
+   * of every slot that a replica has applied.
+   */
   constructor(
     private readonly violations: Violations,
     private readonly clocks: Clocks,
@@ -227,15 +233,15 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. A client may receive answers and then make a call, all with the same timestamp. `after` keeps that
-   * order: it lists the answered operations, which must take effect before this call.
+   * A client's call. Timestamps cannot order a call and an answer that occur at the same instant. So `after` lists the
+   * operations whose answers the client had just received. They must take effect before this call.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
 /**
- * One possible state of the object. An operation can take effect before its answer arrives. `pendingResults` lists
- * those operations and their results, sorted by id.
+ * One possibility that the search tracks. `state` is a state of the `SequentialModel`. `pendingResults` lists the
+ * operations that have taken effect in `state` but have no answer yet. The list is sorted by id.
  */
 type SearchState = { readonly state: string; readonly pendingResults: readonly PendingResult[] };
 type PendingResult = { readonly id: number; readonly result: string };

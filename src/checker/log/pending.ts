@@ -15,7 +15,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
-/** A node may report a promise or vote up to this late, even while its other records arrive on time. */
+/** The longest time by which a node may delay reporting a promise or vote. Its other records may arrive sooner. */
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
@@ -45,18 +45,18 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the supervisor's latest record. `hasReportedSince` uses its timestamp for nodes that have exited, since
-   * they send no more records themselves.
+   * Remembers the supervisor's latest record. A node that has exited sends no more records. For such a node,
+   * `hasReportedSince` uses the supervisor's timestamp to tell how much time has passed.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether the node has reported everything that it did up to the given record's time. We assume so once the node has
-   * sent a record that is newer by more than `eventReportDelayMaxMs`.
+   * Whether the node's trace is complete up to the time of `before`. We assume so once the node's latest record is more
+   * than `eventReportDelayMaxMs` past that time.
    *
-   * Returns false if the two records use clocks that we cannot compare.
+   * Returns false if the timestamps come from clocks that we cannot compare.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -107,8 +107,8 @@ export class PromiseCrossCheck {
   /**
    * Checks that the acceptors really made the promises that leaders counted.
    *
-   * An acceptor may report its promise late. So before we report a violation, we wait until the acceptor's trace has
-   * caught up with the leader's claim, or the whole trace has ended (`isOver`).
+   * An acceptor may report its promise late. So we wait until the acceptor's trace has passed the time at which the
+   * leader counted the promise. We stop waiting when the whole trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -164,7 +164,7 @@ type PendingQuorum = {
   readonly origin: EvidenceRecord;
 };
 
-/** Maximum number of quorum checks that wait for late votes. We skip any more, and the verdict becomes unknown. */
+/** At most this many quorum checks can wait for late votes. Further checks are skipped, and the verdict is unknown. */
 export const pendingQuorumsMax = 10_000;
 
 export class PendingQuorums {
@@ -199,7 +199,7 @@ export class PendingQuorums {
 
   /**
    * Schedules a check that a quorum accepted the value which `node` has applied. The check normally waits, since votes
-   * may be reported late. Set `isCausal` to check at once, if all votes that led to this step are already processed.
+   * may be reported late. `isCausal` means that we have already seen all relevant votes. The check then runs at once.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -253,8 +253,8 @@ export class PendingQuorums {
     // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
     // votes may still arrive (`silent`).
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
-    // The value may have been proposed in several ballots, and any of them could still reach a quorum. So we wait for a
-    // member if its vote is missing in any of these ballots.
+    // The value may have been proposed in several ballots, and any of them could still reach a quorum. So a member
+    // counts as `silent` unless we have seen its vote in every one of these ballots.
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));
     const silent = seated.filter(isSilent);

@@ -138,9 +138,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The acceptor's latest `log-promised` record must still be on disk. If the disk has no ballot that high at all,
-  // `recordBoot` has already reported the loss. Here we report the remaining case: the record is gone, but the disk has
-  // a vote with that ballot or a higher one (`isImplied`).
+  // The acceptor's latest `log-promised` record must still be on disk. A missing record is a violation even if a vote
+  // on disk implies the promise (`isImplied`). We report only that case here. Without such a vote, `recordBoot` has
+  // already reported the lost promise.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its promise for ballot ${violations.ballotText(before)} is gone from its disk`;
@@ -215,8 +215,11 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && !hasDigest(kept.value, vote.digest, history);
-    // The acceptor's vote must still be on disk, unless a higher-ballot vote, the decision or a snapshot has replaced
-    // it. A different value at the same ballot (`isOther`) is always a violation.
+    // The disk must still have the acceptor's vote, or one of these replacements:
+    // - a vote with a higher ballot (`order > 0`);
+    // - a snapshot that covers the slot;
+    // - the slot's decision (`told`).
+    // A different value at the same ballot (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

@@ -23,8 +23,8 @@ export type ReplayedCommand = {
   readonly command: Command;
   readonly result: string;
   /**
-   * Whether a replica reported applying this slot or a later one. False only at the end of the trace, when we also
-   * replay chosen slots that no replica has applied.
+   * Whether a replica reported applying this slot or a later one. When the trace ends, we replay the remaining chosen
+   * slots too. The flag is false only for those slots.
    */
   readonly isReported: boolean;
   /** The replica that first applied the slot. `origin` is the trace record of that step. */
@@ -41,7 +41,7 @@ type ExecutableSlot = Pick<ReplayedCommand, 'slot' | 'isReported' | 'node' | 'or
 /** Functions that the replay calls, in the order of the log. */
 export type ReplayListener = {
   onExecuted(executed: ReplayedCommand): void;
-  /** Called after the last command of each slot. Clients can read the app's state only between slots. */
+  /** Called after the last command of each slot. Reads are checked here, since they never see half of a slot. */
   onSlotExecuted(): void;
   /** Called if the slot's value cannot be parsed as a batch of commands. Replicas execute nothing for such a slot. */
   onMalformedSlot(slot: number, origin: EvidenceRecord): void;
@@ -145,14 +145,14 @@ export class LogReplay {
     this.executeDecidedSlots();
   }
 
-  /** Whether the replay lags behind the replicas, which happens when the value of an applied slot is unknown. */
+  /** Whether the replay lags behind the replicas. It lags when the checker lacks the value of an applied slot. */
   lacksValues(): boolean {
     return this.nextSlot <= this.highestAppliedSlot();
   }
 
   /**
-   * Whether this is a successful request to end a session a second time. Replicas answer such a request directly, so it
-   * is not in the log. These requests occur in recordings of version 0.1.0.
+   * Whether this request successfully "ended" a session that had already ended. Replicas answer such a request
+   * directly, so it is not in the log. These requests occur in recordings of version 0.1.0.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -203,8 +203,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // We normally execute a slot only after a replica has reported applying it. But a killed replica's report may never
-    // come. So we stop waiting once a later slot is applied or the trace has ended, and execute the chosen value.
+    // The checker normally replays a slot after a replica has reported applying it. But a killed replica's report may
+    // never come. So the checker replays the chosen value anyway once a later slot is applied, or the trace has ended.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

@@ -54,8 +54,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Applies if the dashboard attached mid-run and missed earlier events. If true, a clean run is shown as "no violation
-   * seen". If false, it is shown as "unknown".
+   * Whether to ignore the events that a dashboard missed by attaching mid-run. If true, a clean run is shown as "no
+   * violation seen". If false, it is shown as "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -77,8 +77,9 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * We may learn that a process was killed before we have handled any of its records. This map holds those
-   * incarnations, by node. For each one, we call `observeKill` after its first record.
+   * For each node, the incarnations that were killed before we handled any of their records. `observeKill` applies to
+   * the node's current incarnation. So we postpone that call until we have handled the killed incarnation's first
+   * record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -348,8 +349,8 @@ export class FaultFreeTime {
 }
 
 /**
- * Whether the network has at most mild faults: loss below 20% and delays below one second. A correct cluster still
- * answers its clients in time under these conditions.
+ * Whether the network's faults are negligible: no partition, no held messages, loss below 20%, and delays below one
+ * second. A correct cluster still answers its clients in time under these conditions.
  */
 const hasNoNetworkFaults = ({ rules, groups }: FaultSettings): boolean =>
   groups.length === 0 &&
