@@ -51,8 +51,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries before `event`. Returns the old events that are still needed, such as node starts. The
-   * caller should keep the records of those events.
+   * Drops the part of the index before `event`. Returns the old events that the caller should still keep, such as node
+   * starts.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
@@ -64,10 +64,11 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event at which to start reading the trace in order to see all of `decree`.
+   * Returns where to start reading the trace in order to see all of `decree`. The result is an event number.
    *
-   * @param decree Pass null for the latest decrees before `event`.
-   * @param marksBefore Start this many index entries earlier, as a safety margin.
+   * @param decree Pass null for the latest decrees.
+   * @param event The last event of interest.
+   * @param marksBefore A safety margin: start `marksBefore * spacing` events earlier.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -143,7 +144,7 @@ function highestDecreeIn(record: TraceRecord): number {
 //   is installed, or a value from an earlier ballot is proposed again.
 
 export class Milestones {
-  /** The newest election whose result we have seen. Only the first report of a result is a milestone. */
+  /** The number of the newest election for which we have seen a `started` event. We ignore repeats of that event. */
   #started = -1;
   /** The number of the newest known configuration of a replicated log. */
   #configured = -1;

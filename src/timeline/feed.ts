@@ -64,7 +64,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 export class RecordFeed {
   /** This view is updated as soon as a record arrives, before the records are sorted by time. */
   readonly cluster: UpdatableClusterView = createClusterView();
-  /** The remaining views get the records slightly later, sorted by time. So they only need to append rows. */
+  /** The views below get each record slightly later than `cluster`, in time order. So they only need to append rows. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
@@ -185,8 +185,8 @@ export class RecordFeed {
   }
 
   /**
-   * Sets a timer that fires when no record has arrived for a while. Each batch refreshes the existing timer, since
-   * creating a new timer would take longer than processing the batch.
+   * Sets a timer that fires when no record has arrived for a while. We reuse the timer, since creating a timer takes
+   * longer than processing a batch of records.
    */
   #watchForQuiet(): void {
     if (this.#reorder.isEmpty || !this.options.isCompleteWhenQuiet) return;
@@ -276,7 +276,7 @@ export class ReorderBuffer {
   #held: TraceRecord[] = [];
   #newestAtMs = 0;
   #windowMs = windowMinMs;
-  /** When records were last released, measured by the records' timestamps. */
+  /** The value of `#newestAtMs` when `takeReady` last looked for ready records. */
   #takenAtMs = Number.NEGATIVE_INFINITY;
 
   get isEmpty(): boolean {

@@ -14,8 +14,9 @@ const slotEventsMax = 25_000;
 /**
  * Returns the event that matches a search text such as "slot 7", "1.r0" or "crashed", or null.
  *
- * Only part of the run is searched. For a slot, we search the events around that slot. For other text, we try:
- * 1. Events with a lasting effect, such as crashes.
+ * Only part of the run is searched. For "slot 7", we search the period in which slot 7 was proposed. For other text, we
+ * try:
+ * 1. Events that changed the cluster's state, such as crashes.
  * 2. The first `eventsMax` events of the timeline.
  */
 export function findMomentOfLongRun(

@@ -14,14 +14,17 @@ import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 
 /** The records of a run, looked up by event number. Events are numbered from 1, after sorting the records by time. */
 export type PastRecords = {
-  /** Adds the record of the next event. `place` is the record's index in the order of arrival, from 0. */
+  /**
+   * Adds the record of the next event, in time order. Records may arrive in another order: `place` is 0 for the first
+   * record that arrived, 1 for the second, and so on.
+   */
   add(record: TraceRecord, place: number): void;
   /** Returns the record of `event`. Returns null if the event is older than the stored range, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
    * Like `recordAt`, with two differences:
    * - It reads less of the file, which suits a one-off lookup.
-   * - It also finds the old records that `discardUpTo` kept, such as node starts.
+   * - It also finds records that were exempted from `discardUpTo`, such as node starts.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event later than `atMs`, or null if there is none. */
@@ -31,8 +34,8 @@ export type PastRecords = {
 };
 
 /**
- * Maximum number of old records, such as node starts, that `discardUpTo` keeps. The run's first record is kept in
- * addition.
+ * Some records, such as node starts, are exempt from `discardUpTo`. This is their maximum number, not counting the
+ * run's first record.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -167,10 +170,13 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts, oldest first. A verdict that differs only in its progress (see below) gets no entry. */
+  /** The verdicts, oldest first. A change in `pending` or `pendingSinceMs` alone adds no entry. */
   #changes: VerdictChange[] = [];
   /**
-   * The checker's progress. At event `#events[i]`, `#pending[i]` records were unchecked, waiting since `#sinceMs[i]`.
+   * The checker's progress, in three parallel arrays:
+   * - `#events`: the event number
+   * - `#pending`: how many records were still unchecked at that event
+   * - `#sinceMs`: since when those records had been waiting
    */
   #events: number[] = [];
   #pending: number[] = [];
@@ -236,11 +242,9 @@ export type Checkpoint = {
   readonly event: number;
   /** Returns independent copies of the views as of this event, ready to process the records after it. */
   restoreViews(): FoldedViews;
-  /** Returns a copy of the event log without its old lines. Use it to compute the lines after this checkpoint. */
+  /** Returns an event log that is ready for the records after this checkpoint. Its list of lines starts empty. */
   eventLog(): EventLog;
-  /**
-   * Returns a copy of the message view without its old messages. Use it to compute the messages after this checkpoint.
-   */
+  /** Returns a message view that is ready for the records after this checkpoint. Its list of messages starts empty. */
   messages(): MessagesView;
 };
 
@@ -260,8 +264,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 /**
  * Creates a checkpoint that keeps its log lines, messages and slots on disk.
  *
- * This saves memory in a long recording. Its checkpoints are too far apart to share rows, so each one holds thousands
- * of rows of its own.
+ * This saves memory in a long recording, where checkpoints are far apart. Each checkpoint there has thousands of lines
+ * and messages that no other checkpoint shares.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -60,8 +60,9 @@ export type TimelineOptions = {
   /** Number of records that are kept. The user can go back to any of them. */
   readonly recordsMax: number;
   /**
-   * Number of events between two checkpoints. To show a past event, the timeline replays the records since the previous
-   * checkpoint. If there are too many checkpoints, half of them are dropped.
+   * Initial number of events between two checkpoints. The spacing doubles whenever there are too many checkpoints.
+   *
+   * To show a past event, the timeline replays the records since the previous checkpoint.
    */
   readonly checkpointSpacing: number;
   /** The file of the records; null if they are kept in memory. */
@@ -216,8 +217,8 @@ export class Timeline {
   /**
    * Returns the event that was current at time `atMs`. If the run has not reached that time, returns the newest event.
    *
-   * Events can be slightly out of time order. We stop just before the first event that is later than `atMs`, even if an
-   * event further on has an earlier time.
+   * Events can be slightly out of time order. We stop just before the first event that is later than `atMs`. For
+   * example, with events at 10, 30 and 20 ms, time 25 gives the event at 10 ms.
    */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
@@ -259,8 +260,8 @@ export class Timeline {
   }
 
   /**
-   * For each of `nodes`, finds its first event that satisfies `isReply`. Searches only the `lookBackEventCount` events
-   * up to `last`.
+   * For each of `nodes`, finds its first event that satisfies `isReply`. The search goes back from event `last`, at
+   * most `lookBackEventCount` events.
    */
   #quorumEvents(isReply: ((record: StepRecord) => boolean) | null, nodes: readonly NodeId[], last: number): number[] {
     if (isReply === null || nodes.length === 0) return [];
@@ -273,8 +274,8 @@ export class Timeline {
   }
 
   /**
-   * If a client receives an answer in this step, returns the event at which the client sent the request. Returns null
-   * if there is no answer, or if the request is not found.
+   * Takes a step in which a client receives an answer, and returns the event number of the client's request. The search
+   * goes back from event `last`. Returns null if the step has no answer, or if the request is not found.
    */
   #requestEvent({ node, effects }: StepRecord, last: number): number | null {
     const result = effects.find(({ type }) => type === 'respond');
@@ -370,8 +371,8 @@ export class Timeline {
    * records, such as node starts. `isComplete` is false if records are missing.
    *
    * @param decree Pass null for the latest decrees.
-   * @param marks Start this many index entries earlier, as a safety margin.
-   * @param eventsMax Limits the work: reading stops after twice this many events.
+   * @param marks A safety margin. Each mark moves the start back by `decreeIndexSpacing` events (8,000 by default).
+   * @param eventsMax Limits the work: we read at most `2 * eventsMax` events.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -380,7 +381,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // Without a decree, read only about the last `eventsMax` events.
+    // If `decree` is null, go back no further than roughly `eventsMax` events.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);
@@ -408,10 +409,10 @@ export class Timeline {
   }
 
   /**
-   * Returns the records needed to explain `event`. Picks the first option that has at most `eventsMax` events:
-   * 1. All kept records up to `event`.
-   * 2. The records from the start of the current decree (Paxos instance) up to `event`.
-   * 3. No records.
+   * Returns the records needed to explain `event`: normally all kept records up to `event`.
+   *
+   * If there are more than `eventsMax` records, we start where the current decree (Paxos instance) began. If there are
+   * still too many, we return none.
    */
   explanationRecords(event: number, eventsMax = explanationEventsMax): Iterable<TraceRecord> {
     if (event - this.discarded <= eventsMax) return this.recordsUntil(event);

@@ -13,8 +13,10 @@ export type DecisionReasons = {
    */
   readonly certificates: readonly Certificate[];
   /**
-   * The reason why records are missing: 'gone' if the first records were dropped, and 'unread' if there were too many
-   * to read. Null if no record is missing.
+   * Why `certificates` may be incomplete:
+   * - 'gone': the timeline has dropped its oldest records.
+   * - 'unread': the run is too long, so we searched only a part.
+   * - null: nothing is missing.
    */
   readonly missingRecordsReason: 'gone' | 'unread' | null;
 };
@@ -22,8 +24,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * A client's request can come long before its decree begins, so we start reading earlier. We first go back 1 index
- * entry (8,000 events by default). If something is still missing, we go back 12.
+ * How far before the start of a decree we look for the client's request, in units of 8,000 events (by default). We try
+ * 1 unit first, and 12 units if records are still missing.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -139,8 +139,8 @@ const cursorSequence = /\u001b\[\?25[hl]/g;
  * Creates a fake stdout that passes Ink's frames to `take`. Each write is one whole frame, because we run Ink in
  * `debug` mode.
  *
- * The stream never emits `resize`, which would make Ink redraw stale state. Instead, a resize updates the dashboard's
- * state.
+ * When the terminal changes size, we update the dashboard's state ourselves. The fake stdout never emits `resize`,
+ * because Ink would then redraw stale state.
  */
 export function createFrameSink(
   size: { readonly columns: number; readonly rows: number },

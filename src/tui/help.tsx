@@ -196,7 +196,7 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
-    // `glossaryText` adds where the term appears on the run screen. That is of no use in the playground.
+    // The playground does not use `glossaryText`, because that function adds a hint about the run screen.
     lines: glossary.map((term) => ({
       keys: term.word,
       text: screen === 'play' ? term.text : glossaryText(term),

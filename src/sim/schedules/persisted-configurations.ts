@@ -57,15 +57,15 @@ export class PersistedConfigurations {
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
-    // An acceptor that has not persisted the active configuration may think that no cluster exists yet. A quorum of
-    // such acceptors could bootstrap a second cluster.
+    // Refuse while a second cluster could still form. An acceptor without the active configuration on disk may think
+    // that no cluster exists yet. A quorum of these acceptors could bootstrap a second cluster.
     if (configuration === null || this.#countUnaware(configuration, null) >= this.#quorum) return false;
     return this.#membersOnTheirDisk(configuration).filter((node) => !gone.includes(node)).length >= this.#quorum;
   }
 
   /**
-   * Whether the test may wipe this acceptor's disk. False if, after the wipe, a quorum of acceptors would lack the
-   * active configuration. That quorum could bootstrap a second cluster.
+   * Whether the test may wipe this acceptor's disk. After the wipe, the acceptors without the active configuration must
+   * be fewer than a quorum. Otherwise they could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();
@@ -88,8 +88,9 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Counts the acceptors that have not persisted `configuration` as active. Acceptor `lost` always counts, since the
-   * caller is about to wipe its disk.
+   * Counts the acceptors whose disks do not show that `configuration` is active.
+   *
+   * @param lost An acceptor whose disk is about to be wiped, or null. The count always includes this acceptor.
    */
   #countUnaware(configuration: MemberConfiguration, lost: NodeId | null): number {
     const aware = this.#membersOnTheirDisk(configuration).filter(

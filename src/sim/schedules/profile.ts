@@ -12,11 +12,11 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly SingleDecreeFaultName[];
   /** The nodes that the faults hit. Null means all nodes, with a bias towards proposers and acceptors. */
   readonly victims: 'proposers' | 'acceptors' | null;
-  /** With a value of n, one run in n allows faults that destroy the quorum for good. */
+  /** In 1 of n runs, faults may destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Random faults may start new decrees, up to this total. The limit does not apply to the decree that begins each
-   * round of faults.
+   * One kind of random fault starts a new decree. This fault does nothing once the run has `decreesMax` decrees. The
+   * test itself still starts new decrees between rounds of faults.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -39,7 +39,7 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Each run picks one of these as the maximum message delay in the absence of faults. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /** One run in this many slows down every message, as if the nodes were far apart. 0 means never. */
+  /** In 1 of n runs, every message is slow, as if the nodes were far apart. 0 means never. */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

@@ -37,8 +37,10 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Returns the outcome of a test phase: `work`, the number of events, and a text such as "800 ms after the faults
- * stopped".
+ * Returns the outcome of a test phase, which consists of:
+ * - the fields of `work`
+ * - the number of events
+ * - a text such as "800 ms after the faults stopped"
  *
  * @param sinceMs The time at which the faults stopped.
  * @param gone The nodes that are down for good.

@@ -198,9 +198,9 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Returns the verdict on a random walk. A violation found by the full checker (`heard`) takes precedence over one found
- * by the quick checker (`finding`). We ignore the full checker for walks that it cannot judge, for example if a node
- * ran as two processes.
+ * Returns the verdict on a random walk. `finding` comes from the quick checker, and `heard` from the full checker. If
+ * both checkers found a violation, the full checker wins. We ignore the full checker for walks that it cannot judge
+ * (see `canRunFullChecker`).
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -258,7 +258,10 @@ class TraceJudge {
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
-  /** Hashes, checks and forwards a record. Corrects the `run` record to show the pace that this run really uses. */
+  /**
+   * Hashes, checks and forwards a record. A run without a dashboard ignores `preset.pace`, so we put the real pace into
+   * the `run` record.
+   */
   fold(record: TraceRecord): void {
     this.#hash?.fold(record);
     this.#pass(record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record);

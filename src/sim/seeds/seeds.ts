@@ -21,8 +21,9 @@ export type SeedsReport = {
   /** Failures in ascending order of the seeds. */
   readonly failures: readonly SeedFailure[];
   /**
-   * Coverage counts, by name. `runSeed` counts how often each coverage goal was reached. A random walk counts how often
-   * each type of message reached each kind of receiver.
+   * Coverage counts, by name. The names depend on the kind of test:
+   * - In `runSeed`, each name is a coverage goal.
+   * - In a random walk, each name stands for a type of message that reached a kind of receiver.
    */
   readonly sightings: { readonly [name: string]: number };
 };

@@ -10,7 +10,10 @@ import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js
 
 export type ManualCommand = {
   readonly action: ManualAction;
-  /** The ballot that a proposer started when this command was last replayed, or null. */
+  /**
+   * The ballot that this command made a proposer start, or null. The shrinker replays a script many times, and each
+   * replay updates this field.
+   */
   readonly openedBallot: Ballot | null;
   /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;
@@ -130,7 +133,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 
 /** Applies a `Renaming` to the message of a script command: replaces the message's decree, ballots and value. */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
-  // In a replicated log, only the ballot is renamed. The replay can find the message even if its values differ.
+  // In a log message, we replace the ballot and keep the old values. The replay finds the message even with outdated
+  // values (see `matchingDatagram`).
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;
   if (!('decree' in message)) return message;
   const renamed = { ...message, decree: decree(message.decree) };

@@ -104,8 +104,9 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // In an atomic broadcast, a client buffers its values until its `submit-due` timer fires. So the script must first
-    // `propose` each value, and then fire that timer.
+    // In an atomic broadcast, a client buffers its values until its `submit-due` timer fires. `isGathered` means that
+    // this step sends the buffered values. The script then needs a `propose` command for each value, followed by the
+    // timer.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -176,7 +177,7 @@ class TraceReader {
     );
     if (crashedAt === undefined) return;
     // The disk may hold records that the trace does not show, if the node crashed right after writing them. We do not
-    // know which input caused each write, so we insert all possible inputs just before the crash.
+    // know which input caused each write. So we add every possible input to the script, just before the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -213,10 +214,10 @@ class TraceReader {
 }
 
 /**
- * Lets a node complete its writes again after it has crashed.
+ * Adds the `sync` commands that a restarted node needs.
  *
- * The script uses `hold-disk` to lose a node's last writes in a crash. But the disk stays on hold after the restart. So
- * we add a `sync` command after each message or timer that the restarted node handles.
+ * A `hold-disk` command blocks a node's syncs, so that a crash loses the last writes. The syncs stay blocked after the
+ * restart. So we add a `sync` command after each message or timer that the restarted node handles.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -259,13 +260,14 @@ type ClientRequest = {
 };
 
 /**
- * Returns commands for every input that could have made the node write `record`. We have to guess, because the node
- * crashed before the write reached the trace.
+ * Guesses which message or timer made the node write `record`, and returns commands for all guesses.
+ *
+ * The node crashed right after writing `record`. So the record is on disk, but the trace does not show its cause.
  *
  * Wrong guesses are harmless:
  * - The replay skips a command whose message or timer does not exist.
- * - The crash erases whatever a wrong command did to the node's memory.
- * - Each command delivers a copy of its message, so the original stays in flight for later commands.
+ * - The crash erases any change to the node's memory.
+ * - We deliver copies of messages, so the originals stay in flight.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -301,7 +303,7 @@ function commandsCausingWrite(
 /**
  * Guesses the commands that made a replica write `record` just before it crashed. The trace does not show that step.
  *
- * We do this only for promises and votes. Other records, such as decisions, can reach the replica later.
+ * We guess only for promises and votes. The replica can learn everything else later, for example decisions.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {
@@ -341,8 +343,8 @@ function duplicateAndDeliver(
 }
 
 /**
- * Returns the timer action that makes the proposer start `round`: the back-off after its previous round. Returns no
- * action for the proposer's first round.
+ * Returns an action that fires the back-off timer of the proposer's previous round. This timer makes the proposer start
+ * `round`. Returns no action for the proposer's first round.
  */
 function backOffTimers(
   node: NodeId,

@@ -172,8 +172,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // Discard any sync that `hold-disk` has blocked, so that it cannot complete after the crash. Calling `holdDisk`
-      // again does this.
+      // A sync that `hold-disk` has blocked must not complete after the crash. `holdDisk` resets the hold, and so
+      // discards the blocked sync.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -325,8 +325,8 @@ export function causalPast(
     if (place !== undefined) needed.add(place);
   }
   /**
-   * We scan the script backwards. Once a command is needed, so are all earlier commands on its node. This set collects
-   * those nodes.
+   * The nodes that have a command in `needed` so far. We scan the script backwards, and add all earlier commands of
+   * these nodes to `needed`.
    */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {

@@ -1,12 +1,12 @@
 /** The core of delta debugging: chooses which commands to leave out of the next replay. */
 
 /**
- * Delta debugging: yields copies of a list of commands, each with one piece removed. The first pieces are half the
- * list, and the last are single commands.
+ * Delta debugging: yields copies of a list of commands, each with one piece removed. The piece size starts at half the
+ * list, and shrinks to a single command.
  *
- * The caller replays each copy, and passes the result to `next()`:
- * - Null if the bug is gone.
- * - Otherwise the commands that actually ran. The search continues from this shorter list.
+ * The caller replays each copy, and answers through `next()`:
+ * - `next(null)` means that the bug is gone.
+ * - `next(commands)` passes the commands that actually ran. The search continues from this shorter list.
  */
 export function* shorterLists<Item>(
   items: readonly Item[],

@@ -19,8 +19,10 @@ import { commandsFromTrace, wholeTrace, type TraceSelection } from './script-fro
 type ShrinkOptions = Omit<SeedRunOptions, 'onRecord'>;
 
 /**
- * The part of the trace that is needed to reproduce the violation: one decree, all decrees, or all decrees and the
- * election.
+ * The part of the trace that is needed to reproduce the violation:
+ * - 'decree': one decree
+ * - 'decrees': all decrees
+ * - 'election': all decrees, plus the leader election
  */
 type KeptTracePart = 'decree' | 'decrees' | 'election';
 
@@ -164,7 +166,7 @@ function reproduceLogViolation(
   runner: ScriptRunner,
 ): ReproducedViolation {
   const [run] = trace;
-  // The test randomized the preset's settings. Only the 'run' record has the settings that were really used.
+  // Each seed randomizes the preset's settings. So we read the actual settings from the trace's first record.
   if (run?.kind !== 'run')
     throw new Error('cannot shorten the run: its first record, which lists the nodes and settings, is missing');
   const { configuration } = run.preset;
@@ -173,8 +175,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // A scenario file cannot express every value. In an atomic broadcast, we can switch to simple values such as "x".
-    // In a replicated log, that would change what the replicas execute, so we give up on this script.
+    // Some client values cannot be written in a scenario file. In an atomic broadcast, we then replace the values with
+    // plain ones such as "x". In a replicated log, the values are operations and cannot be replaced, so we skip the
+    // script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script
@@ -213,7 +216,7 @@ const isEvidenceRecord = (
 const oneWordPattern = /^\S+$/;
 /**
  * Matches the log operations that a scenario can express: words separated by single spaces. Rejects "put to=r1" and
- * "put filled=9", since `propose` would take the second word for an option.
+ * "put filled=9", since `to=` and `filled=` are options of the scenario command `propose`.
  */
 const operationTextPattern = /^\S+(?: (?!(?:to|filled)=)\S+)*$/;
 

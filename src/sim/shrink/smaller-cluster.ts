@@ -57,8 +57,8 @@ export function withRemainingNodes(
 /**
  * Renames the nodes in a command, including the owner of each ballot.
  *
- * In a replicated log, a node's id in a ballot grows by 100 each time the node rejoins. We keep that offset: renaming
- * node 3 to 2 also turns 103 into 102.
+ * In a replicated log, a node gets a new id for its ballots each time it rejoins: node 3 uses 3, then 103, then 203. So
+ * renaming node 3 to 2 also turns 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -134,8 +134,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Tries to let proposers count the votes in place of a learner. Each returned script removes one learner, and delivers
- * its `accepted` messages to the ballot's proposer instead. The last learner is never removed.
+ * Returns scripts that each have one learner fewer. The `accepted` messages for the removed learner go to the ballot's
+ * proposer instead. The last learner is never removed.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];
@@ -225,8 +225,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the sets of voters to try removing. We remove pairs, since that lowers the majority by one. If that would
- * leave fewer than `votersMin`, we remove single voters.
+ * Returns the sets of voters to try removing. We remove pairs, since a pair always lowers the majority by one: 5 voters
+ * need 3 votes, and 3 voters need 2. With just one voter more than `votersMin`, we remove single voters.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

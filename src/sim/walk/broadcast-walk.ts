@@ -25,9 +25,7 @@ export type BroadcastWalk = {
    * each has persisted the full member list.
    */
   readonly acceptorLosingDisk: ManualProcess | null;
-  /**
-   * Tells whether it is safe to wipe an acceptor's disk. Walks without this function wipe only `acceptorLosingDisk`.
-   */
+  /** Tells whether it is safe to wipe an acceptor's disk. If null, no acceptor except `acceptorLosingDisk` is wiped. */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
   readonly stepsPerConnectivityChange: number;
@@ -73,7 +71,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
   }
 }
 
-/** Picks a proposer that leads. Rarely, or if none leads, picks any proposer. */
+/** Usually picks a leader. Picks any proposer one time in six, or if there is no leader. */
 const pickLeader = ({ walk, proposers }: BroadcastWalk): ManualProcess => {
   const leaders = proposers.filter((node) => walk.isLeader(node));
   return walk.pick(leaders.length > 0 && !walk.chanceOneIn(6) ? leaders : proposers);
@@ -258,7 +256,10 @@ const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, 
   return `${node.name} restarts${isAcceptor && isWiped ? ' with another disk' : ''}`;
 };
 
-/** Whether `acceptor` has persisted that all acceptors are active members, each with its current disk. */
+/**
+ * Checks the active member list on the disk of `acceptor`. Returns true if the list has the current disk id of every
+ * acceptor.
+ */
 function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProcess[]): boolean {
   const members = acceptor.disk.syncedRecords.flatMap((record) =>
     'type' in record && record.type === 'log-members' && record.configurations.length > 1
@@ -281,8 +282,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   // Test that prepares from the old cluster do not harm the new one. We wipe all nodes except the old leader and,
   // usually, a minority of the acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
-  // Spare only acceptors that have not promised the old leader's ballot. The old leader keeps resending its prepare to
-  // get their promises, even while the new cluster runs.
+  // The acceptors in `left` keep their disks. None of them has promised the old leader's ballot. So the old leader
+  // keeps resending its prepare, even after the new cluster has formed.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -373,8 +374,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // The acceptors at the end of this list are added later. Reversing gives them the lowest ids, so that their replies
-  // arrive first.
+  // We reverse the order, so that the acceptors with the lowest ids join last (`late`). Replies from low ids arrive
+  // first.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -443,7 +444,7 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * Leaves the acceptors with votes for decided slots, but unaware of the decisions. The new leader must cope with that.
+ * Tests a new leader whose acceptors have voted in some slots, but do not know that the slots are decided.
  *
  * 1. The old leader decides some slots. The heartbeats that announce the decisions are lost.
  * 2. A new leader takes over. Its heartbeats and accepts are lost too.
@@ -497,10 +498,10 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const hearPast = (types: readonly MessageType[]): void => {
     for (const inFlight of past) if (types.includes(inFlight.message.type)) walk.deliverMessage(inFlight);
   };
-  // All disks were just wiped, and a new cluster has formed. The learner now receives delayed proposals and votes from
-  // the old cluster, and must not mix them up with those of the new cluster.
+  // The learner now receives delayed proposals and votes from the old, wiped cluster. The learner must not mistake them
+  // for messages of the new cluster.
   //
-  // Half of the time, the learner first receives the old status messages, which carry the old configuration.
+  // Half of the time, we begin with the old status messages, which carry the old configuration.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
@@ -555,8 +556,9 @@ const rareSituations: readonly RareSituation[] = [
 ];
 
 /**
- * With probability 1/2, sets up a random rare situation and returns true. `isFirstRun` excludes the situations that
- * wipe the cluster and bootstrap a new one.
+ * With probability 1/2, sets up a random rare situation and returns true.
+ *
+ * @param isFirstRun Pass true to keep the original cluster. No situation then wipes the cluster to bootstrap a new one.
  */
 export function startBroadcastInRareSituation(broadcastWalk: BroadcastWalk, isFirstRun = false): boolean {
   const { walk } = broadcastWalk;

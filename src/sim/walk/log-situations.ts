@@ -18,8 +18,10 @@ import { processNamesOf } from './random-walk.js';
 import { update } from '../../paxos/update.js';
 
 /**
- * Sometimes sets up a random rare situation, and returns whether it did. Pass true for `losesSome` if some replicas
- * will stop for good at the end of the random walk.
+ * Sometimes sets up a random rare situation, and returns whether it did.
+ *
+ * @param losesSome Whether some replicas will stop for good at the end of the random walk. If true, we choose
+ *   `restartMemberWithoutVotes` half of the time.
  */
 export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): boolean {
   const { walk, logSettings, isStandalone } = logWalk;
@@ -67,7 +69,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // Skip this situation if a member runs as two processes. Each process could bootstrap its own log.
+  // Give up if the test has started a member twice. Each of the two processes could bootstrap its own log.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -156,13 +158,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests a read that is pending while the phase-1 quorum grows. With five members:
- * 1. We lower the phase-1 quorum to 2, and the leader is re-elected with only two promises.
- * 2. We remove the other member that promised (`leaver`), and lower the phase-1 quorum to 1.
- * 3. During that change, the leader receives a read.
- * 4. We add `leaver` again and restore the phase-1 quorum of 3.
+ * Tests a read that is pending while the phase-1 quorum changes. The leader is elected with 2 promises, but the quorum
+ * ends up at 3.
  *
- * The read is still pending, and the leader now has too few promises for the restored quorum.
+ * With five members, the steps are:
+ * 1. We lower the quorum to 2. The leader is re-elected by itself and by one other member, `leaver`.
+ * 2. We remove `leaver`, and lower the quorum to 1. Meanwhile, the leader receives a read.
+ * 3. We add `leaver` again, and raise the quorum to 3. The read is still pending.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -171,7 +173,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // We need at least five members, each with one process. A member with two processes appears twice in `members`.
+  // We need at least five members. We also give up if the test has started a member twice: both processes then appear
+  // in `members`.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -207,9 +210,11 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Add the removed member again. The leader waits for heartbeat replies, both for this change and for the read. We
-  // deliver a majority of them, which is enough for the change. The read needs all replies: with a phase-1 quorum of 1,
-  // any silent member could have elected itself.
+  // Add `leaver` again. Two requests now wait for heartbeat replies: this change, and the read that `reader` sent
+  // above. We deliver a majority of the replies, which completes only the change.
+  //
+  // The phase-1 quorum was just lowered to 1, so any silent member could have elected itself. The read therefore needs
+  // a reply from every member.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -222,10 +227,11 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 
 /**
  * Tests a candidate that learns a newer leader's decisions in the middle of phase 1:
- * 1. Leader A (`node`) has undecided slots, and sends a catch-up request. We delay the request.
+ * 1. Leader A (`node`) is stuck on undecided slots, so A asks other replicas for decisions. We delay the request.
  * 2. A restarts and sends prepares. We delay the promises.
- * 3. B (`next`) becomes leader, decides slots, and answers A's catch-up request.
- * 4. A receives B's decisions first, and then the promises.
+ * 3. B (`next`) becomes leader and decides slots.
+ * 4. The delayed request reaches B, and B sends its decisions to A.
+ * 5. The delayed promises reach A.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;
@@ -252,7 +258,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
       proposer: node.node,
     });
   }
-  // An accept for slot 0 alone reaches every replica. All other accepts reach only the leader and `friend`.
+  // Accepts reach only two replicas: `node` (the leader) and `friend`. One exception reaches every replica: an accept
+  // that contains slot 0 and no other slot.
   walk.deliverAll({
     isDelivered: ({ message, to }) =>
       message.type !== 'slot-accept' ||

@@ -127,7 +127,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // Make the replica forget its leader. While it follows one, it asks for decisions only if it seems behind.
+  // Make the replica forget its leader. A replica with a leader asks for decisions only when it seems to be behind.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -185,15 +185,15 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
   const { newestConfiguration, membersWithoutDisk, isChanging } = voterTracker;
   if (!changesMembership || newestConfiguration === null) return null;
   const [gone] = membersWithoutDisk;
-  // If a change is already in progress, we rarely request another. We never do so while a member has lost its disk:
-  // that member cannot vote, so two changes might leave no quorum.
+  // During a membership change, we rarely request a second change. If a member has lost its disk, we never request a
+  // second change. That member cannot vote, so two changes might leave no quorum.
   if (isChanging && (gone !== undefined || !walk.chanceOneIn(4))) return null;
   if (gone !== undefined) return requestOperation(logWalk, node, `members remove ${gone} add ${gone}`);
   const leaver = walk.pick(newestConfiguration.members).node;
   const comers = replicas.filter((each) => newestConfiguration.members.every((member) => member.node !== each.node));
   const { length: size } = newestConfiguration.members;
   const forms: (readonly [change: string, sizeAfter: number])[] = size > 2 ? [[`remove ${leaver}`, size - 1]] : [];
-  // Name the new member's current disk in each "add". The leader might only know the disk from before a wipe.
+  // Each "add" includes the new member's current disk id. After a wipe, the leader might know only the old id.
   for (const { node: comer, disk } of comers) {
     forms.push([`add ${comer}:${disk.id}`, size + 1], [`remove ${leaver} add ${comer}:${disk.id}`, size]);
   }
@@ -208,8 +208,8 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Decides a few more slots, and hides the decisions from the followers in `staying`. The replicas in `gone` learn the
- * decisions, but are about to stop for good.
+ * Decides a few more slots, and hides the decisions from the followers in `staying`. The replicas in `gone` are still
+ * up, and learn the decisions. The decisions must survive when these replicas stop for good.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -242,8 +242,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Call this just before the replicas in `gone` stop for good. It elects one of the other replicas, usually with
- * promises from `gone`. The new leader then has to continue without the replicas that elected it.
+ * Tests that a leader can continue without the replicas that elected it. Elects a leader outside `gone`, usually with
+ * promises from `gone`. Call this just before the replicas in `gone` stop for good.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -254,7 +254,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
   for (let turn = walk.random.between(knowsAlone ? 0 : 1, 2); turn > 0; turn--) {
     const leader = walk.pick(staying);
     const side = [leader, ...gone, ...staying.filter((node) => node !== leader && walk.chanceOneIn(4))];
-    // Partition `side` from the rest. Two times out of three, also drop all catch-up messages.
+    // Cut the links between the replicas in `side` and all other nodes. With probability 2/3, also drop all catch-up
+    // messages.
     walk.setConnectivity(
       (from, to) => side.includes(from) !== side.includes(to),
       walk.chanceOneIn(3) ? [] : catchUpTypes,
@@ -415,8 +416,8 @@ export class VoterTracker {
     if (standing.length < Math.max(quorums.phase1, quorums.phase2)) return false;
     // With a supervisor, the wipe is safe: the supervisor bars the wiped node from voting.
     if (!this.isStandalone) return true;
-    // Standalone nodes have no supervisor. If we wiped all initial members, they would bootstrap a second log. So one
-    // initial member must keep its disk.
+    // Without a supervisor, nothing stops the initial members from bootstrapping a second log once they are all wiped.
+    // So one initial member must keep its disk.
     return this.#founding?.members.some((member) => member.node !== node && this.#hasItsDisk(member)) === true;
   }
 

@@ -39,11 +39,9 @@ export type InFlightMessage = {
   readonly to: ManualProcess;
   readonly message: Message;
   readonly key: MessageKey;
-  /**
-   * Disk ids. `receiverDisk` is the id that the sender expects the receiver to have, or null if nodes do not know each
-   * other's disk ids.
-   */
+  /** The id of the sender's disk. */
   readonly senderDisk: string;
+  /** The disk id that the sender expects the receiver to have. Null if nodes do not know each other's disk ids. */
   readonly receiverDisk: string | null;
 };
 

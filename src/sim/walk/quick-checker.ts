@@ -45,8 +45,8 @@ export class QuickChecker {
   /** Maps slot n to the hash of everything applied before slot n. */
   readonly #histories = new Map<Slot, number>();
   /**
-   * The disk ids of the acceptors whose votes count. Null once the members of a log have changed: from then on, this
-   * checker no longer looks for quorums of votes.
+   * The disk ids of the acceptors whose votes count. Null after a log's first membership change, because this checker
+   * cannot track quorums across a change.
    */
   #voters: Set<string> | null = new Set();
   #quorum = Number.POSITIVE_INFINITY;
@@ -315,10 +315,7 @@ export class QuickChecker {
     return null;
   }
 
-  /**
-   * Records who may vote, and the size of a quorum. In a replicated log, also checks that the nodes agree on the
-   * members.
-   */
+  /** Remembers the voters and the quorum size. In a replicated log, also checks that the nodes agree on the members. */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
       // This checker cannot track quorums across a membership change, so it stops counting votes at the first change.

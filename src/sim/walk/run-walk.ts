@@ -34,7 +34,10 @@ export type WalkRunOptions = {
   readonly continuesAfterFinding?: boolean;
   /** Whether the walk ends by stopping all nodes that a quorum does not need. By default, half of the walks do. */
   readonly losesNodes?: boolean;
-  /** Maximum number of random steps. Shorter walks spend more of their time on the final recovery test. */
+  /**
+   * Maximum number of random steps. After these steps, a walk tests that the cluster recovers. Use a low limit to focus
+   * on recovery.
+   */
   readonly stepsMax?: number;
 };
 
@@ -120,11 +123,12 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Deliver the startup messages again later, to test that they do not mislead a wiped node. Only standalone nodes need
-  // this test. Under a supervisor, a wiped node rejects all messages addressed to its old disk.
+  // Deliver the startup messages again later. A wiped node must not mistake them for new messages. Only standalone
+  // nodes need this test. Under a supervisor, a wiped node rejects all messages addressed to its old disk.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
-  // Start a replica's second process only after the bootstrap. Otherwise each of the two processes might create a log.
+  // Some walks run one replica as two processes at once. Start the second process after the bootstrap. Otherwise each
+  // process might create its own log.
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
@@ -198,7 +202,7 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A walk may run one node as two processes, or stop nodes for good, but not both. The choice of the nodes to stop
+  // A walk can start a node twice, or stop nodes for good, but never both. The code that picks the nodes to stop
   // assumes one process per node.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
@@ -317,12 +321,14 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Heals the cluster, and runs until no node has work left. On a timeout, returns a description of the unfinished work.
- * Otherwise returns null, even if a safety violation ended the walk.
+ * Heals the cluster, and runs until no node has work left. Returns null on success, or a description of the unfinished
+ * work on a timeout.
  *
- * @param ask Sends some client requests.
+ * This function checks only liveness. A safety violation ends the walk early, and the result is then null.
+ *
+ * @param ask A callback that sends some client requests.
  * @param gone The nodes to stop for good.
- * @param lacks An extra check: describes unfinished work, or returns null.
+ * @param lacks A callback that looks for more unfinished work. Returns a description, or null.
  */
 function runUntilQuiescent(
   walk: RandomWalk,

@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * A node's message to itself normally arrives at once. Single-decree messages other than client requests go through the
- * network instead, so that a scenario can choose when they arrive.
+ * Whether a node's message to itself goes through the network, so that a scenario can choose when it arrives. True for
+ * single-decree messages, except client requests. Any other message from a node to itself arrives at once.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // If there is only one initial member, it asks the non-members whether a cluster already exists. We never deliver
-  // these messages. Instead we fire the member's resend timer until the member stops asking.
+  // A sole initial member asks the non-members whether a cluster already exists. We never deliver these messages. After
+  // a few timeouts, the member gives up and creates the cluster. We fire its timer until then.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);
@@ -221,8 +221,10 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Discards the messages that a `hold` rule kept waiting at a node that is now down or was just `restarted`. They were
- * only in that node's memory.
+ * Discards the held messages of nodes that are down or have just restarted. A `hold` rule keeps messages only in the
+ * receiver's memory.
+ *
+ * @param restarted The node that has just restarted, or null.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -58,8 +58,8 @@ export type WorldOptions = {
   /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that users start by hand. Normally the supervisor bars a node with a replaced disk from
-   * voting. These nodes have no supervisor, so nothing bars them.
+   * Whether to simulate nodes that users start by hand, without a supervisor. A node can then vote even after its disk
+   * was replaced, which a supervisor would prevent.
    */
   readonly isStandalone?: boolean;
   /**
@@ -78,8 +78,8 @@ export type SimulatedNode = {
   readonly processKey: NodeId;
   incarnation: number;
   /**
-   * The incarnation numbers of this process, one per start. Two processes of the same node share one counter, so one
-   * might have [1, 3] and the other [2].
+   * The incarnation numbers that this process has had. Each restart adds one. Two processes of one node share a
+   * counter: the first might have [1, 3], and the second [2].
    */
   readonly incarnations: number[];
   state: 'down' | 'up' | 'paused';
@@ -101,10 +101,10 @@ export type SimulatedNodes = {
   readonly trace: TraceWriter;
   readonly sharedSettings: SharedSettings;
   /**
-   * All processes. The key is normally the node's id.
+   * All processes, by process key. A process key is normally the node id.
    *
-   * If a node runs as two processes at once, the second gets a different key. To address that process, pass its key in
-   * place of a node id to the functions in this file.
+   * Some tests start a node twice, and the second process gets its own key. The functions in this file accept a process
+   * key in place of a node id.
    */
   readonly byProcessKey: Map<NodeId, SimulatedNode>;
   /** The second processes of nodes that were started twice. */
@@ -112,7 +112,10 @@ export type SimulatedNodes = {
   currentDecree: Decree;
 };
 
-/** The n-th extra process of a node has the key `node + n * processKeyStride`. This key never equals a node id. */
+/**
+ * Some tests run a node as several processes at once. The n-th extra process has the key `node + n * processKeyStride`,
+ * which never equals a node id.
+ */
 const processKeyStride = nodeIdLimit;
 export const secondProcessKey = (node: NodeId, secondProcess: number): NodeId =>
   (node + secondProcess * processKeyStride) as NodeId;
@@ -213,7 +216,10 @@ export function startSecondProcess(nodes: SimulatedNodes, node: NodeId): NodeId 
   return processKey;
 }
 
-/** Returns the key of the process that ran this incarnation of the node. */
+/**
+ * Finds out which process ran this incarnation of the node, and returns its `processKey`. The result equals `node`,
+ * unless a test has started the node twice.
+ */
 export const processKeyOf = ({ secondProcesses }: SimulatedNodes, node: NodeId, incarnation: number): NodeId =>
   secondProcesses.find(
     (secondProcess) => secondProcess.node === node && secondProcess.incarnations.includes(incarnation),

@@ -28,8 +28,8 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 /** A message on its way from one process to another. */
 export type Datagram = {
   /**
-   * The sending and the receiving process, normally given by node id. Some tests run one node as two processes. The
-   * second process then uses `secondProcessKey` instead of the node id.
+   * `from` and `to` each identify a process, normally by its node id. If a test starts a node twice, the second process
+   * is identified by `secondProcessKey`.
    */
   readonly from: NodeId;
   readonly to: NodeId;
@@ -67,7 +67,7 @@ export type SharedSettings = {
   readonly wireFormat: WireFormat;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly bugs: Bugs;
-  /** Whether a message that a node sends to itself goes through the network. If not, it arrives at once. */
+  /** How a node's message to itself travels: through the network if true, and directly if false. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /** Merges the outgoing messages of several steps (see `WorldOptions.joinSends`). */
   readonly joinSends?: typeof joinSends;

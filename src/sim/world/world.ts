@@ -225,12 +225,14 @@ function processNextEvent(
 const heldFault: DeliveryFault = { fate: 'held', delayMs: 0 };
 
 /**
- * Returns 'held' if a hold rule matches the arriving datagram, and `fate` otherwise. A lost datagram stays lost.
+ * Returns 'held' if a fault rule says to hold the arriving datagram. Otherwise returns `fate`. A lost datagram stays
+ * lost.
  *
  * Hold rules are checked on arrival, as in a live cluster. So a new rule also holds messages that are already in
  * flight.
  *
  * @param holding The fault settings, or null if they contain no hold rule.
+ * @param fate The fault that has already hit the datagram, or null.
  */
 function faultOnArrival(
   holding: FaultSettings | null,

@@ -1,4 +1,4 @@
-/** Keys that show why a value was decided or what proves a violation, and keys that step through a lecture. */
+/** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
@@ -106,7 +106,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // The key is available as soon as any node has learned the decision, or a quorum has accepted a value.
+  // The user can press `y` as soon as any node has learned the decision, or a quorum has accepted a value.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;
@@ -170,7 +170,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 /** Returns the error to show if the slot has no decision to explain, or else null. */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {
-    // A chosen value (accepted by a quorum) can be explained even before any node has learned it.
+    // The `y` key also works for a slot that is chosen (accepted by a quorum), but that no node has learned yet.
     const state = slotState(facts.slots.slotAt(slot), facts);
     const isOpen = slot >= facts.slots.firstSlot && state !== 'chosen' && state !== 'decided';
     return isOpen ? `Slot ${slot} is not decided ${yetText(facts)}.` : null;

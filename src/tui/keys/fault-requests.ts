@@ -113,8 +113,8 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
 /**
  * Returns the command that adds `fault`.
  *
- * @param replaced The fault that the user is editing, or null. The command removes it only if both faults are network
- *   faults.
+ * @param replaced The fault that the user is editing, or null. If `fault` and `replaced` are both network faults, the
+ *   command removes `replaced`. Otherwise `replaced` is not removed.
  */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);

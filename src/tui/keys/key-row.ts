@@ -60,7 +60,7 @@ export type KeyRow = {
   readonly effect: KeyEffect;
   /** Returns the reason why the key cannot be used now, or null if it can. */
   readonly whyUnavailable?: Permission;
-  /** Whether the footer lists this key first once the current decree is decided. */
+  /** Whether this key moves to the front of the footer when the current decree is decided. */
   readonly comesFirstAfterDecision?: boolean;
 };
 

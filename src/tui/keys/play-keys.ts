@@ -20,7 +20,7 @@ import {
 import { historyScrollMax, isFollowingScenario } from '../screens/play-rows.js';
 import { currentPlayLayout } from '../screens/play-screen.js';
 
-// Checks of whether a key works now in the playground.
+// The functions below check whether a playground key can be used right now.
 
 type PlayContext = { readonly playView: PlayView; readonly playState: NonNullable<RunFacts['playState']> };
 

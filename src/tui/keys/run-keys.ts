@@ -134,8 +134,8 @@ const controlKeys: KeySection = {
 };
 
 /**
- * The keys that open the next or previous run. They also work while a detail page is open, because some tasks of the
- * tour end on a detail page.
+ * The keys that open the next or previous run. In the guided tour, they open the next or previous task. Some tasks end
+ * on a detail page, so the keys work there too.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -258,7 +258,7 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
   return leaveRun(state, facts, `start ${targetName(to)}`, { type: 'open', to });
 }
 
-/** Returns the footer hint for the `]` key if it leads to a run of the "Questions" section. Otherwise returns null. */
+/** Returns the footer hint for the `]` key if the next run is listed under "Questions". Otherwise returns null. */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
   if (next?.type !== 'question') return null;

@@ -101,8 +101,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
-        // Real processes have no clock to stop, so `s` only freezes the screen. Hide the hint if the screen already
-        // stands at a fixed event.
+        // With real processes, `s` cannot stop the nodes, and only freezes the screen. If the screen is already frozen,
+        // the footer omits `s`.
         return viewedEvent === null ? 'freeze' : '';
       },
       label: 'stop or resume a simulation. With real processes, this freezes the screen while the nodes keep running',
@@ -178,7 +178,7 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // We stop a simulation's clock, so its newest event is the present (`null`).
+  // `null` means "show the present". `stopIfRunning` below pauses a simulation, so its newest event stays the present.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }
@@ -194,8 +194,8 @@ const withShownEvent = (state: State, atEvent: number | null): State => ({
 });
 
 export function returnToPresent(state: State): Transition {
-  // Move an open guide to its last step, so that its text matches the end of the run. Leave a lecture at its current
-  // step, so that a stray key press cannot disrupt the talk.
+  // Move an open guide to its last step, so that its text matches the end of the run. A lecture is a guide that is
+  // shown to an audience. We leave a lecture at its current step, so that a stray key press cannot disrupt the talk.
   const { guide } = state;
   const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));

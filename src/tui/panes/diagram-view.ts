@@ -76,8 +76,7 @@ export class DiagramView {
   #isFlood = false;
   #calmPaints = 0;
   /**
-   * The time of the last clock tick, and a counter as of that tick. The counter (`newest`) grows whenever a log line or
-   * message arrives.
+   * What `#isQuiet` saw at the last clock tick. `newest` is a number that grows whenever a log line or message arrives.
    */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
@@ -282,8 +281,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Show only messages between the nodes involved in the violation. A row without log lines consists only of its
-  // messages, so it keeps all receivers.
+  // Show only messages between the nodes involved in the violation. In a row without log lines, also show messages to
+  // uninvolved nodes. Otherwise the row could be empty.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

@@ -255,7 +255,8 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The checker may learn of the leader late. Wait for it, or the header would briefly warn that there is no leader.
+  // The checker may hear of a new leader late. The election counts as unfinished until then. Otherwise the header would
+  // briefly warn that there is no leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -286,10 +287,10 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
   const violation = verdict.violations[state.evidence?.index ?? 0];
   if (violation !== undefined) {
-    // While the user steps through events, the violation gets a label. Without one, it would seem to describe the event
-    // on the screen.
+    // While the user steps through events, add a label such as "First violation: ". Otherwise `violation.text` would
+    // seem to describe the event on the screen.
     const isStepping = facts.viewedEvent !== null && state.evidence === null;
-    // Agreement violations are sorted to the front, so we cannot be sure that this one happened first.
+    // `verdict.violations` lists agreement violations first, even if another violation happened earlier.
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
     const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
     return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };

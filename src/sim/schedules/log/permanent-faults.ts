@@ -45,8 +45,8 @@ export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNo
     : null;
 
 /**
- * A permanent fault needs a client that can send requests afterwards. The members must also be final: a pending
- * membership change could turn the nodes that we spare into a minority.
+ * A permanent fault needs a client that can send requests afterwards. No membership change may be pending: the change
+ * could turn the surviving nodes into a minority.
  */
 const canInjectPermanentFault = (logFaultContext: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): boolean =>
   logFaultContext.preset.configuration.clients.some((client) => healthyNodes.has(client)) &&
@@ -55,8 +55,8 @@ const canInjectPermanentFault = (logFaultContext: LogFaultContext, healthyNodes:
 
 /**
  * Tests that a leader does not rely on stale replies when it approves a membership change:
- * 1. We pause the leader, and cut off members until only a quorum is left.
- * 2. A client asks to remove one member of that quorum. The removal would stall the log.
+ * 1. We pause the leader, and cut off members until only a quorum is left, say 3 of 5.
+ * 2. A client asks to remove one of the 3. The log would stall, with only 2 of 4 members reachable.
  * 3. The leader resumes. Old replies from the cut-off members may make the removal look safe.
  *
  * Call this function only when every earlier request has been answered.
@@ -126,10 +126,11 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 
 /**
  * Tests Flexible Paxos with a phase-2 quorum that is smaller than the phase-1 quorum:
- * 1. We cut off members until only a phase-2 quorum can reach the leader. (A leader that is a member counts towards the
- *    quorum.) These members can decide slots, but cannot elect a new leader.
+ * 1. We cut off members until only a phase-2 quorum is left. This quorum can decide slots, but cannot elect a leader.
  * 2. For a while, the leader is cut off too.
  * 3. The leader is reconnected, and must resume deciding slots.
+ *
+ * A leader that is a member counts towards the quorum.
  */
 const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -261,8 +262,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
 // requests, including the request to remove the stopped members.
 
 /**
- * Picks the nodes that keep running at the end of the test, at random. Returns null in two cases:
- * - No node can be spared.
+ * Randomly picks the nodes that keep running at the end of the test. Returns null in two cases:
+ * - All nodes must keep running.
  * - The workload includes a membership change, which might wait forever for a stopped node.
  */
 export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {

@@ -24,8 +24,8 @@ type ClientProgress = {
   /** Number of extra operations, beyond the workload, that the client has been asked to send but has not sent yet. */
   requestedOperations: number;
   /**
-   * How many operations the client reports as sent and as answered since its last start. Null before the first
-   * report. Always null if the trace records every step: we then count the operations ourselves.
+   * The client's latest report of how many operations were sent and answered since the client started. Null before the
+   * first report. A trace of every step has no reports, so we count the operations ourselves.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };
@@ -38,7 +38,7 @@ export class LogProgress {
   readonly #applied = new Map<NodeId, AppliedHistory>();
   /** The member configurations, indexed by configuration number. */
   readonly #configurations: MemberConfiguration[] = [];
-  /** Nodes that have reported a configuration since they started. */
+  /** Nodes that know the member list, according to the trace. A restart removes the node from this set. */
   readonly #nodesKnowingMembers = new Set<NodeId>();
   /** For each node, the ballot of the leader that the node follows. A restart resets the entry. */
   readonly #leaderBallots = new Map<NodeId, Ballot | null>();

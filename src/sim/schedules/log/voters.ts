@@ -62,8 +62,9 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Count only members that know the member list. Right after the bootstrap, some members may not have it yet, and can
-  // get it only from another replica. Wiping the last copy would stall the log for good.
+  // The other members must still form quorums after the wipe. We count only members that know the member list. Right
+  // after the bootstrap, some members still need the list from another replica. Wiping the last copy of the list would
+  // stall the log for good.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
