@@ -62,8 +62,8 @@ const udpHeaderBytes = 28;
  * Returns a function that gives the largest datagram size that reaches an address without IP fragmentation. We avoid
  * fragments because some networks drop them.
  *
- * All remote hosts get the same limit. It is based on the smallest MTU of our outgoing network interfaces, or on
- * Ethernet's MTU if that is smaller.
+ * There are two limits: one for this host, and one for all remote hosts. The remote limit follows the smallest MTU of
+ * our outgoing network interfaces, capped at Ethernet's MTU.
  */
 export function createPathMtuLookup(outgoingAddresses: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...outgoingAddresses.map(interfaceMtu)) - udpHeaderBytes;

@@ -79,7 +79,7 @@ type SenderState = {
 type VerifiedDatagram = {
   /**
    * The random id that the sending process picked at startup. All datagrams from one process share the same Buffer, so
-   * `===` works. A sender gets a new Buffer only after it was evicted from our cache.
+   * `===` works. Exception: a sender that was evicted from our cache gets a new Buffer.
    */
   readonly incarnationId: Buffer;
   /**

@@ -83,9 +83,10 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
 
 // The code below detects a replica that was started on two hosts. Each message would reach only one of the two.
 //
-// Example: the config file puts replica 1 on host A, but the user starts replica 1 on host B. So B asks A whether
-// replica 1 is already running there. On a single host we need no check, because the second process cannot bind the
-// port.
+// Example: replica 1 runs on host A, as the config file says. The user starts replica 1 again on host B. B then asks A
+// whether replica 1 is already running there.
+//
+// On a single host we need no check, because the second process cannot bind the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

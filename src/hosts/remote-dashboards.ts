@@ -22,13 +22,13 @@ export type RemoteAccess = {
   readonly key: Buffer;
   /** The TCP port for nodes on other hosts. 0 lets the system choose one. */
   readonly port: number;
-  /** Returns another dashboard of the cluster, if the replicas know one. */
+  /** Asks the replicas which dashboard is already watching the cluster. Returns null if no answer comes in time. */
   watcher(): Promise<DashboardNotice | null>;
   /** Informs the replicas about this dashboard until the session is closed. */
   announce(notice: DashboardNotice, note: (sentence: string) => void): Promise<{ close(): void }>;
 };
 
-/** Resolves the replicas' host names, and returns the link for a dashboard of the cluster. */
+/** Resolves the replicas' host names, and returns what a dashboard needs to reach nodes on other hosts. */
 export async function createRemoteAccess(
   { cluster, key, port, replicas }: RemoteAccessOptions,
   note: (sentence: string) => void,
@@ -100,8 +100,8 @@ async function announceDashboard(options: DashboardAnnouncement): Promise<{ clos
 }
 
 /**
- * How often we ask the replicas whether the cluster has a dashboard. Asking once is not enough: the first request only
- * starts the handshake, and later ones may be lost.
+ * How often we ask the replicas whether the cluster has a dashboard. Asking once is not enough. The first request only
+ * starts the authentication handshake (see message-authentication.ts), and later requests may be lost.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

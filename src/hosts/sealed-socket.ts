@@ -47,8 +47,8 @@ export type SealedSocketOptions = {
   /** Returns the maximum length of a datagram that reaches an address unfragmented. */
   readonly pathMtuTo?: (address: string | null) => number;
   /**
-   * Receives notices: the datagrams by which nodes on other hosts find the cluster's dashboard
-   * (schema/dashboard-notice.ts).
+   * Called for each incoming notice. Nodes and dashboards exchange notices to find each other (see
+   * schema/dashboard-notice.ts).
    */
   readonly onNotice?: (bytes: Uint8Array, sender: ReceivedDatagram['sender'], place: number) => void;
 };
@@ -69,8 +69,8 @@ export type SealedSocket = UdpSocket & {
 
 const payloadBytesOf = (datagramBytes: number): number => datagramBytes - headerBytes;
 /**
- * Nodes and dashboards find each other with special datagrams, called notices. A notice has this value in the header
- * field `partCount`.
+ * Marks a datagram as a notice: the header field `partCount` holds this value instead of a real count. Nodes and
+ * dashboards use notices to find each other.
  */
 const noticePartCount = 255;
 
@@ -106,8 +106,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // Once `peers` is full, new senders overwrite old ones in round-robin order, and `turn` counts these overwrites.
-  // `received` counts the datagrams received so far.
+  // `turn` picks the entry of `peers` that a new sender overwrites once `peers` is full (round-robin).
+  // `received` is the number of datagrams received so far.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(

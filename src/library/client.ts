@@ -207,7 +207,7 @@ type AnswerListener = {
   onClientLost(requestId: string): void;
 };
 
-/** A request that was handed to a client node. `requestId` is null if the request comes from another program. */
+/** A request that was handed to a client node. `requestId` is null for requests that our program did not send. */
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
 
 class AnswerFinder {

@@ -24,8 +24,8 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * For each row, the highest event number in that row or any row above it. Selecting a row shows the nodes' state
-   * after this event.
+   * For each row, the highest event number shown up to and including that row. Selecting a row shows the nodes' state
+   * after this event. A row can merge several events, so an earlier row may hold the highest number.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];

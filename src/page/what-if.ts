@@ -53,8 +53,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // A replay lacks the recording's final `end` record. If the user made a change there, apply it one record
-      // earlier.
+      // The user can make a change at the recording's final `end` record, which a replay lacks. `Math.min` moves that
+      // change back by one record.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },

@@ -31,13 +31,14 @@ export type ClusterLayout = {
    */
   readonly log?: LogSettings;
   /**
-   * Settings of an atomic broadcast over IP multicast; absent in other clusters. A broadcast also uses the four role
-   * lists above, and `log`, whose members are the acceptors. See groups.ts for its node ids.
+   * Settings of an atomic broadcast over IP multicast; absent in other clusters. A broadcast also fills `proposers`,
+   * `acceptors`, `learners`, `clients` and `log`. The members in `log` are the acceptors. Node ids are assigned as in
+   * groups.ts.
    */
   readonly multicast?: MulticastSettings;
   /**
-   * Settings for nodes that run a user's own programs. Such nodes have no Paxos roles, so the lists of proposers,
-   * acceptors and learners above are empty. Absent if the nodes run the protocols of this repository.
+   * Present only if the nodes run a user's own programs ("guests"). These nodes have no Paxos roles, so `proposers`,
+   * `acceptors` and `learners` are empty.
    */
   readonly guests?: HostedLayout;
   /**
@@ -151,7 +152,7 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
-/** Whether the cluster has nodes that vote. Only single-decree clusters are checked; all others count as true. */
+/** False only for a single-decree cluster that has no acceptors. */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
 

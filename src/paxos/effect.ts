@@ -16,11 +16,14 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election (single-decree Paxos) if no election message has arrived since the timer was set. To
-   * detect that, `heard` holds the number of election messages received before the timer was set.
+   * Restarts the ring election (single-decree Paxos) if no election message has arrived since the timer was set.
+   * `heard` is the node's count of election messages at that time. An unchanged count means that none has arrived.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
-  /** The winner of the ring election resends the `role` or `start` messages that have not been acknowledged. */
+  /**
+   * Single-decree Paxos elects its leader on a ring of nodes. The winner announces the result in `role` and `start`
+   * messages. This timer resends the unacknowledged ones.
+   */
   | {
       readonly type: 'announce-resend';
       readonly election: number;
@@ -32,8 +35,8 @@ export type Timer =
   | { readonly type: 'request-due'; readonly decree: Decree }
   | { readonly type: 'request-retry'; readonly decree: Decree; readonly sequence: number; readonly attempt: number }
   /**
-   * A proposer resends its prepare or accept. Once the value is chosen, the proposer instead resends the decision a few
-   * times to the learners that have not acknowledged it.
+   * A proposer resends the message named in `repeating`. A decision is resent only a few times, to the learners that
+   * have not acknowledged it.
    */
   | {
       readonly type: 'phase-resend';
@@ -81,8 +84,8 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor process. Nothing then stops wiped nodes from
-       * creating a second log with the same cluster id. So each replica checks that its peers have the same log.
+       * Set if users start the nodes by hand, without a supervisor process. Wiped nodes could then create a second log
+       * with the same cluster id. So each replica checks that its peers have the same log.
        */
       readonly byHand?: true;
     }
@@ -117,7 +120,7 @@ export type Effect =
    */
   | { readonly type: 'send'; readonly to: readonly NodeId[]; readonly message: Message; readonly group?: GroupName }
   | { readonly type: 'persist'; readonly record: PersistRecord }
-  /** Sets a timer. The driver chooses a random delay from `minMs` to `maxMs`, in milliseconds at full speed. */
+  /** Sets a timer. The driver chooses a random delay from `minMs` to `maxMs`. Slow motion stretches the delay. */
   | { readonly type: 'set-timer'; readonly timer: Timer; readonly minMs: number; readonly maxMs: number }
   /** This node won the ring election: its own token came back. */
   | { readonly type: 'elected'; readonly election: number }
@@ -174,8 +177,9 @@ export function unreachable(value: never): never {
   throw new Error(`no case for ${JSON.stringify(value)}`);
 }
 
-// Timers, records and effects of the replicated log. The log also uses these effects from above: `send`, `persist`,
-// `set-timer`, `ignored`, `failover`, `preempted`, `propose` and `decide`. In the last three, `decree` holds a slot.
+// Timers, records and effects of the replicated log. The log also uses these general effects:
+// - `send`, `persist`, `set-timer`, `ignored` and `failover`.
+// - `preempted`, `propose` and `decide`, with a slot in their `decree` field.
 
 export type LogTimer =
   /**
@@ -187,8 +191,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * The election timeout, as in Raft. Each reset starts a new timer with the next serial number, stored in `heard`. The
-   * replica ignores all timers but the latest.
+   * The election timeout, as in Raft. Each reset starts a new timer, and `heard` numbers these timers. The replica
+   * ignores all timers but the latest.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -209,8 +213,8 @@ export type NonCheckpointRecord =
   /** Written before a node campaigns in this round, so that it cannot reuse the round after a crash. */
   | { readonly type: 'log-round'; readonly round: number }
   /**
-   * The acceptor promised `ballot`. In an atomic broadcast, two processes may use the same proposer id. So `to` records
-   * the disk id of the process that got the promise.
+   * The acceptor promised `ballot`. In an atomic broadcast, `to` is the disk id of the proposer that got the promise.
+   * Two proposers may share a node id by mistake, but their disk ids differ.
    */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
@@ -223,18 +227,19 @@ export type NonCheckpointRecord =
   /** Decisions that another replica reported, in consecutive slots. */
   | { readonly type: 'log-decided'; readonly first: Slot; readonly proposals: readonly Proposal[] }
   /**
-   * Like Raft's commit index: every slot below `decided` has a decision. The value is in the slot's `log-decided`
+   * Like Raft's commit index: every slot below `decided` has a decision. A slot's decided value is in its `log-decided`
    * record or, if there is none, in its latest `log-accepted` record.
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
    * The cluster's members.
    *
-   * Replicated log: the first configuration or, on a node that joined later, the configurations that it received.
+   * A replicated log stores its first configuration here. A node that joined later stores the configurations that it
+   * received.
    *
-   * Atomic broadcast: `[active, latest]`. `latest` is the acceptor's newest configuration. `active` is the newest one
-   * that it knows a quorum has persisted. The short form `[latest]` leaves `active` unchanged, and is the only form
-   * that version 0.1.0 wrote.
+   * An acceptor of an atomic broadcast writes one of two forms:
+   * - `[latest]`: the acceptor's newest configuration. Version 0.1.0 wrote only this form.
+   * - `[active, latest]`: also updates the acceptor's active configuration. "Active" means persisted by a quorum.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -284,11 +289,12 @@ export type LogEffect =
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * This node is waiting for `nodes`. An empty list ends the wait. There are three cases:
-   * - With `change`: the leader cannot propose this membership change until `nodes` respond.
-   * - With `leaving`: the leader cannot confirm a membership change to the client until `nodes` have caught up. The
-   *   removed replicas (`leaving`) must keep running until then.
-   * - With neither field: the replica waits for `nodes` to tell it who the members are.
+   * This node is blocked until it hears from `nodes`. An empty `nodes` means that the node is no longer blocked. The
+   * optional fields give the reason:
+   * - `change`: the leader cannot propose this membership change until `nodes` respond.
+   * - `leaving`: the leader cannot confirm a membership change to the client until `nodes` have caught up. The removed
+   *   replicas (`leaving`) must keep running until then.
+   * - Neither field: the replica waits for `nodes` to tell it who the members are.
    */
   | {
       readonly type: 'blocked';
@@ -346,7 +352,7 @@ export type BroadcastTimer =
   | { readonly type: 'submit-resend'; readonly attempt: number }
   /** A proposer probes the acceptors, to find out which ones are running and whether they hear a leader. */
   | { readonly type: 'acceptor-probe'; readonly attempt: number }
-  /** A leader or candidate resends unanswered messages. A leader also sends its heartbeat. */
+  /** When this timer fires, a leader or candidate resends unanswered messages. A leader also sends its heartbeat. */
   | { readonly type: 'lead'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'acceptor-status' }
   /** A learner asks for slots that it is missing. */

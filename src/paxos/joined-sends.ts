@@ -12,13 +12,14 @@ import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 
 type SendEffect = Effect & { readonly type: 'send' };
-/** The position of a `send` effect, `effects[index]`, and the size of its payload. A later send may merge with it. */
+/** Points to the `send` effect at `effects[index]`, which a later send may merge with. `bytes` is the payload size. */
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
  * Merges messages that have the same type and receivers. Modifies `steps`, which holds each step's effects.
  *
- * A merged message takes the place of its last part, so that the trace never shows data being sent before it exists.
+ * If steps 1 and 3 each send a message, the merged message goes into step 3. In step 1, the trace would show data that
+ * does not exist yet.
  *
  * `wholeBytesMax` limits the size of a merged message, to avoid IP fragmentation. Client requests and replies with
  * non-ASCII text can exceed the limit, because we count their characters instead of their bytes.
@@ -27,7 +28,7 @@ export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POS
   const open: SendPosition[] = [];
   const thinned = new Set<Effect[]>();
   for (const effects of steps) {
-    // An indexed loop, for speed: a client's step may have a thousand effects to scan for a single send.
+    // An indexed loop, for speed: a client's step may have a thousand effects, of which only one is a send.
     for (let index = 0; index < effects.length; index++) {
       const effect = effects[index];
       if (effect?.type !== 'send' || !isJoinable(effect)) continue;
@@ -98,7 +99,10 @@ function payloadBytes(message: LogMessage): number {
   return bytes;
 }
 
-/** Returns the largest payload that is sure to fit in a datagram: in bytes for an accept, otherwise in characters. */
+/**
+ * Returns the largest payload that is sure to fit in a datagram. The unit matches `payloadBytes`: bytes for an accept,
+ * and characters for other messages.
+ */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;
 

@@ -63,7 +63,7 @@ export class MachineLoad {
     this.#lastMs = nowMs;
   }
 
-  /** Returns the milliseconds since the start, by the load-adjusted clock. */
+  /** Returns the milliseconds since the start. This clock slows down while other software takes CPU time away. */
   loadAdjustedTimeMs(): number {
     return this.#loadAdjustedMs + (this.#nowMs() - this.#lastMs) * this.#clockSpeed;
   }
@@ -88,8 +88,8 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
 /**
  * Estimates the share of CPU time, from 0 to 1, that other software took away from the programs under test.
  *
- * Example: other software used 60%, and 10% was idle. The programs could have used the idle 10%, so we count only 50%
- * as taken away.
+ * Idle time is subtracted, because the programs could have used it. Example: other software used 60%, and 10% was idle.
+ * The result is 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
@@ -163,8 +163,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
   const self = entries.find(({ pid }) => pid === process.pid);
   const own = new Set(entries.filter((entry) => entry === self || sessions.has(entry.sessionId)));
   const isOwn = new Set([...own].map(({ pid }) => pid));
-  // Adds the children of known processes until a pass finds no new one. Two passes are usually enough, since most
-  // parents are listed before their children.
+  // Add all descendants to `own`. Two passes over `entries` are usually enough, since most parents are listed before
+  // their children.
   for (let before = -1; before < own.size; ) {
     before = own.size;
     for (const entry of entries) {

@@ -307,13 +307,10 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Splits a stream into lines, and passes them to `take` without newlines.
- *
- * A line that is too long is truncated. If `onTooLong` is given, we drop the line and call `onTooLong` instead.
- *
- * If the stream ends without a newline, `isLastLineWhole` decides whether to pass on the last line.
- *
- * Returns a function that gives the text received since the last newline.
+ * Splits a stream into lines, and passes them to `take` without newlines. Returns a function that gives the text
+ * received since the last newline.
+ * - `onTooLong` is called instead of `take` for an overlong line. Without `onTooLong`, the line is truncated.
+ * - `isLastLineWhole` decides whether to pass on a last line that has no newline.
  */
 function readLines(
   stream: Readable,

@@ -316,7 +316,7 @@ class HostedSession {
     const { program, isUp } = to;
     const client = this.#clients.get(envelope.from.node);
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
-    // A client request is undeliverable until the program's current process has answered `init`.
+    // A client request also needs `isUp`: the program's current process must have answered `init`.
     if (!isRunning || (client !== undefined && !isUp)) {
       // The network may have duplicated this request. If an earlier copy reached the program, the request may have
       // taken effect, although this copy is undeliverable.

@@ -4,7 +4,7 @@ import { nodeIdForGroup, type GroupName } from '../../paxos/settings/groups.js';
 import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
 
 export type GroupSubscription = {
-  /** The pseudo node id that a datagram names as its receiver when it is multicast to this group. */
+  /** A pseudo node id that stands for the whole group. Multicast datagrams carry this id as their receiver. */
   readonly groupNodeId: NodeId;
   /**
    * Returns the number that identifies this node's copy of a multicast from `sender`. Copies are numbered from 0 in the

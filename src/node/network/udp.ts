@@ -30,7 +30,7 @@ import type { Scheduler } from '../process/scheduler.js';
 
 export type ReceivedDatagram = {
   readonly bytes: Uint8Array;
-  /** The sender's address. Read its fields only if needed: that costs as much time as decoding the whole datagram. */
+  /** The sender's address. Avoid needless access: reading `address` and `port` is as slow as decoding the datagram. */
   readonly sender: { readonly address: string; readonly port: number };
   /**
    * If the cluster spans several hosts: the sender's index in the socket's address list. Pass it to `send` to reply.
@@ -305,8 +305,8 @@ export function createDatagramReceiver(options: {
       if (delayMs === 0) deliver(admitted, key);
       else
         scheduler.hold(
-          // The scheduler recomputes the delay if the user changes the speed (`pace`). The random numbers stay the
-          // same, so a change of speed never makes a waiting message get lost.
+          // The scheduler calls this function again if the user changes the speed (`pace`). Each call repeats the
+          // random draws for both delay and loss. The seed is fixed, so a message that survived once survives again.
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
           () => deliver(admitted, key),
         );

@@ -2,7 +2,7 @@
  * Makes `nohup` work. `nohup` sets SIGHUP to "ignore", but Node.js undoes that at startup. So we ignore SIGHUP
  * ourselves if we see one of these signs of `nohup`:
  * - PAXOS_TUI_NOHUP is 1. The start scripts in course/ set this variable when they run under `nohup`.
- * - The variable `$_` names `nohup`. Most shells set `$_`, but `sh` and `env` do not.
+ * - The variable `$_` is the path of `nohup`. Most shells set `$_`, but `sh` and the `env` command do not.
  * - The program has no terminal.
  */
 import { isatty } from 'node:tty';

@@ -28,7 +28,7 @@ export type Scheduler = {
    */
   setPace(pace: Pace): void;
   readonly pace: Pace;
-  /** Cancels all timers and datagrams. */
+  /** Cancels all timers, and drops all datagrams that are waiting for delivery. */
   close(): void;
 };
 
@@ -89,10 +89,10 @@ export function createScheduler(options: {
   };
 
   /**
-   * Prevents false timeouts after the process has stalled in slow motion.
+   * Postpones each overdue timer, once, by the longest delay that slow motion adds to a message.
    *
-   * A reply may have arrived during the stall. We read it only now, and slow motion then delays it, so its overdue
-   * timeout would fire first. We therefore postpone each overdue timer, once, by the longest slow-motion delay.
+   * This prevents false timeouts. Example: a reply arrives in time, but our process is frozen. The process resumes and
+   * reads the reply. Slow motion now delays the reply, while the timer that waits for the reply is already overdue.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

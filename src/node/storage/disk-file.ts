@@ -33,7 +33,7 @@ export type DiskLogTail = {
 };
 
 /**
- * Records how many batches of the write-ahead log were synced, so that recovery can notice missing ones.
+ * A sync marker stores how many batches of the write-ahead log were synced, so that recovery can notice missing ones.
  *
  * Each checkpoint starts a new log file, and a crash can leave the old file's marker behind. `firstChecksum` tells
  * which file the marker belongs to.
@@ -173,10 +173,10 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
 
 /** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
-  // A marker exists only after a batch was synced. So if the log is empty, batches are missing.
+  // An empty log has lost batches, because `syncMarker` is first written after a batch was synced.
   //
-  // Otherwise compare the counts, but only if the marker belongs to this log file (same `firstChecksum`). A crash
-  // during a checkpoint can leave the previous file's marker behind.
+  // A different `firstChecksum` means that `syncMarker` describes the previous log file, so its `batchCount` does not
+  // apply. A crash during a checkpoint can cause this mismatch.
   end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
 /**

@@ -120,8 +120,8 @@ function reopenDisk(path: string, options: DiskOptions): Storage {
       `${path}: the last write was incomplete and has been removed (${tornBytes} bytes at offset ${logTail.offset})`,
     );
   }
-  // The previous process may have died before its last batch was durable, so we write that batch again and sync it. Why
-  // write again? If the previous sync failed, the kernel has marked the pages clean, and a new sync would skip them.
+  // The previous process may have died before its last batch was durable, so we write that batch again and sync it.
+  // Syncing alone is not enough: after a failed sync, the kernel treats the unsaved data as saved.
   //
   // We also sync the folder, in case the process died right after renaming a checkpoint over the log.
   writeAll(fileDescriptor, bytes.subarray(lastBatchOffset, logTail.offset), lastBatchOffset);

@@ -44,11 +44,11 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let lies = false;
   /** Records that we have falsely reported as durable. They are not on the real disk yet. */
   let unwritten: PersistRecord[] = [];
-  /** True while the records from `unwritten` are being written to the real disk. */
+  /** True while `catchUp` is saving the `unwritten` records to `disk`. */
   let isCatchingUp = false;
   /**
-   * An `append` call that waits while we write the `unwritten` records to the real disk. The node makes only one
-   * `append` call at a time, so we need no queue.
+   * An `append` call that is on hold until `catchUp` has finished writing. The node makes only one `append` call at a
+   * time, so we need no queue.
    */
   let waiting: (() => void) | null = null;
 
@@ -69,7 +69,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isCatchingUp) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // Report success, but keep the records only in memory. If they contain a checkpoint, drop all earlier records.
+      // Lie: report the records as durable, but keep them only in memory. A checkpoint replaces all earlier records.
       unwritten = writing.replacesAllRecords ? [...records] : [...unwritten, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -80,8 +80,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Write half a batch to the real disk, except in two cases:
-      // - `lies`: we are only pretending to write, so nothing may reach the real disk.
+      // Pass the simulated torn write on to `disk`, except in two cases:
+      // - `lies`: we are only pretending to write, so nothing may reach `disk`.
       // - `isCatchingUp`: another write is in progress at the same file offset.
       if (!lies && !isCatchingUp) disk.writeTornBatch(records);
     },

@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // The reply normally reports our active configuration, if we have one. But a proposer that asked us to persist a
-  // configuration needs to see whether we did. So it gets the configuration that we persisted last.
+  // A probe that carries a configuration asks us to persist it. We reply with the configuration that we persisted last,
+  // so the proposer sees whether we agreed. Other probes get our active configuration, if we have one.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -45,8 +45,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status message, which includes `decidedBelow`. We persist that value first: a new leader may skip phase 1
- * for slots that acceptors report as decided, so we must not forget these decisions in a crash.
+ * Creates a status message. We first persist `decidedBelow`, because the status reports it. A new leader may skip phase
+ * 1 for the slots below `decidedBelow`. So we must remember their decisions even after a crash.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,

@@ -2,22 +2,23 @@
  * Configurations of an atomic broadcast. A configuration lists the acceptors that are members, each by node id and disk
  * id. A cluster can gain members, but must never lose one.
  *
- * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
- * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
+ * The quorum size is fixed: a majority of `acceptorsMax`, the maximum number of acceptors. If that maximum is 5, a
+ * quorum is 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk
+ * is lost.
  *
  * Each configuration has a number, which works like a ballot. A proposer takes two steps before it uses a new
  * configuration C:
  *
- * 1. Propose: the proposer asks the acceptors to persist C. An acceptor agrees only if C's number is higher than any
- *    that it has persisted. C is "active" once a quorum of its members has agreed. Until then, C has no effect.
- * 2. Announce: the acceptors cannot see that C became active, so the proposer tells them. It waits until a quorum has
- *    persisted that fact. An acceptor refuses if it has meanwhile persisted a higher number.
+ * 1. Propose: the proposer asks the acceptors to persist C. C becomes "active" once a quorum of its members has agreed.
+ *    Until then, C has no effect. An acceptor agrees on two conditions:
+ *    - C's number is higher than any number that the acceptor has persisted.
+ *    - C keeps all members of the latest active configuration that the acceptor knows.
+ * 2. Announce: the proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact. An
+ *    acceptor refuses if it has meanwhile persisted a higher number.
  *
- * Step 2 keeps members from being lost. Suppose that C is {1, 2, 3, 4}, and a proposer with outdated knowledge later
- * proposes {1, 2, 3}. An acceptor that knows that C is active refuses, because member 4 is missing. After step 2, every
- * quorum includes one of these acceptors. So {1, 2, 3} cannot become active.
- *
- * Acceptors that start with empty disks can form a new cluster. The code calls the life of one cluster a "run".
+ * Step 2 keeps members from being lost. Suppose that C is {1, 2, 3, 4}, and an outdated proposer later proposes
+ * {1, 2, 3}. After step 2, every quorum includes an acceptor that knows that C is active. This acceptor refuses,
+ * because member 4 is missing.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -47,7 +48,10 @@ export const mayVote = (configuration: Configuration, node: NodeId, disk: string
 export const hasOtherDisk = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk !== disk);
 
-/** A placeholder disk id. Version 0.1.0 used it in a configuration if two disks claimed the same acceptor id. */
+/**
+ * A placeholder disk id. Version 0.1.0 put it in a configuration when two acceptors had the same node id but different
+ * disks.
+ */
 export const noDisk = '0000000000000000';
 
 /** Whether some node has different disks in the two configurations. */
@@ -62,9 +66,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
  * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
  * disks begins a new run.
  *
- * Normally, a node that is in both configurations has the same disk id in both. But a disk id can change within a run:
- * a node is listed in a configuration that never becomes active, and later joins with a new disk. So it is also enough
- * if a quorum of members has the same disk ids in both. Two different runs never share a quorum.
+ * One of two tests must pass:
+ * 1. Every node that is in both configurations has the same disk id in both.
+ * 2. A quorum of members is in both, with the same disk ids. Two different runs never share a quorum.
+ *
+ * Test 2 is needed because a disk id can change within a run. Example: a node is listed in a configuration that never
+ * becomes active, and later joins with a new disk.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -64,8 +64,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // An unsolicited status may be very old, from before the acceptor lost its disk. So ignore the status unless we
-  // already know the acceptor by this disk id.
+  // An unsolicited status may be very old, from before the acceptor lost its disk. So we never learn an acceptor's disk
+  // id from an unsolicited status.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -78,16 +78,16 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // An unsolicited status (`answeredProbe < 0`) may show that the acceptor does not know of the active configuration.
-  // The leader then sends an extra probe to announce the configuration.
+  // `isActive` is false, so the acceptor has probably missed that our configuration is active. Every probe carries that
+  // news, so the leader sends an extra one. Replies to a probe (`answeredProbe >= 0`) do not trigger another probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Bookkeeping for check-quorum, which makes a leader step down unless it hears from a quorum. Counts the acceptor if
- * its status shows that it follows our ballot. We count statuses because an idle leader gets no votes.
+ * Marks acceptor `from` as reachable if its status message shows that it follows our ballot. A leader steps down unless
+ * a quorum is reachable (check-quorum). Votes alone cannot show who is reachable, because an idle leader gets none.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -168,7 +168,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // If we had no configuration and another proposer formed this one, back off and let that proposer run phase 1.
+    // If another proposer formed our first configuration, back off and let that proposer run phase 1.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -238,8 +238,8 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
 
 // The functions below choose the next configuration. They try to make every running acceptor a member.
 //
-// One exception: a member that comes back with a new disk has forgotten its promises, and must not vote. We keep
-// listing its old disk id, so its votes do not count.
+// One exception: a member that comes back with a new disk has forgotten its promises, and must not vote. The
+// configuration keeps the member's old disk id, and votes with any other disk id are ignored.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -261,16 +261,16 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Keep the latest active configuration (`base`) if it lacks no member and no acceptor has persisted a higher number.
-  // An acceptor with a higher number would refuse `base`.
+  // Keep `base`, the latest active configuration, if it has all the members that we want. Its configuration number must
+  // also be the highest (`last`): an acceptor that has persisted a higher number would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may have persisted a configuration that is not active yet. If that configuration has all the members
-  // that we want and can still reach a quorum, we propose it too instead of competing.
+  // Some acceptors may have persisted a configuration that is not active yet. We propose that configuration too,
+  // instead of competing with it. It must have all the members that we want, and must still be able to become active.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -292,8 +292,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 /**
  * Returns the latest active configuration of this proposer's cluster.
  *
- * Acceptors with empty disks can form a new cluster, so the answers may come from several clusters. A proposer that has
- * no configuration yet picks the cluster from which the most members have answered.
+ * A proposer without a configuration must first choose a cluster. There may be several, since acceptors with empty
+ * disks can form a new one. The proposer chooses the cluster with the most members in `answers`.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -326,16 +326,16 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
   const countPersisted = (configuration: Configuration): number =>
     persisted.filter((other) => isSameConfiguration(other, configuration)).length;
   const [mostPersisted] = persisted.sort((one, other) => countPersisted(other) - countPersisted(one));
-  // This configuration may never have been active, so we only reuse its members. With the number -1,
-  // `nextConfiguration` proposes these members again in a new configuration.
+  // `mostPersisted` may never have been active, so we want only its members. We set its number to -1, which makes it
+  // look outdated. `nextConfiguration` then proposes a new configuration with these members.
   return mostPersisted === undefined ? null : { ...mostPersisted, number: -1 };
 }
 
 const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised === null && status.endSlot === 0;
 
 /**
- * Returns the members of the next configuration: the existing members, plus the acceptors in `answers` that may join.
- * An acceptor may not join if it has promises or votes from a different cluster.
+ * Returns the members of the next configuration: the existing members, plus the acceptors in `answers`. We leave out an
+ * acceptor whose disk still holds promises or votes from a different cluster.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

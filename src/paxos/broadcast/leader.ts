@@ -64,12 +64,11 @@ import {
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
-  // Phase 1 skips a slot only if every quorum has a member that knows its decision. Example: 3 of 5 acceptors know all
-  // decisions below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
+  // Phase 1 skips the decided slots that any quorum can tell us about. Example: 3 of 5 acceptors know all decisions
+  // below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
-  // If many acceptors lag far behind, a new leader has to propose many decided slots again, which is slow. So we
-  // postpone the campaign while they catch up. If they have made no progress since the last attempt, we campaign
-  // anyway.
+  // Postpone the campaign while many acceptors lag far behind. We would have to re-propose many decided slots, which is
+  // slow. Stop postponing once the acceptors stop catching up, that is, once `firstSlot` stops growing.
   if ((known[0] ?? firstSlot) - firstSlot > reportedSlotsMax && firstSlot > proposer.postponedCampaignSlot) {
     proposer.postponedCampaignSlot = firstSlot;
     proposer.backOffUntilProbe = proposer.probeCount + 1;
@@ -135,8 +134,8 @@ export function handlePromise(
   for (const { slot, proposal } of pvalues) {
     if (compareBallots(proposal.ballot, leadership.ballot) > 0) {
       raiseHighestRound(proposer, from, disk, proposal.ballot);
-      // The promise reports a proposal with a higher ballot than ours, so we are preempted and must not adopt that
-      // proposal.
+      // A promise also reports decisions that the acceptor has only heard of, and their ballot can be higher than ours.
+      // We are then preempted, and must not adopt the proposal.
       stepDownIfPreempted(proposer, proposal.ballot, slot, effects);
       return;
     }

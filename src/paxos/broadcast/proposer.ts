@@ -38,15 +38,18 @@ export type Proposer = {
    * round, even with a new set of acceptors.
    */
   highestRoundUsed: number;
-  /** Like `highestRound`, but ignores non-members. Used only by the deliberate bug 'reuses-round-of-unseated'. */
+  /**
+   * The highest round that we used or that a member reported. Only a deliberate bug reads this field: it picks the next
+   * round from here, and overlooks rounds that non-members reported.
+   */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
    * The configuration that this proposer is asking the acceptors to persist.
-   * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
-   * - `isActive`: true once a quorum has persisted the configuration. The proposer then asks the acceptors to persist
-   *   this flag, too.
+   * - `proposedAtProbe`: when the proposer first asked, measured by `probeCount`.
+   * - `isActive`: true once a quorum has persisted the configuration. The proposer then announces to the acceptors that
+   *   the configuration is active.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -57,28 +60,28 @@ export type Proposer = {
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
   /**
-   * The value of `probeCount` when a quorum of acceptors first answered. The proposer waits a few more probe intervals
-   * for the remaining acceptors, and then forms the first configuration.
+   * When a quorum of acceptors first answered, with `probeCount` as the clock. The proposer waits a few more probe
+   * intervals for the remaining acceptors, and then forms the first configuration.
    */
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * How far the lagging acceptors had caught up when we last postponed a campaign for them; initially -1. We postpone
-   * again only if they have made progress since.
+   * The `firstSlot` of the last postponed campaign; initially -1. It shows how far the lagging acceptors had caught up.
+   * We postpone again only if they have made progress since.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
-   * Set when the leader seems to ignore a client. This proposer then starts phase 1, even if the acceptors report that
-   * the leader is alive.
+   * Set when a client keeps resending, which suggests that the leader ignores the client. This proposer then starts
+   * phase 1, even if the acceptors report that the leader is alive.
    */
   isCampaignNeeded: boolean;
   /**
-   * Resend counts by client session, least recently seen client first. If a client keeps resending its values, this
-   * proposer forwards them to the leader.
+   * How often each client has resent its values. The key is the client's session, and the least recently seen client
+   * comes first. If a client keeps resending its values, this proposer forwards them to the leader.
    */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
@@ -135,7 +138,10 @@ export type AcceptorReport = {
 export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
-  /** The first slot that phase 1 covers. All lower slots are decided, and can be fetched from any quorum. */
+  /**
+   * The first slot that phase 1 covers. All lower slots are decided, and every quorum has an acceptor that knows their
+   * values.
+   */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
@@ -202,7 +208,10 @@ export type ClientSubmissions = {
   /** Sequence numbers of the values that are queued, in flight or decided. */
   readonly receivedRanges: number[];
   readonly decidedRanges: number[];
-  /** Whether this client's values came through another proposer. If so, the leader also sends acks to the proposers. */
+  /**
+   * Whether another proposer forwarded this client's values. If so, the leader sends each ack to the proposers as well
+   * as to the client.
+   */
   isForwarded: boolean;
 };
 
@@ -226,15 +235,15 @@ export type QueuedText = {
 export type ValueRanges = readonly number[];
 
 /**
- * Tracks a client's resends. If there are many, a non-leading proposer forwards the client's values to the leader (see
- * submissions.ts).
+ * Tracks how often a client resends its values. Many resends suggest that the client cannot reach the leader. A
+ * non-leading proposer then forwards the values to the leader (see submissions.ts).
  */
 type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
-  /** Number of times that the client has resent its oldest value. Resends in the same probe interval count once. */
+  /** How often this proposer has seen the client resend its oldest value. Resends between two probes count as one. */
   resendCount: number;
-  /** The value of `probeCount` at the last counted resend. */
+  /** The value of `probeCount` at the last resend that was added to `resendCount`. */
   lastProbe: number;
   /** We forward this client's values to the leader until `probeCount` reaches this number. */
   forwardUntilProbe: number;
@@ -337,8 +346,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. If it happens to be 0, the reply looks like an acceptor's periodic status, which is
- * harmless.
+ * Returns the nonce for a probe. Nonce 0 normally marks an acceptor's periodic status. A probe may get 0 by chance,
+ * which is harmless: the reply just counts as a periodic status.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -1,8 +1,8 @@
 /**
  * How the leader handles the values that clients submit. Each client message encodes its values in one string (see
- * ../command.ts). For speed, the leader validates and concatenates these strings without creating an object per value.
- * For each client session, the leader tracks which values are received and which are decided, and acknowledges the
- * decided ones.
+ * ../encoding/command.ts). For speed, the leader validates and concatenates these strings without creating an object
+ * per value. For each client session, the leader tracks which values are received and which are decided, and
+ * acknowledges the decided ones.
  */
 import type { NodeId } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -107,9 +107,10 @@ export function sendSubmitAcks(
   }
 }
 
-// Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. If the client
-// keeps resending, a non-leading proposer forwards the client's values to the leader, and the leader's acks to the
-// client. If the resends still continue, the proposer assumes that the leader is faulty, and tries to replace it.
+// Forwarding helps a client that can reach some proposers, but not the leader. A client multicasts its values to all
+// proposers. If the client keeps resending, a non-leading proposer forwards the values to the leader, and the leader's
+// acks to the client. If the resends still continue, the proposer assumes that the leader is faulty, and tries to
+// replace it.
 
 /**
  * After a client has resent its values this many times, a non-leading proposer forwards them to the leader. A few
@@ -119,14 +120,16 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * How long a proposer keeps forwarding a client's values after the client's last resend, in probe intervals. The
- * proposer then stops, to test whether the client can reach the leader again. If not, the client's resends restart the
- * forwarding.
+ * How many probe intervals a proposer keeps forwarding after the client's last resend. Forwarding then ends, since the
+ * client may be able to reach the leader again. New resends restart the forwarding.
  */
 const forwardingProbesMax = 100;
 /**
- * A proposer campaigns against the leader once a client has resent the same values this many times. The threshold
- * doubles after each such campaign. Otherwise a client with invalid values would depose one leader after another.
+ * A client resends its values until the leader acknowledges them. After this many resends, a proposer suspects the
+ * leader and campaigns.
+ *
+ * The threshold doubles after each campaign. No leader acknowledges invalid values, so with a fixed threshold one bad
+ * client would depose leader after leader.
  */
 const resendsBeforeCampaign = 30;
 /** `resendsBeforeCampaign` doubles at most this number of times. */

@@ -28,22 +28,24 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * A quorum of answers is enough to form the first configuration, or to activate a proposed one. Still, a proposer gives
- * the remaining acceptors up to this many probe intervals to answer too.
+ * How long a proposer waits for the remaining acceptors after a quorum has answered its probes, in probe intervals. The
+ * wait applies before forming the first configuration, and before activating a proposed one.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * Maximum increase of a proposer's round-trip estimate per answer, in probe intervals. The estimate decides which
- * answers count as recent. Without this limit, one very slow answer would make even very old answers look recent.
+ * One answer can raise a proposer's round-trip estimate by at most this many probe intervals.
+ *
+ * The proposer trusts answers that are up to about one round trip old. Without this limit, one very slow answer would
+ * inflate the estimate, and the proposer would trust very old answers.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A proposer postpones its campaign if it would have to propose more than this many decided slots again. The delay lets
- * lagging acceptors learn those decisions first.
+ * A new leader must re-propose decided slots that lagging acceptors have missed. Above this many slots, the proposer
+ * postpones its campaign. The delay lets the acceptors catch up.
  */
 export const reportedSlotsMax = 256;
 /**
@@ -53,15 +55,16 @@ export const reportedSlotsMax = 256;
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Converts `lag` from probe intervals (`probeWait`) to ticks of the `lead` timer, rounding up. */
+/** Converts a duration (`lag`) from probe intervals to ticks of the leader's timer, rounding up. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** A leader probes the acceptors once in this many ticks of its `lead` timer. */
 export const ticksPerProbe = 8;
 /**
- * A learner's timeout, in ticks of its `learn` timer.
- * - After this long without a proposal or vote, the learner drops its undecided slots.
- * - After this long without a message from its acceptors, a learner that has no decision yet looks for another cluster.
+ * A learner uses this limit for two timeouts, in ticks of its `learn` timer:
+ * - No proposal or vote arrives: the learner drops its undecided slots.
+ * - Its acceptors are silent: the learner forgets its configuration, and asks which acceptors are running now. This
+ *   timeout applies only before the learner's first decision.
  */
 export const silentTicksMax = 20;
 
@@ -82,8 +85,8 @@ export const decisionsPerMessageMax = 500;
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /**
- * Congestion control never shrinks a leader's `inFlightMax` (its limit on slots in flight) below this value. The
- * configured limit, `LogSettings.window`, applies separately and may be lower.
+ * Congestion control always allows a leader at least this many slots in flight. The user's setting `LogSettings.window`
+ * can still impose a lower limit.
  */
 export const inFlightSlotsMin = 8;
 /**
@@ -143,7 +146,7 @@ export function recordOverdueMessages(timeout: RetransmissionTimeout, late: numb
   return false;
 }
 
-/** Records how long an answer took. `turns` is that time, in timer ticks. */
+/** Adapts `timeout` to an answer that took `turns` timer ticks. */
 export function recordReplyTime(timeout: RetransmissionTimeout, turns: number): void {
   if (turns >= timeout.ticks) {
     timeout.earlyReplies = 0;

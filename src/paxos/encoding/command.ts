@@ -34,12 +34,15 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Size limit for the batches in one `slot-accept`, `slot-promise` or `decisions` message. If their `batchLengthOnWire`
- * adds up to at most this, the message fits in one datagram, whatever characters it contains.
+ * Maximum total `batchLengthOnWire` of the batches in one `slot-accept`, `slot-promise` or `decisions` message. A
+ * message of this many UTF-16 units fits in one datagram, even if every unit takes three bytes.
  */
 export const messageLengthMax = 21_800;
 
-/** Returns a batch's length, plus 5 for the slot, ballot and length field that accompany the batch in a message. */
+/**
+ * Returns the room that a batch takes in a message, in UTF-16 units of up to 3 bytes each. The 5 extra units cover the
+ * slot, ballot and length field.
+ */
 export const batchLengthOnWire = (batch: string): number => batch.length + 5;
 
 /** Maximum length of an operation, in UTF-16 units, so that any command fits in a batch. */
@@ -55,7 +58,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** `third` caches the text `.<acknowledgedUpTo>:<length>:` for the latest operation length. */
+  /** `third` is the text between the sequence number and the operation. We rebuild it only when `length` changes. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -82,8 +85,8 @@ export function commandsOf(batch: string): Command[] | null {
 }
 
 /**
- * A cursor in a batch text: the offsets of one command, and its parsed header fields. Callers move one object along the
- * text instead of creating an object for each command.
+ * A cursor over an encoded batch. It holds the offsets and header fields of the current command. Callers reuse one
+ * cursor for the whole batch, instead of creating an object for each command.
  */
 export type CommandPosition = {
   session: number;
@@ -152,7 +155,7 @@ export type CommandArrays = {
   sessions: Uint32Array;
   sequences: Uint32Array;
   acknowledgedUpTo: Uint32Array;
-  /** Start and end of each operation in the text. The next command begins at the end of an operation. */
+  /** Where each command's operation starts in the text. The operation is the last part of a command. */
   operationStarts: Uint32Array;
   operationEnds: Uint32Array;
 };

@@ -11,8 +11,10 @@ export function digestOfText(text: string): number {
 }
 
 /**
- * Whether `digest` belongs to the text of a snapshot. Also accepts the wrong digest that an earlier version wrote for
- * some non-ASCII texts of about 65,535 characters: it hashed only the bytes that fit in `encodeBuffer`.
+ * Whether `digest` belongs to the text of a snapshot.
+ *
+ * Also accepts a wrong digest from an earlier version. That version hashed only the bytes that fit in `encodeBuffer`.
+ * The bug affected some non-ASCII texts of about 65,535 characters.
  */
 export function isDigestOf(digest: number, text: string): boolean {
   if (digestOfText(text) === digest) return true;
@@ -54,10 +56,10 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * Detects control characters (codes below 32) in an ASCII text: bit 0x40 of this field is set if there are none.
+   * For an ASCII text, bit 0x40 of this field means "no control characters" (codes below 32).
    *
-   * The field is the bitwise AND of `code | (code << 1)` over all characters. That expression has bit 0x40 set for
-   * codes 32 to 127, but not for codes below 32.
+   * Codes 32 to 127 all have bit 0x20 or bit 0x40 set, and control characters have neither. `code | (code << 1)` merges
+   * both bits into bit 0x40. This field is the AND of that expression over all characters.
    */
   readonly andedCharacterBits: number;
 };
@@ -76,8 +78,8 @@ function propertiesOf(text: string): TextProperties {
 }
 
 /**
- * Computes and caches the `TextProperties` of an ASCII text from its UTF-8 bytes. Returns null unless there is exactly
- * one byte per character, which proves that the text is ASCII. The bytes must hold the whole text.
+ * Computes and caches the `TextProperties` of a text from its UTF-8 bytes. The bytes must hold the whole text. Returns
+ * null for a non-ASCII text, which has more bytes than characters.
  */
 function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, end: number): CachedProperties | null {
   if (text.length !== end - start) return null;
@@ -93,7 +95,8 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 
 /**
  * Number of texts in the digest cache. A replica needs a batch's digest three times: when the batch is proposed,
- * accepted and decided. Lookups are fast, since callers nearly always pass the same string object.
+ * accepted and decided. Searching the cache is cheap: callers nearly always pass the same string object, so `===` need
+ * not compare the characters.
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;
