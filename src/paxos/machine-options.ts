@@ -46,7 +46,7 @@ export type MachineOptions = {
 export type StateDump = {
   /** The records that the node would read from its disk if it restarted in this state. */
   readonly recovered: readonly PersistRecord[];
-  /** The effects that the node would emit on restarting in this state, such as `leader-changed`. */
+  /** Effects that tell the dashboard the node's current situation, such as `leader-changed`. */
   readonly effects: readonly Effect[];
 };
 

@@ -32,13 +32,12 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: lists the acceptor's accepted proposals from slot `from` on. Slots below `compactedBelow` are missing,
-   * because the acceptor has compacted them.
+   * Phase 1b: lists the acceptor's accepted proposals, starting at slot `from`. Slots below `compactedBelow` are
+   * missing, because the acceptor has compacted them.
    *
    * A long promise is split into parts. Only parts with the same `stateVersion` belong together.
    *
-   * In an atomic broadcast, all proposers receive each promise. `to` is the disk id of the proposer that it is meant
-   * for.
+   * In an atomic broadcast, all proposers receive each promise. The field `to` names the intended proposer, by disk id.
    */
   | {
       readonly type: 'slot-promise';
@@ -73,8 +72,8 @@ export type LogMessage =
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * The leader sends this to all replicas, with a new `nonce` each time. A reply with this nonce proves that, when the
-   * heartbeat was sent, the replica had not promised any ballot above `ballot`.
+   * The leader sends this to all replicas, with a new `nonce` each time. A replica replies only if it has promised no
+   * ballot above `ballot`. The nonce proves that the reply is newer than this heartbeat.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
   /** Reply to a heartbeat. A replica also sends it unasked to announce a new snapshot; `nonce` is then 0. */
@@ -153,21 +152,26 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * An acceptor's `stateVersion` starts at a new multiple of this constant after each restart. A proposer combines the
- * parts of a long promise only if their `stateVersion` is equal, so it does not mix parts from before and after a
- * restart. The starting values repeat after 2,048 restarts.
+ * An acceptor's `stateVersion` is a counter of its state changes. A proposer combines the parts of a long promise only
+ * if their versions are equal.
+ *
+ * After each restart, the counter starts at a new multiple of this constant. So parts from before and after a restart
+ * do not match. A starting value is reused only after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
-/** Returns the next `stateVersion`. It wraps around, so that it never reaches the versions used after a restart. */
+/**
+ * Returns the next `stateVersion`. Each start of an acceptor has its own range of `stateVersionsPerStart` versions. The
+ * version wraps around within that range, and never enters the range of another start.
+ */
 export const nextStateVersion = (version: number): number =>
   (version + 1) % stateVersionsPerStart === 0 ? version + 1 - stateVersionsPerStart : version + 1;
 
 // The messages below are used only by the atomic broadcast. The broadcast also uses some messages of the replicated
 // log: slot-prepare, slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions.
 //
-// Nodes do not know each other beforehand. So each message goes to a whole multicast group, and each acceptor
-// identifies itself by a random disk id that it chooses at its first start.
+// Nodes do not know each other beforehand, so each message goes to a whole multicast group. Acceptors are told apart by
+// their disk ids, which they choose at random at their first start.
 
 export type BroadcastMessage =
   /**
@@ -183,7 +187,8 @@ export type BroadcastMessage =
     }
   /**
    * Tells a client which of its values are decided. The leader also sends it to proposers that forward for the client.
-   * Example: `acknowledgedUpTo` 3 and `above` [5, 7, 9, 9] acknowledge the sequence numbers 1 to 3, 5 to 7, and 9.
+   * `above` lists ranges, as pairs of first and last number. Example: `acknowledgedUpTo` 3 and `above` [5, 7, 9, 9]
+   * acknowledge the sequence numbers 1 to 3, 5 to 7, and 9.
    */
   | {
       readonly type: 'submit-ack';
@@ -194,9 +199,10 @@ export type BroadcastMessage =
   /**
    * Proposer or learner to acceptors: asks each acceptor for its status.
    *
-   * A proposer may include a `configuration` for the acceptors to persist. Once a quorum has persisted it, the
-   * configuration is active, and the proposer sets `isActive`. An acceptor votes only if an active configuration lists
-   * its disk.
+   * A proposer also uses this message to set up the voting acceptors:
+   * 1. The proposer sends a `configuration`, which the acceptors persist.
+   * 2. Once a quorum has persisted the configuration, the proposer sends it again with `isActive`.
+   * 3. From then on, the acceptors whose disks are in the configuration may vote.
    */
   | {
       readonly type: 'acceptor-probe';
@@ -218,10 +224,10 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration, which a quorum has persisted. The acceptor sends its own latest
-       * configuration instead in two cases:
+       * Normally the active configuration: one that a quorum has persisted. In two cases, the acceptor instead sends
+       * the configuration that it last persisted itself:
        * - It knows no active configuration.
-       * - The probe asked it to persist a configuration, and the proposer needs to see whether it did.
+       * - The `acceptor-probe` carried a configuration to persist. The reply shows the proposer whether that happened.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -229,8 +235,8 @@ export type BroadcastMessage =
   /**
    * Phase 2b, to proposers and learners: votes for consecutive slots, starting at `first`.
    *
-   * Each vote includes a digest of its value. The ballot alone is not enough: if the acceptors start over with empty
-   * disks, the same ballot may be used again for a different value.
+   * Each vote includes a digest of its value. The ballot alone is not enough. Acceptors that start over with empty
+   * disks form a new cluster, which may reuse a ballot for a different value.
    */
   | {
       readonly type: 'broadcast-accepted';

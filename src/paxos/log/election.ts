@@ -2,7 +2,8 @@
  * Leader election. Two replicas may lead at once. Ballots (Raft: terms) keep the log consistent even then.
  *
  * 1. Election timeout: if a replica hears from no leader for a whole election timeout, it starts a pre-vote.
- * 2. Pre-vote: the replica asks the others for support. A member grants it if it hears no leader. No ballot changes.
+ * 2. Pre-vote: the replica asks the others for support. A member grants the pre-vote if it hears no leader. All ballots
+ *    stay as they are.
  * 3. Campaign: with grants from a phase-1 quorum, the replica sends a prepare with a higher ballot (Raft: RequestVote).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
@@ -43,12 +44,12 @@ import {
 import { logTimerWaits } from './timing.js';
 import { update } from '../update.js';
 
-// Step 1: following a leader, and the election timeout.
+// Election step 1: following a leader, and the election timeout.
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Resets the election timeout to its normal length. Slow round trips may have lengthened it, but a follower waits
-  // only for heartbeats. Those arrive at their usual interval even on a slow network.
+  // Resets the election timeout to its normal length. A candidate on a slow network needs a longer timeout, but a
+  // follower does not. A slow network delays heartbeats without widening the interval between them.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -102,7 +103,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
   }
 }
 
-// Steps 2 and 3: pre-vote and campaign.
+// Election steps 2 and 3 (see the top of this file): pre-vote and campaign.
 
 /**
  * Pre-vote: asks the other members whether they still hear from a leader. Asking first avoids disturbing a working
@@ -114,7 +115,7 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
   // Only members and suspended leaders run a pre-vote. A suspended leader is one that stepped down for lack of replies.
-  // It may resume without an election (`resumeIfUnopposed`), even if it is no longer a member.
+  // Even as a non-member, it needs a pre-vote to learn whether it may lead again (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -167,7 +168,7 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** Only late replies to this many recent pre-votes count as a sign of a slow network. Older ones are ignored. */
+/** A late pre-vote reply signals a slow network. But we ignore a reply that is this many pre-votes old, or older. */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -225,7 +226,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
-    // Once a quorum of this configuration has promised, a leader need not ask the remaining members for promises.
+    // A leader still sends prepares, but only to configurations in which it lacks a quorum of promises.
     if (
       replica.leader !== null &&
       hasPromisesFor(scout, configuration, maxSlot(configuration.from, replica.leader.nextSlot))
@@ -243,8 +244,10 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records one part of a promise; a long promise takes several messages. Returns true if the promise is now complete and
- * counts, and false otherwise. If the complete promise reports a ballot higher than ours, returns that ballot instead.
+ * Records one part of a promise; a long promise takes several messages. Returns:
+ * - false if the promise is still incomplete, or the part is ignored;
+ * - a ballot above ours, if the complete promise reports one;
+ * - true otherwise: the promise now counts toward the phase-1 quorum.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -305,7 +308,7 @@ function adoptReportedProposal(replica: Replica, scout: Scout, slot: Slot, propo
   if (isAdopted) scout.highestAccepted.set(slot, proposal);
 }
 
-// Steps 4 and 5: becoming leader, and check-quorum.
+// Election steps 4 and 5: becoming leader, and check-quorum.
 
 /**
  * Makes this candidate the leader if a phase-1 quorum of the current members has promised. Called for each promise, and
@@ -318,10 +321,10 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
   return true;
 }
 
-/** Whether a phase-1 quorum has promised, no matter for which slots. */
+/** Whether a phase-1 quorum has promised. Unlike `hasPromisesFor`, ignores which slots the promises cover. */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
-  // Every promise covers all slots from some slot on, so we ask about a very high slot. We subtract 1 because
-  // `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
+  // We want to count every promise, whatever its first slot. Promises have no last slot, so a very high slot is covered
+  // by all of them. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
 
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -365,7 +368,7 @@ export function recordHeartbeatReply(
 /**
  * Check-quorum. The leader steps down in three cases, so that better connected replicas can elect another leader:
  * - No phase-2 quorum has replied since the last check.
- * - The members have changed, and the leader lacks promises from a phase-1 quorum of them at two checks in a row.
+ * - After a membership change, two checks in a row find that no phase-1 quorum of the new members has promised.
  * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -409,7 +412,7 @@ function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, le
   return isBelow && appliedAtLastCheck === learner.appliedBelow && !bugs.has('raises-mark-at-restart');
 }
 
-// Step 6: stepping down.
+// Election step 6: stepping down.
 
 /**
  * Steps down if the ballot `by` is higher than this replica's own. The replica then waits as a follower for at least an
@@ -477,7 +480,7 @@ function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
   effects.push({ type: 'leader-changed', ballot: null });
 }
 
-// Step 7: suspended leader.
+// Election step 7 (see the top of this file): a leader steps down for lack of replies, and may resume later.
 
 /**
  * Steps down because no phase-2 quorum has replied in time, but saves the ballot and the proposals. The replica can
@@ -503,11 +506,12 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 /**
  * Lets a leader that stepped down for lack of replies resume with its old ballot, without a new phase 1.
  *
- * A phase-2 quorum must answer its pre-vote with "I hear no leader, and I have promised no higher ballot". That quorum
- * overlaps every phase-1 quorum, so the current members had not elected a newer leader before the pre-vote.
+ * We avoid resuming in vain. A phase-2 quorum must first answer our pre-vote with "I hear no leader, and I have
+ * promised no higher ballot". That quorum overlaps every phase-1 quorum. So the current members had elected no newer
+ * leader before the pre-vote.
  *
- * Resuming is safe even if there is a newer leader, elected since then or by a later configuration. The acceptors that
- * elected the newer leader reject our old ballot.
+ * Safety does not depend on this check. A newer leader may exist, elected after the pre-vote or by a later
+ * configuration. The acceptors that elected the newer leader then reject our old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

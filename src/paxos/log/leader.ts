@@ -62,8 +62,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // An acceptor has compacted slots that this leader has not applied yet. Those slots are decided, so the leader must
-  // install a snapshot of them before it proposes.
+  // This leader is behind: it has not applied some slots that an acceptor has already compacted. Compacted slots are
+  // decided. The leader must install a snapshot before it proposes.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -126,8 +126,7 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // No batch is ready. A membership change takes effect only at a later slot, so we fill the slots before it with
-  // no-ops.
+  // No batch is ready. If a new configuration starts at a later slot, we propose no-ops to reach that slot.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
@@ -242,10 +241,7 @@ function nodesWithoutVote({ bugs, replicas }: Replica, { configuration, voters }
   return members.filter(({ seat }) => !voters.has(seat)).map(({ node }) => node);
 }
 
-/**
- * Whether the accepts of two commanders can share a datagram: the slots must be consecutive, and the receivers (`to`)
- * must be the same.
- */
+/** Whether two slots can share one accept message. The slots must be consecutive and have the same receivers (`to`). */
 function fitsSameDatagram(
   replica: Replica,
   before: Commander | undefined,

@@ -93,7 +93,7 @@ export function countVotes(
   return decides;
 }
 
-// Decisions that the leader reports.
+// The functions below learn decisions from the leader's announcements.
 
 /**
  * Handles the leader's announcement that all slots below `decided` are decided (Raft: the commit index). If this
@@ -144,10 +144,12 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Records on disk that all applied slots are decided. After a crash, we cannot rely on peers for these decisions,
- * because a membership change may have removed the peers that know them.
+ * Persists how far this replica has applied the log, so that it still knows those decisions after a crash. We cannot
+ * rely on peers: a membership change may have removed the peers that know the decisions.
  *
- * To avoid extra disk writes that delay clients, call this only for an accept, a heartbeat or a catch-up reply.
+ * A disk write after every decision would delay clients. So call this function only for three kinds of message:
+ * - an accept or a catch-up reply, which usually causes a disk write anyway;
+ * - a heartbeat, which arrives even in an idle cluster.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -249,8 +251,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // The next slot is decided but not applied, for example because this replica does not know the members yet. More
-  // decisions would not help.
+  // We already have the next decision, so fetching more would not unblock us. We may be waiting to learn the members,
+  // for example.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));

@@ -20,7 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // A decided slot without a `log-decided` record has the value that we accepted (see `isRecoverableFromVote`).
+    // All slots below `known` are decided. Without a `log-decided` record, the decision is the value that we accepted
+    // (see `isRecoverableFromVote`).
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);

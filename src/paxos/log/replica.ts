@@ -323,7 +323,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
       if (replica.membership === null)
         applyBootstrapResult(node, handleBootstrapEmpty(bootstrap, from, disk, message), effects);
       break;
-    // Requests that another replica forwards to us on behalf of a client:
+    // Client requests, forwarded to us by another replica.
     case 'client-request':
     case 'read':
       handleClientRequest(node, from, message, effects);
@@ -535,8 +535,10 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the configurations in a `join-reply`. It does if it has adopted none yet. After that, it
- * needs only configuration 0, and only if it cannot apply slots without it (see `hasMembers`).
+ * Whether this replica needs the configurations in a `join-reply`. There are two cases:
+ * - The replica has not adopted any `join-reply` yet.
+ * - An earlier reply lacked configuration 0, and this reply has it. Without a snapshot, the replica needs configuration
+ *   0 to apply the log from slot 0 (see `hasMembers`).
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -333,7 +333,7 @@ export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): E
 }
 
 // Storage for the results of one session. Results with consecutive sequence numbers go into a ring buffer, which is
-// faster than a Map. The few with distant numbers go into a Map.
+// faster than a Map. A result whose number is far from the rest may go into a Map.
 
 /** The subset of Map's methods that is needed to store results. */
 type ResultsBySequence = {
@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Keeps a `ResultRing` from wasting memory. A ring that is less than 1/4 full does not grow on a collision; the new
- * result goes into the Map `#outliers` instead.
+ * Limits the memory of a `ResultRing`. A ring normally grows when two results need the same place. A ring with more
+ * than this many places per result does not grow. The new result goes into the Map `#outliers` instead.
  */
 const ringLengthPerResult = 4;
 

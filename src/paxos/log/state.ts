@@ -167,7 +167,7 @@ export type SuspendedLeader = { readonly scout: Scout; readonly leader: Leader }
 /** A pre-vote that this replica has started. */
 type PreVote = {
   readonly nonce: number;
-  /** The value of `electionBackoff` when the pre-vote started. */
+  /** How many times the election timeout had been extended when the pre-vote started. */
   readonly electionBackoff: number;
   /**
    * True until the pre-vote times out. This flag is only for diagnostics (`pendingWork`). The election ignores the
@@ -179,8 +179,8 @@ type PreVote = {
   /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
   /**
-   * The members that replied "I hear no leader, and I have promised no higher ballot than yours". A leader that stepped
-   * down may resume with its old ballot once these members form a phase-2 quorum.
+   * The members that answered the pre-vote with "I hear no leader, and I have promised no higher ballot than yours".
+   * Once they form a phase-2 quorum, a leader that stepped down may lead again with its old ballot.
    */
   readonly resumeGranters: Set<NodeId>;
 };
@@ -201,7 +201,10 @@ export type Scout = {
   readonly ballot: Ballot;
   /** The prepare asks about all slots from this one on. */
   prepareFromSlot: Slot;
-  /** For each member id, the lowest slot that the member's promise covers. Set once the whole promise has arrived. */
+  /**
+   * For each member id, the first slot that the member's promise covers. Earlier slots were compacted, or the prepare
+   * did not ask about them. Set once the whole promise has arrived.
+   */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
@@ -217,8 +220,7 @@ export type Scout = {
    */
   compactedBelow: Slot;
   /**
-   * Cache for `hasPromisesFor`. An entry 2 → 5 means that a phase-1 quorum of configuration 2 has promised for slot 5
-   * and all later slots.
+   * Cache for `hasPromisesFor`. Maps a configuration number to the first slot for which a phase-1 quorum has promised.
    */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
@@ -253,18 +255,19 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /** Identifies the last `blocked` effect about silent new members, so that we do not repeat it. */
+  /** The last report of new members that do not answer heartbeats, as a string. Kept to avoid duplicate reports. */
   lastInactiveMembersReport: string;
   /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /** Identifies the last `blocked` effect about lagging new members, so that we do not repeat it. */
+  /** The last report of new members that have not caught up, as a string. Kept to avoid duplicate reports. */
   lastMissingLogReport: string;
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * The number of the configuration for which the last `checkQuorum` found too few promises, or null. This can happen
-   * after a membership change. If the next check finds the same, the leader steps down.
+   * After a membership change, the leader needs a quorum of promises from the new members. If the last `checkQuorum`
+   * found no such quorum, this field is the configuration's `number`; otherwise null. The leader steps down after two
+   * failed checks in a row for one configuration.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -274,8 +277,8 @@ export type Leader = {
   /** Whether the log looked empty when this leader was elected. Only such a leader obeys the setting `skipSlot`. */
   readonly isFirstLeader: boolean;
   /**
-   * The gap in the log that the leader saw at its last heartbeat, or null. If the same gap is still there at the next
-   * heartbeat, the leader fills it.
+   * A skipped slot (see `skippedSlot`) that blocked the log at the last heartbeat, or null. If the slot is still empty
+   * at the next heartbeat, the leader proposes a batch or a no-op there.
    */
   holeAtLastHeartbeat: Slot | null;
 };
@@ -324,7 +327,9 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /** The leader's `heartbeatsSent` at this follower's last reply. Used to count missed heartbeats. */
+  /**
+   * How many periodic heartbeats the leader had sent when this follower last replied. Used to count missed heartbeats.
+   */
   readonly heartbeatsAtReply: number;
 };
 
@@ -358,13 +363,13 @@ export type ExecutedCommand = {
 };
 
 /**
- * Clients that this replica has redirected to the leader. If a client keeps coming back, the replica forwards its
- * requests; see requests.ts.
+ * Clients that this replica has redirected to the leader. If a client keeps coming back, the replica forwards the
+ * client's requests to the leader; see requests.ts.
  */
 type RedirectedClients = {
   /**
-   * Number of times that the catch-up timer has fired. We count a client's redirects once per tick, because it may send
-   * a burst of requests before the first redirect reaches it.
+   * A clock for measuring how long a client keeps coming back. It advances when the catch-up timer fires. Counting
+   * requests instead would mislead: a client may send a burst before the first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -373,11 +378,11 @@ type RedirectedClients = {
 
 type RedirectedClient = {
   readonly client: NodeId;
-  /** The ballot of the leader to which the client was redirected. A new ballot resets `redirectTickCount`. */
+  /** The ballot of the leader to which the client was redirected. With a new leader, we count the redirects afresh. */
   readonly ballot: Ballot;
   /** The last timer tick in which this client was redirected. */
   readonly lastRedirectTick: number;
-  /** Number of redirects, counting at most one per tick. A high count starts the forwarding. */
+  /** Number of ticks in which this client was redirected. Above a limit, we forward its requests to the leader. */
   readonly redirectTickCount: number;
 };
 
@@ -387,13 +392,13 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Whether each peer, by disk id, has the same log as we do (see bootstrap.ts). The map is null unless users start the
-   * nodes by hand, because only then can a second log be created.
+   * Whether each peer, by disk id, belongs to our log (see "Log identity" in bootstrap.ts). Only nodes started by hand
+   * can create a second log. For all other nodes, the map is null.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**
-   * Configuration 0, which lists the initial members. Their disk ids serve as the identity of this log. Null if
-   * unknown, for example if version 0.1.0 wrote this disk.
+   * Configuration 0, which lists the initial members. Their disk ids tell this log apart from other logs. Null if
+   * unknown, for example after an upgrade from version 0.1.0.
    */
   initialConfiguration: MemberConfiguration | null;
 };
@@ -402,8 +407,8 @@ type SnapshotState = {
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
 /**
- * Maps a disk id to whether that disk holds our log; null means unknown. A disk may hold a different log if nodes lost
- * their disks and created the cluster again.
+ * Nodes that lose their disks may create the cluster again, which starts a second log. This map says whether each disk
+ * belongs to the same log as this replica. Null means unknown.
  */
 type SameLogByDisk = Map<string, boolean | null>;
 
@@ -422,8 +427,8 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members for the next slot that it must apply. A joining node starts at slot 0, so it
- * needs either configuration 0 or a snapshot. Later configurations alone are not enough.
+ * Whether this replica knows the members for the next slot that it must apply. A joining node starts at slot 0, on
+ * which configuration 0 votes. So the node needs configuration 0, or a snapshot that lets it skip ahead.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -455,8 +460,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns all member ids of this node and disk, newest first: [103, 3] if node 3 was removed and added again. The old
- * id still matters while the old configuration is in use.
+ * Returns all member ids of this node and disk, newest first. A node gets a new member id each time it is added: node 3
+ * is member 3, then member 103. The old id still matters while the old configuration is in use.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -487,7 +492,7 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
 /**
  * Whether the sender may use this ballot. A ballot contains the member id of its creator, and a member id is tied to
  * one disk. For example, member 3 loses its disk and is added again as member 103. It must not use the ballots of
- * member 3 any more. So the sender's disk must be the one that our configurations list for the ballot's member id.
+ * member 3 any more. So we look up the ballot's member, and compare that member's disk with the sender's.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -496,8 +501,8 @@ export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: st
       if (seat === ballot.node) return memberDisk === disk || bugs.has('wiped-member-votes');
     }
   }
-  // No configuration that we know lists this member id, so we cannot check the disk. Trusting the sender is safe: a
-  // node uses only the member id of its current disk, and a new disk always gets a new member id.
+  // The member id is in none of our configurations, so we cannot check the disk. Trusting the sender is safe: a node
+  // uses only the member id of its current disk, and a new disk always gets a new member id.
   return true;
 }
 
@@ -512,9 +517,9 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Finds the first slot that a quorum of promises covers. If promises start at slots 3, 5 and 9, then slot 3 is
-    // covered by one promise, slot 5 by two and slot 9 by three. So with a quorum size of 2, the answer is slot 5.
-    // `MAX_SAFE_INTEGER` means that no quorum has promised.
+    // Finds the first slot that a quorum of promises covers. A promise covers its start slot and all later slots.
+    // Example: with starts 3, 5 and 9, a quorum of 2 is reached at slot 5. `MAX_SAFE_INTEGER` means that no quorum has
+    // promised.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }

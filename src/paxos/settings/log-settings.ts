@@ -34,8 +34,8 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
  * Serializes the settings on which all nodes must agree, for use in digests and cluster ids. `log.window` is one of
  * them, because it determines when a membership change takes effect.
  *
- * The ending "64;1000" stands in for two settings that version 0.1.0 included. It keeps us compatible with that
- * version's disks and nodes.
+ * The text ends in "64;1000", in place of two settings that version 0.1.0 included. The fixed numbers keep us
+ * compatible with that version's disks and nodes.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 

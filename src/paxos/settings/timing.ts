@@ -1,8 +1,8 @@
 /**
  * Retry timeouts in milliseconds. Each timeout is longer than a round trip, so that nothing is resent too early.
  *
- * This must also hold in slow motion (src/faults/pace.ts). At the pace "normal", a round trip takes up to 900 ms, and
- * timers run 20 times slower. So a timeout that waits for a reply must be longer than 900 / 20 = 45 ms.
+ * This must also hold in slow motion (src/faults/pace.ts). The slow-motion pace named "normal" stretches timers by a
+ * factor of 20, and a round trip takes up to 900 ms. So a timeout that waits for a reply must exceed 900 / 20 = 45 ms.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

@@ -29,10 +29,10 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Starts the client's work on a decree, once the election is over or the decree is opened.
+ * Starts the client's work on a decree. Called when the election ends, and again for each later decree.
  *
  * @param afterMs How long the client waits before it submits its value.
- * @param asks Whether the client polls for the decision. Not needed if this node has a learner, which polls too.
+ * @param asks Whether the client polls for the decision. False if this node has a learner, which does the polling.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

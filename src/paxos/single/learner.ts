@@ -95,8 +95,8 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asking only the acceptors is not enough. If one has lost its disk, a chosen value may have too few votes left. So
-    // ask the proposers and the other learners too.
+    // We ask the proposers and the other learners for the decision, too. The acceptors alone may be unable to show a
+    // quorum of votes, because one of them may have lost its disk.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -143,8 +143,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. If the sender is not a learner, we forward the decision to all proposers,
- * clients and other learners. This is needed because a proposer informs only the learners.
+ * Learns a decision from another node. A proposer announces a decision only to the learners. So we forward a proposer's
+ * decision to all proposers, clients and other learners.
  */
 function handleDecision(
   learner: Learner,

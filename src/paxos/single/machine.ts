@@ -136,8 +136,8 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The token's candidate thinks that the election is still running. If we already know the result, send it to the
-      // candidate.
+      // A token travels around the ring to elect `message.candidate`. If the election is already over, we tell the
+      // candidate the result.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -172,7 +172,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 
 /**
  * These two functions ignore the messages and timers of other protocols (replicated log, atomic broadcast). Call them
- * in the `default` branch of a `switch`. The compiler then reports any missing single-decree `case`.
+ * in the `default` branch of a `switch`. Their parameter types exclude single-decree inputs, so a forgotten `case` is a
+ * compile error.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -274,8 +275,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree (see `activeDecreesMax`). A proposer's retry timers are passed on to the proposer.
- * All other timers are dropped, so that old decrees do not cause traffic forever.
+ * Handles a timer of an old decree: one that is not among the latest `activeDecreesMax`. The proposer may postpone its
+ * own retry timers. All other timers are dropped, so that old decrees do not cause traffic forever.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';
@@ -300,7 +301,7 @@ function handleSingleDecreeTimer({ proposer, learner, client }: SingleDecreeNode
   }
 }
 
-/** If `effects` show that this node has just won the election, also announces each node's Paxos role. */
+/** Returns `effects`. If this node has just won the election, appends the winner's announcement of the roles. */
 function announceIfElected(node: SingleDecreeNode, effects: Effect[]): Effect[] {
   const elected = effects.find((effect) => effect.type === 'elected');
   if (elected === undefined) return effects;
@@ -335,8 +336,8 @@ function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
   return effects;
 }
 
-// Nodes with several roles, such as proposer and learner. Each role handles a message on its own. The functions below
-// then remove duplicate effects, and pass decisions from one role to the others.
+// A node may have several roles. Each role handles a message on its own. The functions below then remove duplicate
+// effects, and pass decisions from one role to the others.
 
 type LocalRoles = { readonly proposer: Proposer | null; readonly client: Client | null };
 
@@ -356,7 +357,10 @@ function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
   return kept;
 }
 
-/** Whether a node with a proposer is sending a decision to itself. `shareDecision` makes that message needless. */
+/**
+ * Whether a node with a proposer is sending a decision to itself. The message is needless, because the node's roles
+ * share decisions directly.
+ */
 const isReplyToSelf = ({ proposer }: LocalRoles, effect: Effect): boolean =>
   effect.type === 'send' && effect.message.type === 'decision' && effect.to.every((node) => node === proposer?.self);
 

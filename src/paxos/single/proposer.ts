@@ -29,7 +29,10 @@ type ProposerState = {
   ownValue: string | null;
   /** Number of ballots that we started in response to a query, to find out whether a value was chosen. */
   queryBallotCount: number;
-  /** The number of queries for the decision from each node. `handleQuery` resets the counts when it starts a ballot. */
+  /**
+   * How often each node has asked for the decision. After several queries from one node, `handleQuery` starts a ballot
+   * to find the decision, and resets this map.
+   */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -42,11 +45,11 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * Retry timers that expired but did not run, because the decree is old (see `activeDecreesMax`). They run when a node
-   * asks for the decision.
+   * The timers of postponed retries. A proposer postpones retries for decrees older than the latest `activeDecreesMax`,
+   * until a node asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
-  /** How many more retries the proposer may make if this decree is old (see `activeDecreesMax`). */
+  /** The number of retries left. The limit applies only to decrees older than the latest `activeDecreesMax`. */
   timersBeforePostponing: number;
   decided: Proposal | null;
   /** Learners that know the decision. */
@@ -145,8 +148,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Handles a retry timer of an old decree (see `activeDecreesMax`). Runs the timer if the decree has retries left. If
- * not, saves the timer until a node asks for the decision.
+ * Handles a retry timer of an old decree (see `activeDecreesMax`). Old decrees must not cause traffic forever, so their
+ * retries are limited. At the limit, the retry is postponed until a node asks for the decision.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -159,14 +162,17 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
   return [];
 }
 
-/** Allows a few more retries for an old decree (see `activeDecreesMax`), because a node has asked about it. */
+/**
+ * A proposer stops retrying old decrees (see `activeDecreesMax`). When a node asks about one, this function allows a
+ * few more retries.
+ */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
 }
 
 /**
- * Resumes the retries for an old decree, by running the timers that were put on hold. An unfinished ballot is continued
- * rather than replaced, so late replies to it still count. Only a `back-off` timer starts a higher ballot.
+ * Makes the retries that `postponeProposerTimer` put off. An unfinished ballot continues, so late replies to it still
+ * count. Only a `back-off` timer starts a higher ballot.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;
@@ -180,11 +186,11 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
-  // Do not start a ballot at the first query: it could preempt another proposer that is about to finish. Wait until one
-  // node has asked several times (see `queriesBeforeBallot`).
+  // We wait until one node has asked for the decision several times (see `queriesBeforeBallot`). Starting a ballot
+  // sooner could preempt another proposer that is about to finish.
   const questions = (proposing.queriesByNode.get(from) ?? 0) + 1;
   proposing.queriesByNode.set(from, questions);
-  // After a restart, the first query starts a ballot at once.
+  // A restarted proposer may have forgotten the decision. So it starts a ballot as soon as any node asks.
   const isFirstAfterRestart = proposer.hasRestarted && proposing.queryBallotCount === 0;
   const needed = Math.min(queriesBeforeBallot * 2 ** proposing.queryBallotCount, queriesBeforeBallotMax);
   if (!isFirstAfterRestart && questions < needed) return [];

@@ -10,8 +10,8 @@ const missingValueText = '(none)';
 const parseProblem = 'not understood: an operation is one line; words with spaces go in "double quotes"';
 
 /**
- * Maximum length of a value, in UTF-16 units. The limit leaves room in an operation's result for the quotes and
- * backslashes that `quoteWord` adds to a value.
+ * Maximum length of a value, in UTF-16 units. `quoteWord` can double the length of a value. The quoted value must still
+ * fit in one reply to the client.
  */
 export const valueLengthMax = 7_900;
 
@@ -69,7 +69,7 @@ export const valueTooLong = `no: a value has at most ${valueLengthMax} character
  * The call to `charCodeAt` below is needed: it forces V8 to really copy the characters.
  */
 export function detachedCopy(text: string): string {
-  if (text.length < 13) return text; // V8 copies such short texts anyway.
+  if (text.length < 13) return text; // In V8, a substring this short is already a copy.
   const copy = text.slice(0, 1) + text.slice(1);
   return copy.charCodeAt(0) === text.charCodeAt(0) ? copy : text;
 }

@@ -7,7 +7,10 @@ import { type Effect, send, setTimer } from '../../effect.js';
 import type { TimerWait } from '../../settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
 
-/** Time between ticks of the resend timer. It grows once `roundsBeforeBroadcast` rounds of resends get no result. */
+/**
+ * Time between ticks of the resend timer. The time starts to grow after `roundsBeforeBroadcast` unanswered rounds of
+ * resends.
+ */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 /** The client resends an operation after this many ticks. After only one, the result could still be on its way. */
 const ticksBeforeResend = 2;
@@ -99,8 +102,8 @@ export function sendOperations(
 }
 
 /**
- * Saves memory. V8 stores a concatenated string as many small pieces, but a substring as one reference. So we replace
- * each operation's text with the same text cut out of `commands`.
+ * Saves memory by turning each operation's text into a substring of `commands`. The characters do not change. V8 stores
+ * a substring as one reference, whereas a concatenated string takes many small pieces.
  */
 function sliceOperationTexts(commands: string, written: readonly Operation[], ends: readonly number[]): void {
   for (let index = 0; index < written.length; index++) {
@@ -119,8 +122,8 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
 }
 
 /**
- * Treats `from` as the leader, because it sent a result. If `from` is a follower that only forwarded the result, its
- * next redirect corrects this.
+ * Treats the sender of a result as the leader. The sender may be a follower that only forwarded the result. A later
+ * redirect then leads us to the real leader.
  */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
@@ -152,8 +155,8 @@ export function followRedirect(
 }
 
 /**
- * Handles the redirect "I know no leader". Marks the operations that we sent to `from` as overdue, so that the next
- * timer tick resends them.
+ * Handles a replica's reply "I know no leader". Marks the operations sent to that replica as overdue. The next timer
+ * tick then resends them.
  */
 function recordNoLeader(connection: Connection, from: NodeId, outstanding: OutstandingOperations): void {
   for (const operation of unansweredOperations(outstanding)) {
@@ -222,9 +225,7 @@ function setReceiver(operation: Operation, to: NodeId, tickNow: number): void {
 // The client's unanswered operations: a ring buffer by sequence number, which grows when it is full. Adding and
 // removing take constant time.
 
-/**
- * Who asked for an operation: a lane (a scripted list of operations, given by index), the load generator, or a user.
- */
+/** Who asked for an operation. A number is the index of a lane, which is a scripted list of operations. */
 export type Requester = number | 'load' | 'user';
 
 export type Operation = {

@@ -143,9 +143,9 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane (a scripted list of operations) when the pause before that operation ends.
+ * Ends a lane's pause and starts its next operation. A lane is a scripted list of operations, with pauses in between.
  *
- * The timer may be left over from an earlier pause. That is harmless: it only ends the current pause early.
+ * A stale timer from an earlier pause is harmless: it only ends the current pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -166,9 +166,10 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Adds "say" to a chat message that looks like a malformed membership change, such as "members are welcome". Replicas
- * would otherwise reject the message. We cannot fix this in the replicas, because all versions must execute a command
- * the same way.
+ * A chat message such as "members are welcome" looks like a malformed membership change, which replicas reject. So we
+ * turn the message into the explicit chat command "say members are welcome".
+ *
+ * We cannot fix this in the replicas, because all versions of paxos-tui must execute a command identically.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;
@@ -263,7 +264,7 @@ function handleMessage(client: LogClient, from: NodeId, message: Message): Effec
   if (message.type !== 'client-reply' && message.type !== 'redirect') {
     return [{ type: 'ignored', from, reason: `${message.type}: clients have no log` }];
   }
-  if (message.session !== client.session) return []; // The reply is for our session before a restart.
+  if (message.session !== client.session) return []; // The reply dates from before our last restart.
   const { outstanding, connection, session } = client;
   if (message.type === 'client-reply') return handleReplies(client, from, message.answers);
   const effects: Effect[] = [];

@@ -5,16 +5,19 @@
  * cluster, no peer knows the members until the seed node creates the cluster by writing the first configuration. The
  * seed node is the initial member with the lowest id.
  *
- * The seed node must never create the cluster twice, even after losing its own disk. So it first probes the other
- * initial members, in two rounds. In both rounds, each must answer `bootstrap-empty` with the same disk id. A used disk
- * never becomes empty again, so all the disks were empty at the same moment, between the rounds. One round would not
- * prove that. Neither would a `join`, which may be an old message.
+ * The seed node must never create the cluster twice, even after losing its own disk. So it needs proof that the disks
+ * of all initial members were empty at one moment. It probes the other initial members in two rounds. Each member must
+ * answer `bootstrap-empty` twice, with the same disk id. A used disk never becomes empty again, so all the disks were
+ * empty between the rounds.
+ *
+ * One round is not enough, because its answers date from different moments. A member's `join` is no proof of an empty
+ * disk either: the message may be old.
  *
  * Two special cases:
  * - A seed node that is the only initial member has nobody to probe. But the other replicas (`joiners`) may still have
  *   the log. So it sends them `join` twice, and creates the cluster only if none answers in time.
- * - The probes miss an older log that survives on a replica that joined later, or in a delayed `join-reply`. See "Log
- *   identity" below.
+ * - The probes reach only the initial members. An older log may survive on another replica, or be announced by a
+ *   delayed `join-reply`. See "Log identity" below.
  *
  * The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message from a replica, and a
  * `handle...` function for each bootstrap message and timer. It begins normal operation once a call returns
@@ -40,7 +43,7 @@ type BootstrapProbe = {
   readonly round: number;
   /** The disk id of each node that has answered `bootstrap-empty` in this round. */
   readonly emptyDiskByNode: Map<NodeId, string>;
-  /** `emptyDiskByNode` of the previous round of probes; null during the first round. */
+  /** The disk id of each node that answered in the previous round. Null during the first round. */
   readonly previousEmptyDiskByNode: ReadonlyMap<NodeId, string> | null;
 };
 
@@ -156,7 +159,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // Reports the members that have not answered. For the first round of probes, `handleBootstrapEmpty` does that.
+  // From the second round of probes on, this timer tells the user which members have not answered. In the first round,
+  // `handleBootstrapEmpty` tells the user.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -258,8 +262,9 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect that says whom this replica is waiting for. A seed node that may still create the cluster
- * names every initial member that has not answered. Any other replica needs only one `join-reply`, and names one peer.
+ * Returns a `blocked` effect that says whom this replica is waiting for. A seed node that is trying to create the
+ * cluster waits for every initial member that has not answered. Any other replica needs only one `join-reply`, so the
+ * effect lists one peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -272,9 +277,11 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 // Log identity. If users start the nodes by hand, two different logs can have the same cluster id. For example, all
 // initial members lose their disks and create a new log, while replicas that joined later still run the old log.
 //
-// Configuration 0 identifies a log, because it lists the disk ids of the initial members. Each replica keeps it forever
-// and sends it in every `join-reply`. We ignore a peer's Paxos messages until its `join-reply` shows that it has our
-// log. This applies even if the peer is a member: a user may have added a replica that still runs the old log.
+// Configuration 0 identifies a log, because it lists the disk ids of the initial members. Each replica keeps
+// configuration 0 forever and includes it in every `join-reply`.
+//
+// We ignore a peer's Paxos messages until its `join-reply` shows that it belongs to our log. Even members are checked:
+// a user may have added a replica that still runs the old log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -296,9 +303,11 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Returns false if the caller must drop this message. A message of a type in `typesRequiringSameLog` is dropped unless
- * its sender is known to have our log. If the sender's log is unknown, we ask about it with `join`. The sender will
- * resend the dropped message.
+ * Returns false if the caller must drop this message. The types in `typesRequiringSameLog` are allowed only from peers
+ * that belong to our log (see "Log identity").
+ *
+ * An unchecked peer is sent a `join`, because the reply identifies the peer's log. The peer will resend the dropped
+ * message.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -319,8 +328,8 @@ export function isFromSameLog(
 }
 
 /**
- * Asks all other replicas which log they have, by sending `join`. We ignore a replica's promises until its reply shows
- * that it has our log. So we ask as soon as we know the members, before our first campaign.
+ * Sends `join` to all other replicas. Each reply shows whether its sender belongs to our log (see "Log identity"). We
+ * ignore a replica's promises until we know that. So we ask early, before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -328,8 +337,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Records whether the sender of a `join-reply` has our log. If it does, we send it `catch-up` to make up for any of its
- * messages that we dropped while we were unsure.
+ * Uses a `join-reply` to find out whether the peer belongs to our log (see "Log identity"). If so, we ask the peer for
+ * missing decisions, in case we dropped its messages before the check.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -354,11 +363,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do: configurations with the same `number` must have the same members.
+ * Whether a peer belongs to our log. We compare its configurations with ours: equal `number`s must have equal members.
  *
- * The two lists may have no number in common, because disks from version 0.1.0 may lack early configurations. The
- * result is then null (unknown). As an exception, we trust a peer whose configurations are all newer than ours, because
- * it may be our only source of the decisions that we lack.
+ * Disks from version 0.1.0 may lack early configurations, so the two lists may have no number in common. Two cases:
+ * - The peer's configurations are all newer than ours: returns true. The peer may be our only source of the decisions
+ *   that we lack.
+ * - Otherwise: returns null (unknown).
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -398,8 +408,8 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether a replica that knows no members yet may adopt this `join-reply`. An initial member that was started by hand
- * refuses a reply that does not list its own sender as a member.
+ * Whether a replica that knows no members yet may adopt this `join-reply`. The check applies only to initial members
+ * that were started by hand. They refuse a reply from a non-member.
  *
  * Example: a user wipes all members (r0, r1 and r2) to begin a new log, but leaves the non-member r3 running. If r0
  * adopted r3's reply, r0 would be stuck in the old log, which has no members left to decide anything.
@@ -426,8 +436,9 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disk ids that `members add` may use. Replicas with a different log are left out, because they would never
- * vote in ours. Our own disk is included, because a user may add this leader again after removing it.
+ * Returns the disk ids that `members add` may use. Replicas that belong to another log (see "Log identity") are left
+ * out, because they would never vote in ours. Our own disk is included: a removed leader may keep leading, and a user
+ * may add it again.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

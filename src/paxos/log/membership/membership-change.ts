@@ -35,8 +35,10 @@ const missedHeartbeatsMax = 4;
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the pending membership change as a batch if it can be proposed now, otherwise null. A change that is waiting
- * for heartbeat replies stays in `leader.pendingChange`. In every other case, that field is cleared.
+ * Returns the pending membership change as a batch if it can be proposed now, otherwise null.
+ *
+ * The new members must first answer a heartbeat, to show that they are running. Meanwhile, the change stays in
+ * `leader.pendingChange`. A change that is held up for any other reason is dropped, and its client resends it.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -53,12 +55,13 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one membership change may run at a time: a second one could depend on members that the first one removes. This
-  // check is slow, so it runs only before and after the wait for heartbeat replies.
+  // check is slow, so we skip it while we wait for the new members to answer our heartbeats.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
-  // We tolerate more missed heartbeats while the change waits for replies. But with a `window` of 1, the wait blocks
-  // all other commands, so we keep the normal limit.
+  // While a change waits for heartbeat replies, we allow more missed heartbeats. But a waiting change reserves one of
+  // the `window` slots that may be in flight. With a `window` of 1, no other command can proceed, so we keep the lower
+  // limit.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -77,9 +80,8 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether too few members of the new configuration are active to form both a phase-1 and a phase-2 quorum. A member
- * counts as active until it has missed more than `missedMax` heartbeats. This margin allows for late replies from
- * distant members.
+ * Whether the new configuration lacks a phase-1 or a phase-2 quorum of active members. A member counts as active until
+ * it has missed more than `missedMax` heartbeats. This margin allows for late replies from distant members.
  */
 function lacksActiveMembers(
   leader: Leader,
@@ -169,8 +171,8 @@ export function recordFollowerStatus(
 }
 
 /**
- * Answers an executed membership change if enough new members have caught up. Otherwise stores the change in
- * `incompleteChanges`, to be answered later.
+ * Sends the result of a membership change to its client, if enough new members have caught up. Otherwise the result
+ * waits in `incompleteChanges`.
  */
 export function answerChangeWhenSafe(
   replica: Replica,
@@ -212,8 +214,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns an empty list if enough new members have applied all slots below `below` to form both a phase-1 and a phase-2
- * quorum. Otherwise returns the members that are behind.
+ * Returns the new members that have not applied all slots before `below`. Returns an empty list once the up-to-date
+ * members form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);
@@ -222,8 +224,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Tells users that `nodes` have not caught up after a membership change, and that the `removed` nodes must keep
- * running. Emits this as a `blocked` effect, unless the previous report said the same.
+ * Emits a `blocked` effect that tells users: "keep the `removed` nodes running until `nodes` have caught up". Does not
+ * repeat an unchanged report.
  */
 function reportMembersLackingLog(
   leader: Leader,

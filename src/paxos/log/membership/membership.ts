@@ -36,8 +36,8 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`, or null if it is unknown. Old configurations are dropped, and future
- * ones are known only for `slotWindow` slots from `applied`, the first unapplied slot.
+ * Returns the configuration that votes on `slot`, or null if it is unknown. Old configurations are dropped. Future ones
+ * are known only for the first `slotWindow` unapplied slots. `applied` is the number of applied slots.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -166,7 +166,8 @@ function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, s
 const additionCountOf = ({ additionCountByNode }: Membership, node: NodeId): number =>
   additionCountByNode.get(node) ?? 0;
 
-// Text format for snapshots: `window;phase1+phase2;node*timesAdded,...`, then a line for each configuration.
+// Text format for snapshots: a header, then a line for each configuration. The header `64;2+2;0*1,1*1,2*3` means: the
+// window is 64, and the initial quorums are 2 and 2. Nodes 0 and 1 were added once, and node 2 three times.
 
 /**
  * Serializes the membership for a snapshot at `slot`. Configurations that ended before `slot` are left out: some
@@ -277,8 +278,8 @@ export function parseMembershipChange(operation: string): ParsedChange {
  * Replaces node names by numbers in a membership change: `members add r3` becomes `members add 3`. Other operations are
  * unchanged.
  *
- * The client does this before it sends the command. Replicas must not: all versions must execute a command the same
- * way, and older ones reject names.
+ * The client does this before it sends the command. Older versions of paxos-tui reject names, and all replicas must
+ * execute a command identically. So replicas cannot do the replacement.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;
@@ -316,8 +317,8 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If the disk id is unknown, the leader proposes `add 3` unchanged, and the command fails when executed. Going through
- * the log makes the failure final: a delayed copy of the request cannot succeed later.
+ * If the disk id is unknown, the leader proposes `add 3` unchanged, and the command fails when executed. This is
+ * deliberate. Once the failure is in the log, a delayed copy of the request cannot succeed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -55,11 +55,12 @@ function storeSnapshot(
   compactLog(replica, effects);
   // Writes the snapshot to disk. Compacting the log first leaves less to write.
   effects.push(persist(checkpointOf(replica, snapshot)));
-  // We can already announce the snapshot as durable, because a node sends nothing until its write has finished.
+  // The announcement below calls the snapshot durable. That is safe: the node holds back all messages until the disk
+  // write has finished.
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
   const endSlot = maxSlot(acceptor.endSlot, learner.endSlot);
-  // Nonce 0 marks this `replica-status` as a snapshot announcement rather than a heartbeat reply.
+  // The `replica-status` below has nonce 0, which means "snapshot announcement" rather than "heartbeat reply".
   const { appliedBelow } = learner;
   effects.push(
     send(others, { type: 'replica-status', ballot, nonce: 0, applied: appliedBelow, durable: slot, endSlot, history }),
@@ -76,7 +77,7 @@ export function handleSnapshotPart(
   message: LogMessage & { readonly type: 'snapshot' },
   effects: Effect[],
 ): boolean {
-  // A joining node first needs the members from a `join-reply`.
+  // A joining node ignores snapshots until it has received a `join-reply`.
   if (replica.membership === null) return false;
   return continueSnapshotFetch(
     replica,
@@ -199,8 +200,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // A checkpoint replaces the whole disk, so it must keep the persisted decisions that come after the snapshot. These
-  // can exist if a replica restarts with a shorter snapshot interval, and takes a snapshot in the middle of its replay.
+  // A checkpoint replaces the whole disk, so it must keep the persisted decisions beyond the snapshot. Example: a
+  // replica restarts with a shorter snapshot interval. It takes a snapshot at slot 50 while it replays the decisions up
+  // to slot 90.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -262,8 +264,11 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to our lowest accepted slot, so that promises report all our votes. This is needed for disks
- * from older versions, where `recoverSnapshot` has to guess `compactedBelow`. Call it after all records are restored.
+ * Corrects `compactedBelow` for disks from older versions, which did not store it. `recoverSnapshot` has to guess the
+ * value, and may guess too high. Our promises would then claim that slots are compacted although we still have their
+ * votes. So we lower `compactedBelow` to our lowest accepted slot.
+ *
+ * Call this function after all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -275,7 +280,8 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // leader that lacks those slots needs a snapshot of them to make progress.
 //
 // So an acceptor drops a slot only once enough members have it in a snapshot on disk: at least one member of every
-// phase-1 quorum. Any phase-2 quorum is enough for that, so a cluster that can decide can also compact.
+// phase-1 quorum. A phase-2 quorum is enough, because it overlaps every phase-1 quorum. So a cluster that can decide
+// can also compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -328,8 +334,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
  * Returns the slot below which the log may be compacted.
  *
  * Every phase-1 quorum must include a member with a snapshot of those slots, so that any future leader can fetch it.
- * For example, with 5 members and quorums of 3, at most 2 may lack the snapshot. We check the current configuration and
- * all later ones.
+ * For example, with a phase-1 quorum of 3, at most 2 members may lack the snapshot.
+ *
+ * The rule must hold for the current configuration and for each later one.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -348,8 +355,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
 }
 
 // Divergence check. At each snapshot, a replica sends the hash of all applied values (`historyHash`) to its peers.
-// Hashes for the same slot must be equal. A replica stops if its hash differs from more than half of the hashes that it
-// has for that slot, counting its own.
+// Hashes for the same slot must be equal. A replica stops if it is outvoted: more replicas disagree with its hash than
+// agree. Its own hash counts as one vote.
 
 const stateHashSlotsMax = 8;
 
