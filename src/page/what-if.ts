@@ -49,12 +49,13 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
     .sort((one, other) => other.equalCount - one.equalCount);
   if (best === undefined || best.equalCount < 2) return null;
   const { pace, equalCount } = best;
+  // A replay does not produce the recording's final `end` record. We still let the user branch off there.
   const isOnlyEndMissing = equalCount === recorded.length - 1 && recorded.at(-1)?.kind === 'end';
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The user can make a change at the recording's final `end` record, which a replay lacks. `Math.min` moves that
-      // change back by one record.
+      // A change (such as killing a node) must follow an event that the replay produces. If the user picked the final
+      // `end` record, we apply the change one event earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },

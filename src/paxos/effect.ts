@@ -232,14 +232,13 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * The cluster's members.
+   * Saves the cluster's members, so that a node knows them after a restart.
    *
-   * A replicated log stores its first configuration here. A node that joined later stores the configurations that it
-   * received.
+   * In a replicated log, `configurations` holds the first configuration, or the configurations that a node received
+   * when it joined.
    *
-   * An acceptor of an atomic broadcast writes one of two forms:
-   * - `[latest]`: the acceptor's newest configuration. Version 0.1.0 wrote only this form.
-   * - `[active, latest]`: also updates the acceptor's active configuration. "Active" means persisted by a quorum.
+   * In an atomic broadcast, the last entry is the acceptor's newest configuration. If there are two entries, the first
+   * is the active configuration (the one that a quorum has persisted). Version 0.1.0 always wrote one entry.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**

@@ -16,13 +16,10 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages that have the same type and receivers. Modifies `steps`, which holds each step's effects.
+ * Merges messages that have the same type and receivers.
  *
- * If steps 1 and 3 each send a message, the merged message goes into step 3. In step 1, the trace would show data that
- * does not exist yet.
- *
- * `wholeBytesMax` limits the size of a merged message, to avoid IP fragmentation. Client requests and replies with
- * non-ASCII text can exceed the limit, because we count their characters instead of their bytes.
+ * @param steps The effects of each step. Modified in place.
+ * @param wholeBytesMax The size limit for a merged message, to avoid IP fragmentation.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
@@ -37,11 +34,15 @@ export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POS
       const other = effect.message as LogMessage;
       const own = payloadBytes(other);
       const bytes = own + (before?.bytes ?? 0);
+      // For client requests and replies, `bytes` is really a number of characters. Non-ASCII text can therefore exceed
+      // `wholeBytesMax`.
       const fits = bytes <= Math.min(payloadBytesMax(other), wholeBytesMax - headerBytes);
       const message = before === undefined || !fits ? null : joinMessages(messageAt(before), other);
       if (before !== undefined && message !== null) {
         before.effects[before.index] = joinedSendPlaceholder;
         thinned.add(before.effects);
+        // The merged message replaces the later send. In the earlier step, the trace would show the later message's
+        // data too soon.
         effects[index] = { ...effect, message };
       }
       open[at < 0 ? open.length : at] = { effects, index, bytes: message === null ? own : bytes };

@@ -60,8 +60,8 @@ export type PlayMessage = {
    */
   readonly deliverSameTypeCommand: string;
   /**
-   * A command such as "drop all prepare", with this message's type. A held message is always dropped alone, with
-   * `dropCommand`.
+   * A command such as "drop all prepare", with this message's type. For a held message, this field equals
+   * `dropCommand`, which drops only the one message.
    */
   readonly dropSameTypeCommand: string;
 };

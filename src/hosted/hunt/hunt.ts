@@ -48,8 +48,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * The search waits for a program's timer up to this many times the longest pause in our trial runs. After a pause of
- * 100 ms, it waits up to 400 ms. The wait never exceeds `patienceMs`.
+ * Sets how long the search waits for a program's timer: this factor times the longest pause in our trial runs. A pause
+ * of 100 ms gives a wait of up to 400 ms. The wait never exceeds `patienceMs`.
  */
 const patiencePauses = 4;
 /**

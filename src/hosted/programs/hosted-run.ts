@@ -26,8 +26,8 @@ export type HostedRunOptions = {
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
- * A slow program counts as still starting up while it stays busy. Busy means using a CPU or waiting for one. This is
- * the minimum busy time per `slowStartPollIntervalMs`, in ticks of 10 ms.
+ * A slow program counts as still starting up while it stays busy. Busy means using a CPU or waiting for one. The
+ * program must be busy for this many 10 ms ticks between two checks.
  */
 const progressTicksMin = 5;
 

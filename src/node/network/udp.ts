@@ -305,8 +305,8 @@ export function createDatagramReceiver(options: {
       if (delayMs === 0) deliver(admitted, key);
       else
         scheduler.hold(
-          // The scheduler calls this function again if the user changes the speed (`pace`). Each call repeats the
-          // random draws for both delay and loss. The seed is fixed, so a message that survived once survives again.
+          // The scheduler calls this function again if the user changes the speed (`pace`). A second call cannot lose
+          // the message: the random draw for loss uses a fixed seed.
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
           () => deliver(admitted, key),
         );

@@ -35,8 +35,8 @@ export type DiskLogTail = {
 /**
  * A sync marker stores how many batches of the write-ahead log were synced, so that recovery can notice missing ones.
  *
- * Each checkpoint starts a new log file, and a crash can leave the old file's marker behind. `firstChecksum` tells
- * which file the marker belongs to.
+ * Each checkpoint starts a new log file, and a crash can leave the old file's marker behind. The marker identifies its
+ * log file by the checksum of the file's first batch.
  */
 export type SyncMarker = Pick<DiskIdentity, 'diskId'> & Pick<DiskLogTail, 'batchCount' | 'firstChecksum'>;
 
@@ -173,11 +173,11 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
 
 /** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
-  // An empty log has lost batches, because `syncMarker` is first written after a batch was synced.
-  //
-  // A different `firstChecksum` means that `syncMarker` describes the previous log file, so its `batchCount` does not
-  // apply. A crash during a checkpoint can cause this mismatch.
-  end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
+  // A sync marker exists, so at least one batch was synced. The log must not be empty.
+  end.batchCount === 0 ||
+  // Compare the counts only if the marker belongs to this log file. A crash during a checkpoint can leave the previous
+  // file's marker behind.
+  (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
 /**
  * Reads the batch that starts at `at`. Returns the new end of the write-ahead log, or null if the batch is incomplete.

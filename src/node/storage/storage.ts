@@ -82,7 +82,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     writeTornBatch: (records) => {
       // Pass the simulated torn write on to `disk`, except in two cases:
       // - `lies`: we are only pretending to write, so nothing may reach `disk`.
-      // - `isCatchingUp`: another write is in progress at the same file offset.
+      // - `isCatchingUp`: `catchUp` is already writing at the file offset that we would use.
       if (!lies && !isCatchingUp) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -78,8 +78,8 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // `isActive` is false, so the acceptor has probably missed that our configuration is active. Every probe carries that
-  // news, so the leader sends an extra one. Replies to a probe (`answeredProbe >= 0`) do not trigger another probe.
+  // The acceptor has probably missed that our configuration is active. Probes announce the active configuration, so the
+  // leader sends a probe early. Only an unsolicited status (`answeredProbe < 0`) triggers the early probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
@@ -326,8 +326,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
   const countPersisted = (configuration: Configuration): number =>
     persisted.filter((other) => isSameConfiguration(other, configuration)).length;
   const [mostPersisted] = persisted.sort((one, other) => countPersisted(other) - countPersisted(one));
-  // `mostPersisted` may never have been active, so we want only its members. We set its number to -1, which makes it
-  // look outdated. `nextConfiguration` then proposes a new configuration with these members.
+  // Our guess may be wrong, so we must not treat the configuration as active. The number -1 marks it as outdated.
+  // `nextConfiguration` then proposes a new configuration that keeps the members.
   return mostPersisted === undefined ? null : { ...mostPersisted, number: -1 };
 }
 

@@ -134,8 +134,8 @@ export function handlePromise(
   for (const { slot, proposal } of pvalues) {
     if (compareBallots(proposal.ballot, leadership.ballot) > 0) {
       raiseHighestRound(proposer, from, disk, proposal.ballot);
-      // A promise also reports decisions that the acceptor has only heard of, and their ballot can be higher than ours.
-      // We are then preempted, and must not adopt the proposal.
+      // A ballot higher than ours has preempted us, so we adopt nothing more from this promise. A promise can contain a
+      // higher ballot, because it includes decisions that the acceptor has only heard of.
       stepDownIfPreempted(proposer, proposal.ballot, slot, effects);
       return;
     }

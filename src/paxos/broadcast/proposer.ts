@@ -39,8 +39,8 @@ export type Proposer = {
    */
   highestRoundUsed: number;
   /**
-   * The highest round that we used or that a member reported. Only a deliberate bug reads this field: it picks the next
-   * round from here, and overlooks rounds that non-members reported.
+   * Like `highestRound`, but ignores rounds that non-members reported. Used only for the deliberate bug
+   * `reuses-round-of-unseated`.
    */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
@@ -67,8 +67,8 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * The `firstSlot` of the last postponed campaign; initially -1. It shows how far the lagging acceptors had caught up.
-   * We postpone again only if they have made progress since.
+   * A proposer postpones its campaign while lagging acceptors catch up. This field holds their progress (`firstSlot`)
+   * at the last postponement; initially -1. Without further progress, the proposer stops postponing.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -243,7 +243,10 @@ type ForwardedClient = {
   firstSequence: number;
   /** How often this proposer has seen the client resend its oldest value. Resends between two probes count as one. */
   resendCount: number;
-  /** The value of `probeCount` at the last resend that was added to `resendCount`. */
+  /**
+   * When we last counted a resend, measured by `probeCount`. Lets us count at most one resend per probe interval, and
+   * notice that the client has gone silent.
+   */
   lastProbe: number;
   /** We forward this client's values to the leader until `probeCount` reaches this number. */
   forwardUntilProbe: number;

@@ -108,9 +108,9 @@ export function sendSubmitAcks(
 }
 
 // Forwarding helps a client that can reach some proposers, but not the leader. A client multicasts its values to all
-// proposers. If the client keeps resending, a non-leading proposer forwards the values to the leader, and the leader's
-// acks to the client. If the resends still continue, the proposer assumes that the leader is faulty, and tries to
-// replace it.
+// proposers. If the client keeps resending, a non-leading proposer forwards the values to the leader. The proposer also
+// passes the leader's acks back to the client. If the resends still continue, the proposer assumes that the leader is
+// faulty, and tries to replace it.
 
 /**
  * After a client has resent its values this many times, a non-leading proposer forwards them to the leader. A few

@@ -35,17 +35,17 @@ export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One answer can raise a proposer's round-trip estimate by at most this many probe intervals.
+ * One answer to a probe can raise a proposer's round-trip estimate by at most this many probe intervals.
  *
- * The proposer trusts answers that are up to about one round trip old. Without this limit, one very slow answer would
- * inflate the estimate, and the proposer would trust very old answers.
+ * The estimate determines how long an acceptor's answer counts as recent. Without this limit, one very slow answer
+ * would make very old answers count as recent.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A new leader must re-propose decided slots that lagging acceptors have missed. Above this many slots, the proposer
- * postpones its campaign. The delay lets the acceptors catch up.
+ * A proposer postpones its campaign if acceptors lag behind by more than this many decided slots. The delay lets the
+ * acceptors catch up. Otherwise the new leader would have to re-propose all the slots that they missed.
  */
 export const reportedSlotsMax = 256;
 /**
@@ -63,8 +63,8 @@ export const ticksPerProbe = 8;
 /**
  * A learner uses this limit for two timeouts, in ticks of its `learn` timer:
  * - No proposal or vote arrives: the learner drops its undecided slots.
- * - Its acceptors are silent: the learner forgets its configuration, and asks which acceptors are running now. This
- *   timeout applies only before the learner's first decision.
+ * - The acceptors are silent, and the learner has no decision yet: the learner forgets its configuration. It then asks
+ *   which acceptors are running now.
  */
 export const silentTicksMax = 20;
 

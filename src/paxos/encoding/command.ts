@@ -40,8 +40,8 @@ export const batchLengthMax = 16_000;
 export const messageLengthMax = 21_800;
 
 /**
- * Returns the room that a batch takes in a message, in UTF-16 units of up to 3 bytes each. The 5 extra units cover the
- * slot, ballot and length field.
+ * Returns the room that a batch takes in a message, in UTF-16 units. One unit takes up to 3 bytes on the wire (UTF-8).
+ * The 5 extra units cover the slot, ballot and length field.
  */
 export const batchLengthOnWire = (batch: string): number => batch.length + 5;
 
@@ -58,7 +58,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** `third` is the text between the sequence number and the operation. We rebuild it only when `length` changes. */
+  /** Caches the text `.acknowledgedUpTo:length:`, so that consecutive operations of equal length can share it. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {

@@ -55,12 +55,7 @@ function cachedPropertiesOf(text: string): CachedProperties {
 type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
-  /**
-   * For an ASCII text, bit 0x40 of this field means "no control characters" (codes below 32).
-   *
-   * Codes 32 to 127 all have bit 0x20 or bit 0x40 set, and control characters have neither. `code | (code << 1)` merges
-   * both bits into bit 0x40. This field is the AND of that expression over all characters.
-   */
+  /** Detects control characters (codes below 32) in an ASCII text: bit 0x40 is set if the text has none. */
   readonly andedCharacterBits: number;
 };
 
@@ -72,6 +67,7 @@ function propertiesOf(text: string): TextProperties {
     const code = text.charCodeAt(index);
     hash = Math.imul(hash ^ code, fnvPrime);
     some |= code;
+    // `code | (code << 1)` has bit 0x40 set for codes 32 to 127, and clear for codes below 32.
     andedCharacterBits &= code | (code << 1);
   }
   return { digest: hash >>> 0, isAscii: some < 0x80, andedCharacterBits };

@@ -115,7 +115,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
   // Only members and suspended leaders run a pre-vote. A suspended leader is one that stepped down for lack of replies.
-  // Even as a non-member, it needs a pre-vote to learn whether it may lead again (`resumeIfUnopposed`).
+  // A leader may keep leading after its removal from the members. So even a removed leader needs a pre-vote to learn
+  // whether it may resume (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -168,7 +169,10 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A late pre-vote reply signals a slow network. But we ignore a reply that is this many pre-votes old, or older. */
+/**
+ * Limits which late replies lengthen the election timeout. Example: we are at pre-vote number 500. A reply to number
+ * 401 lengthens the timeout, but a reply to number 400 is ignored.
+ */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -323,8 +327,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 
 /** Whether a phase-1 quorum has promised. Unlike `hasPromisesFor`, ignores which slots the promises cover. */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
-  // We want to count every promise, whatever its first slot. Promises have no last slot, so a very high slot is covered
-  // by all of them. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
+  // Every promise covers all slots from its first slot on. So we ask about a very high slot, which all promises cover.
+  // `MAX_SAFE_INTEGER` itself would not work: for that slot, `hasPromisesFor` returns true even without a quorum.
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
 
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -506,12 +510,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 /**
  * Lets a leader that stepped down for lack of replies resume with its old ballot, without a new phase 1.
  *
- * We avoid resuming in vain. A phase-2 quorum must first answer our pre-vote with "I hear no leader, and I have
- * promised no higher ballot". That quorum overlaps every phase-1 quorum. So the current members had elected no newer
- * leader before the pre-vote.
+ * A phase-2 quorum must first answer our pre-vote with "I hear no leader, and I have promised no higher ballot". That
+ * quorum overlaps every phase-1 quorum. So the current members had elected no newer leader before the pre-vote.
  *
- * Safety does not depend on this check. A newer leader may exist, elected after the pre-vote or by a later
- * configuration. The acceptors that elected the newer leader then reject our old ballot.
+ * The check only avoids useless attempts; safety does not depend on it. It can miss a leader elected after the
+ * pre-vote, or by a later configuration. The acceptors that elected the newer leader then reject our old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

@@ -20,8 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // All slots below `known` are decided. Without a `log-decided` record, the decision is the value that we accepted
-    // (see `isRecoverableFromVote`).
+    // All slots below `known` are decided. We omit a slot's `log-decided` record only if our vote holds the decided
+    // value (see `isRecoverableFromVote`).
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);

@@ -368,8 +368,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * A clock for measuring how long a client keeps coming back. It advances when the catch-up timer fires. Counting
-   * requests instead would mislead: a client may send a burst before the first redirect reaches it.
+   * A clock that measures how long a redirected client keeps sending us requests. It advances when the catch-up timer
+   * fires. Counting requests instead would mislead: a client may send a burst before the first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -427,8 +427,8 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members for the next slot that it must apply. A joining node starts at slot 0, on
- * which configuration 0 votes. So the node needs configuration 0, or a snapshot that lets it skip ahead.
+ * Whether this replica knows which members vote on its first unapplied slot. A joining node starts at slot 0, so it
+ * needs configuration 0, or a snapshot that lets it skip ahead.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;

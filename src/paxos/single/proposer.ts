@@ -49,7 +49,10 @@ type ProposerState = {
    * until a node asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
-  /** The number of retries left. The limit applies only to decrees older than the latest `activeDecreesMax`. */
+  /**
+   * How many more retries the proposer may make before it pauses work on this decree. Recent decrees have no retry
+   * limit (see `activeDecreesMax`).
+   */
   timersBeforePostponing: number;
   decided: Proposal | null;
   /** Learners that know the decision. */

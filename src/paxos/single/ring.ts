@@ -129,8 +129,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node becomes a candidate, even after seeing a higher id. A node wins when its own token comes back. The
-  // highest node may be unable to receive messages, and then a lower node has to win.
+  // Every node becomes a candidate, even after seeing a higher id. The reason: the highest node may be unable to
+  // receive messages. Its token then never comes back, and a lower node has to win.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -141,8 +141,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // A node sends its own token only as a candidate. An idle node's token therefore dates from before a restart. Ignore
-  // the token.
+  // Our own token has come back. If we are idle, we sent the token before a restart, so we ignore it.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }

@@ -54,7 +54,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * A query about an old decree (see `activeDecreesMax`) lets the proposer's retry timers fire this many more times. Six
- * timers can resend a few lost messages and start one higher ballot.
+ * A proposer stops retrying old decrees (see `activeDecreesMax`). A query about an old decree allows this many more
+ * retries. Six retries can resend a few lost messages and start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

@@ -347,7 +347,7 @@ export class TimeWindowRecords {
     const recent = (begin < 0 ? this.keptRecords.length : begin) - this.#lookBackLength;
     if (recent <= 0) return;
     const gone = this.keptRecords.slice(0, recent);
-    // Keep the newest old record of each node. The causal sort waits for the sender's records before it places a
+    // From `gone`, keep each node's last record. The causal sort waits for the sender's records before it places a
     // received message. Dropping all records of a sender would stall the sort.
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));

@@ -103,10 +103,7 @@ function readUtf8(reader: ByteReader, length: number, bytesMax: number): string 
 export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
-/**
- * Size of a new buffer, large enough for any datagram. A finished writer passes the buffer's free space to the next
- * writer. A buffer that has grown beyond this size is not passed on.
- */
+/** Size of a new buffer, large enough for any datagram. Also the maximum size of `spareBuffer`. */
 const spareBufferBytesMax = 0x4_0000;
 /**
  * Output of up to this many bytes is returned as a slice of a shared buffer. Allocating a new buffer would take longer

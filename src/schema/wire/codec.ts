@@ -209,8 +209,8 @@ type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
   /**
-   * A type gets a new code for each optional field added to it. This is the added field, or null for the type's first
-   * code.
+   * Each optional field that is added to a `type` gets a new layout with its own `code`. `newFieldName` names the field
+   * that this layout adds. Null for the type's first layout.
    */
   readonly newFieldName: string | null;
 };

@@ -39,12 +39,8 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. The search treats two disks as equal if they have the same `key`.
- *
- * The key holds the state that the node would restart with, and its highest promised and accepted ballots. The records
- * need no comparing: two disks with matching keys still match after the same record is appended to both.
- *
- * In a search without crashes, disks are never read and `key` is empty.
+ * The disk of a node. The search treats two disks as equal if they have the same `key`. In a search without crashes,
+ * disks are never read and `key` is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -193,6 +189,10 @@ function diskOf(options: Options, seat: NodeId, records: readonly PersistRecord[
   return { records, key: keyOfDisk(startNode(options, seat, records, 2).node, records) };
 }
 
+/**
+ * Sums up what matters about a disk: the node's state after a restart, and its highest promised and accepted ballots.
+ * Later writes cannot reveal any other difference between two disks, so the key leaves out the records themselves.
+ */
 const keyOfDisk = (restarted: SingleDecreeNode, records: readonly PersistRecord[]): string =>
   `${keyOfNode(restarted)}${canonicalKeyOf(durableBallotsOf(records))}`;
 
@@ -216,7 +216,9 @@ function timersAfter(
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
-      return true; // Needs no limit here. Each firing starts a higher round, and the search stops at `bounds.rounds`.
+      // The search may always fire a back-off timer. The timer starts a higher round, so `bounds.rounds` already limits
+      // how often it fires.
+      return true;
     case 'phase-resend':
     case 'decision-resend':
     case 'learn-query':

@@ -7,8 +7,8 @@
  *
  * The seed node must never create the cluster twice, even after losing its own disk. So it needs proof that the disks
  * of all initial members were empty at one moment. It probes the other initial members in two rounds. Each member must
- * answer `bootstrap-empty` twice, with the same disk id. A used disk never becomes empty again, so all the disks were
- * empty between the rounds.
+ * answer `bootstrap-empty` twice, with the same disk id. A replaced disk has a new id, and a used disk never becomes
+ * empty again. So all the disks were empty between the rounds.
  *
  * One round is not enough, because its answers date from different moments. A member's `join` is no proof of an empty
  * disk either: the message may be old.
@@ -43,7 +43,7 @@ type BootstrapProbe = {
   readonly round: number;
   /** The disk id of each node that has answered `bootstrap-empty` in this round. */
   readonly emptyDiskByNode: Map<NodeId, string>;
-  /** The disk id of each node that answered in the previous round. Null during the first round. */
+  /** The `emptyDiskByNode` of the previous round of probes. Null during the first round. */
   readonly previousEmptyDiskByNode: ReadonlyMap<NodeId, string> | null;
 };
 
@@ -336,10 +336,7 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
   if (snapshots.sameLogByDisk !== null && others.length > 0) effects.push(send(others, { type: 'join' }));
 }
 
-/**
- * Uses a `join-reply` to find out whether the peer belongs to our log (see "Log identity"). If so, we ask the peer for
- * missing decisions, in case we dropped its messages before the check.
- */
+/** Uses a `join-reply` to find out whether the peer belongs to our log (see "Log identity"). */
 export function handleLogIdentity(
   replica: Replica,
   from: NodeId,
@@ -359,16 +356,13 @@ export function handleLogIdentity(
   if (isOurs === false) ignoreMessage(effects, from, differentLogReason);
   if (isOurs !== true) return;
   recordInitialConfiguration(replica, theirConfigurations);
+  // `isFromSameLog` dropped the peer's messages while the peer's log was unknown. Ask for any decisions that we missed.
   if (wasAsked) effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
 }
 
 /**
- * Whether a peer belongs to our log. We compare its configurations with ours: equal `number`s must have equal members.
- *
- * Disks from version 0.1.0 may lack early configurations, so the two lists may have no number in common. Two cases:
- * - The peer's configurations are all newer than ours: returns true. The peer may be our only source of the decisions
- *   that we lack.
- * - Otherwise: returns null (unknown).
+ * Whether a peer belongs to our log, or null if we cannot tell. Within one log, configurations with equal `number`s
+ * have equal members.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -382,6 +376,11 @@ function isSameLog(
       else if (theirs.number < ours.number) isAhead = false;
     }
   }
+  // `isAlike` is null if the two lists have no `number` in common. Disks from version 0.1.0 can cause this, because
+  // they may lack early configurations.
+  //
+  // We then trust a peer whose configurations are all newer than ours. The peer may be our only source of the decisions
+  // that we lack.
   return isAlike ?? (isAhead ? true : null);
 }
 

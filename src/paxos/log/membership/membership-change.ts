@@ -55,13 +55,16 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one membership change may run at a time: a second one could depend on members that the first one removes. This
-  // check is slow, so we skip it while we wait for the new members to answer our heartbeats.
+  // check is slow, so we skip it while we wait for heartbeat replies. It always runs again before we propose the
+  // change.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
-  // While a change waits for heartbeat replies, we allow more missed heartbeats. But a waiting change reserves one of
-  // the `window` slots that may be in flight. With a `window` of 1, no other command can proceed, so we keep the lower
-  // limit.
+  // We give up on the change if too many members have missed more than `missedMax` heartbeats. The limit is higher once
+  // we are waiting for their replies.
+  //
+  // With a `window` of 1, the limit stays low. The waiting change reserves the only slot, and blocks all other
+  // commands.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -214,8 +217,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the new members that have not applied all slots before `below`. Returns an empty list once the up-to-date
- * members form both a phase-1 and a phase-2 quorum.
+ * Returns the new members that have not applied all slots before `below`. Exception: the list is empty once the
+ * up-to-date members form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -316,13 +316,13 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
 /**
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
- *
- * If the disk id is unknown, the leader proposes `add 3` unchanged, and the command fails when executed. This is
- * deliberate. Once the failure is in the log, a delayed copy of the request cannot succeed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {
     const disk = diskByNode.get(nodeId(Number(id)));
+    // Without a disk id, the command will fail when executed. The leader still proposes it, to make the failure final:
+    // replicas execute each command only once. Otherwise a delayed copy of the request could add the node after the
+    // client has seen an error.
     return disk === undefined ? words : `add ${id}:${disk}`;
   });
 }

@@ -202,7 +202,7 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
   }
   // A checkpoint replaces the whole disk, so it must keep the persisted decisions beyond the snapshot. Example: a
   // replica restarts with a shorter snapshot interval. It takes a snapshot at slot 50 while it replays the decisions up
-  // to slot 90.
+  // to slot 90. The checkpoint must keep the decisions from slot 50 to slot 90.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);

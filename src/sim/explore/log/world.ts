@@ -323,16 +323,16 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops a replica's in-flight replies that `asker` no longer waits for. Returns the replica's new state id.
+     * Drops in-flight replies that their receiver no longer waits for. Returns the sender's new state id.
      *
-     * @param state The state id of the replica that sent the replies.
-     * @param number The result of `leadershipIdOf` for `asker`. The leadership state tells which replies `asker`
-     *   awaits.
+     * @param state The sender's state id.
+     * @param asker The receiver.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;
       const known = kept.get(key);
       if (known !== undefined) return known;
+      // `number` is the id of the receiver's `LeadershipState`, which tells which replies the receiver still waits for.
       const office = officeOf[number];
       const found = replicas.withoutEnvelopes(
         state,
