@@ -95,7 +95,7 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // A newly connected dashboard needs the node's state first. So we send nothing before the pending state dump.
+    // A newly connected dashboard needs the node's state first. So reporting starts with the pending state dump.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

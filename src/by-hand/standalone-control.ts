@@ -152,7 +152,8 @@ export class StandaloneNodes implements RequestReceivers {
     // The `reporting` record must precede the node's own records in the trace. So we add the record before calling
     // `link.send`, which makes the node start reporting.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // `onFound` stores a start count for each node id. So we call `onFound` only for nodes that keep their id.
+    // Save the incarnation number, so that the node's next start gets a higher one. Skip clients that pick a random id
+    // at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

@@ -273,8 +273,8 @@ function createPeerTracker(
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender has a different configuration, so we ignore its datagram. A replica first replies to a client, to
-        // reveal the mismatch. Otherwise the client would wait forever.
+        // The sender has a different configuration. If the sender is a client, a replica replies to reveal the
+        // mismatch. Otherwise the client would wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }

@@ -90,14 +90,14 @@ export function undecidedReason(
 }
 
 /**
- * A run is expected to reach some outcome before a deadline. This function judges a run whose recording was cut short.
- * Returns 'unknown' if the rest of the run might still have reached the outcome.
+ * Judges whether a run met its expectation, when the end of the recording is missing. Returns 'unknown' if the run
+ * might still have succeeded later.
  *
- * - `last` is the judgement at the end of the recording.
- * - `inTime` is the judgement with the deadline ignored.
+ * `last` is the judgement at the end of the recording. That judgement may be 'failed' merely because the deadline has
+ * passed. So the caller also judges the run as if there were still time left (`inTime`).
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
-  // A success is final. A failure is final too if it would occur even without a deadline (`inTime`).
+  // The missing records cannot undo a success. Nor can they repair a run that failed with time still left.
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. Last recorded state: ${inTime.text}` };
 }

@@ -19,8 +19,8 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the multicast address on which a program listens. The program also sends to this address, for example when a
- * proposer writes to all proposers. So the relay, which intercepts all datagrams, listens there too.
+ * Returns the multicast address on which a program listens. The relay listens there too, to intercept messages to the
+ * program's own role. An example is a message from a proposer to all proposers.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -46,8 +46,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * A `roleIndex` that marks a datagram as unicast. The relay delivers a unicast for program P to the source address of
- * P's latest datagram.
+ * Marks a datagram as unicast: the receiver is one program, not a whole role. The relay delivers the datagram to the
+ * address from which the receiver last sent.
  */
 export const directDatagramRoleIndex = 255;
 

@@ -29,12 +29,9 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Catches what the program sends to its own group, such as from a proposer to all proposers. This socket shares the
-   * program's port.
-   *
-   * Null until the program listens. The program must bind first, since it may not enable port sharing.
-   *
-   * Always null if `inheritedSockets` already has a socket for the port.
+   * Intercepts the program's messages to its own role, such as from a proposer to all proposers. The program sends
+   * these messages to its own port, so the relay must listen on that port too. Null until `handleProgramListening`
+   * opens the socket.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -115,8 +112,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.on('message', (bytes, { address, port }) => {
     // Ignore datagrams that the relay itself has forwarded.
     if (proxyPorts.has(port)) return;
-    // Normally only `program` sends to this address. But another program may have read the address in a message, and
-    // send here too. So we first try to identify the sender by its source port.
+    // Normally only `program` sends to this socket. But another program can learn the socket's address from a message.
+    // So we first try to identify the sender by its source port.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -220,11 +217,13 @@ function checkProgramSockets(): void {
 
 async function handleProgramListening(program: RelayedProgram): Promise<void> {
   program.state = 'listening';
+  // With an inherited socket, we already listen on the program's port, and need no `ownRoleSocket`.
   if (inheritedSockets.has(relayAddressOf(program))) {
     sendEvent({ type: 'listens', node: program.node });
     return;
   }
   try {
+    // We let the program bind its port first. A program without port sharing could not bind after us.
     const socket = await openRoleSocket(program, program.own);
     if (program.state === 'listening' && program.ownRoleSocket === null) program.ownRoleSocket = socket;
     else socket.close();
@@ -300,11 +299,10 @@ type UdpListener = {
 };
 
 /**
- * Options for sharing a port with a program's socket. Our socket needs the same option as the program's, so we set both
- * SO_REUSEADDR and SO_REUSEPORT where we can.
+ * Options for sharing a port with a program's socket. The program may use SO_REUSEADDR or SO_REUSEPORT, and our socket
+ * must match. So we set both where we can.
  *
- * Node.js supports `reusePort` only from 22.12, and not on macOS. So we prefer sockets that a Perl script has opened
- * for us (`inheritedSockets`).
+ * Node.js supports `reusePort` only from 22.12, and not on macOS. `inheritedSockets` works around this gap.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -100,8 +100,8 @@ class BroadcastChecker {
       this.#readClientEffects(record, senderLost);
       return;
     }
-    // The sender's trace record may be lost (`senderLost`). A message that came straight from a client then shows what
-    // the client submitted. A message forwarded by a proposer does not count.
+    // If the client's own trace record is lost, we infer the submission from the received message. We ignore messages
+    // that a proposer has forwarded.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;

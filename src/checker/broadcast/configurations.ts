@@ -66,8 +66,8 @@ export class ConfigurationChecker {
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
     if (before === undefined || configurationKey(before.configuration) === text) return;
-    // An acceptor stores a proposed configuration as a list of one entry. For an active configuration, the acceptor
-    // stores the entry twice. So a length above 1 means "active".
+    // The length of the list tells whether a configuration C is active. An acceptor stores `[C]` while C is only
+    // proposed, and `[C, C]` once C is active.
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -129,8 +129,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // Remember the number, so that the checks below run once per number. Two different configurations with one number
-      // are reported by log/acceptors.ts.
+      // Check each configuration number only once. If two different configurations share a number, log/acceptors.ts
+      // reports the conflict.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);

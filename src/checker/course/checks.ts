@@ -115,9 +115,9 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // Report a value with a wrong count only once per file. Suppose that a value was proposed 3 times:
-    // - If it was learned 5 times, we point to the line of the 4th copy.
-    // - If it was learned 2 times, we point to the line of the last copy.
+    // Report each value at only one line of the learner's output. Suppose that "x" was proposed 3 times:
+    // - If the learner printed "x" 5 times, we point to the 4th "x".
+    // - If the learner printed "x" 2 times, we point to the last "x".
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';

@@ -17,7 +17,10 @@ import { getOrAdd } from '../../paxos/update.js';
 type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
-  /** How many times a learner may print this value. A submission counts as soon as a quorum of acceptors is running. */
+  /**
+   * Used to catch a learner that prints a value without a quorum. Normally equals `submittedCount`, but stops growing
+   * while the acceptors lack a quorum.
+   */
   countWithQuorum: number;
 };
 
@@ -78,6 +81,7 @@ export class CourseRunChecker {
       return;
     }
     this.#noQuorumSince = null;
+    // A quorum is running, so the waiting submissions can now be decided.
     for (const value of this.#submittedWithoutQuorum) value.countWithQuorum = value.submittedCount;
     this.#submittedWithoutQuorum = new Set();
   }

@@ -49,8 +49,8 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // A timeout is recorded just like an error reply. But no message causes a timeout, so the step has the
-      // placeholder input 'act'.
+      // A timeout is recorded just like an error reply. We recognise a timeout by the input type 'act', which means
+      // that no message arrived.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
       const asked = this.#pendingRequests.get(id);

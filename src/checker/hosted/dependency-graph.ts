@@ -24,10 +24,10 @@ export type Dependency = {
 };
 
 /**
- * Decides whether a path may continue with an edge of this `kind`. Returns null to forbid the edge. Otherwise returns 0
- * or 1. The search passes this bit as `memory` in the call for the next edge.
+ * Decides whether a path may continue with an edge of this `kind`. Returns null to forbid the edge.
  *
- * For example, snapshot isolation uses the bit to forbid two `overwrite` edges in a row.
+ * A rule can remember one bit about the path so far. The rule returns the bit, and gets it back as `memory` at the next
+ * edge. For snapshot isolation, 1 means "the previous edge was an `overwrite`".
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -74,8 +74,7 @@ export class DependencyGraph {
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // A transaction T must come before every transaction that is reachable from T. So none of those may be answered
-    // before T began. For each T, `earliest` holds the time of their earliest answer.
+    // For each transaction T, the earliest time at which a transaction reachable from T was answered.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     // Visit the transactions in postorder, because each one needs the results of its successors.
@@ -84,6 +83,7 @@ export class DependencyGraph {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
         if (reached < (earliest[state] ?? 0)) earliest[state] = reached;
       });
+      // A contradiction: T must come before some transaction U, but U was answered before T began.
       if ((earliest[state] ?? 0) < (calledAt[state >> 1] ?? 0)) starts.push(state);
     }
     return this.#shortestPath(starts, rule, {
@@ -94,8 +94,10 @@ export class DependencyGraph {
   }
 
   /**
-   * Calls `visit` for each outgoing edge that `rule` allows. `state` is 2 * (index of a transaction) + `memory`.
-   * `memory` is the bit that `rule` returned for the previous edge.
+   * Calls `visit` for each outgoing edge that `rule` allows.
+   *
+   * `state` packs two numbers. The lowest bit is what `rule` remembers about the path so far (see `PathRule`). The
+   * higher bits are the index of a transaction.
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
@@ -124,6 +126,7 @@ export class DependencyGraph {
   /** Tarjan's algorithm for strongly connected components, without recursion. */
   #components(rule: PathRule) {
     this.#sortEdges();
+    // The search has two states per transaction, because `rule` remembers either 0 or 1 about the path so far.
     const count = 2 * this.size;
     const component = new Int32Array(count).fill(-1);
     const memberCount: number[] = [];
@@ -141,9 +144,7 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Start a depth-first search at each unvisited transaction.
-    // Transaction i has two entries in the arrays: 2i and 2i + 1, one for each `memory` bit of `rule`.
-    // A search starts with the bit 0.
+    // Start a depth-first search at each unvisited transaction. Transaction i starts in state 2i.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

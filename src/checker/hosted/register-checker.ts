@@ -300,9 +300,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Search backwards for an index `at` before which we can drop the history. The operations from `at` onwards read some
-  // values. `earliest` tracks the oldest write of any of these values.
+  // The oldest write whose value is read by operation `at` or by a later operation.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
+  // Search backwards for the latest place to cut the history.
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
     if (span === undefined) break;
@@ -310,10 +310,10 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     const isKnown = wroteAt !== undefined && spans[wroteAt] !== undefined && isCertain(spans[wroteAt]);
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
+    // Whether no earlier operation is still running when `span` begins. We can cut only at such a moment.
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
-    // We may drop the operations before index `at` if both conditions hold:
-    // - Operation `at` does not overlap an earlier answered operation, and no earlier call is pending (`isCalm`).
-    // - We know the register's value at that point: some value was written before `at`, and read at `at` or later.
+    // To cut here, we must know the register's current value. We know the value if it was written before the cut and
+    // read after the cut.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -341,8 +341,8 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
     ({ until, writtenValue, observedValue }) =>
       until === Number.POSITIVE_INFINITY && !wasSeen.has(writtenValue) && !isGone(observedValue),
   );
-  // While an unanswered write stays in the history, every failed `cas` must stay too. The `cas` may prove that the
-  // write has already taken effect. For example:
+  // Do not drop a failed `cas` while we keep an unanswered write. The `cas` may prove that the write has already taken
+  // effect. For example:
   // 1. The register holds 1.
   // 2. A write of 2 gets no answer.
   // 3. A `cas` that expects 1 fails, so 2 has been written.

@@ -35,8 +35,8 @@ type RegisterValue = {
 type ValueChain = readonly RegisterValue[];
 
 /**
- * What the backtracking search currently assumes about the order of writes. The search adds an assumption to explain a
- * failed `cas`. Example: "5 was written only after the `cas` that expected 5".
+ * What the backtracking search currently assumes about the order of writes. Each assumption explains a failed `cas`.
+ * For example, a `cas` that expected 5 failed because 5 was not written yet.
  */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
@@ -203,13 +203,12 @@ function boundsOf(
 /**
  * Suppose that the register held its values in the given `order`. Returns a failed `cas` that this order does not
  * explain, or null. For example, a `cas` expected 5 and failed, but the register held 5 throughout the `cas`.
- *
- * - `refused` lists every failed `cas`.
- * - `decided` lists those for which the search has already guessed a cause.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
+  /** Every failed `cas`. */
   refused: readonly RegisterAccess[],
+  /** Each `cas` whose failure the caller has already tried to explain. */
   decided: ReadonlySet<RegisterAccess>,
 ): RegisterAccess | null {
   const steps = order.flat().flatMap(({ value, writer, readers }) => {
@@ -220,13 +219,14 @@ function firstUnplacedAccess(
   for (const access of refused) {
     const isOver = ({ span }: (typeof steps)[number]): boolean => span.until < access.from;
     const earlier = [...positions].filter(([other]) => other.until < access.from);
+    // A `cas` cannot take effect before an earlier failed `cas`. So a badly placed earlier `cas` can block this one.
     const first = Math.max(steps.findLastIndex(isOver), ...earlier.map(([, position]) => position), 0);
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
+    // Find a moment at which this `cas` could have failed: the register must hold an unexpected value.
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
-    // A negative `position` means that `order` cannot explain why this `cas` failed. The caller then guesses a cause,
-    // but only once per `cas`. If this `cas` has had its turn, we return an earlier failed `cas`. The earlier one
-    // limits the positions of this one, and so may be the real obstacle.
+    // No moment fits, so return this `cas`. The caller will change `order` to explain the failure. The caller does so
+    // only once per `cas`. The second time, we blame an earlier failed `cas` instead.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -235,8 +235,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * `access` is a failed `cas`. This function guesses why it failed: for example, its expected value was already
- * overwritten. `assumptions` holds the earlier guesses. The result has one extended copy for each new guess.
+ * Guesses why the `cas` in `access` failed: for example, its expected value was already overwritten. For each guess,
+ * returns a copy of `assumptions` with that guess added.
  *
  * The likeliest guess comes last, because the caller pops the guesses from a stack.
  */
@@ -277,14 +277,15 @@ function assumptionsFor(
       ? []
       : [successor(first.value, [])],
   );
+  // The `cas` may have failed because an unanswered write replaced the expected value. Collect the candidates.
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // The `cas` may have failed because an unanswered write replaced the expected value. Which write should we try?
-    // - A write of 7 is special if some failed `cas` expected 7. We try every special write (`told`).
-    // - The remaining writes are interchangeable. We try only the earliest (`first`).
     const [first, told] = [
+      // Values that no failed `cas` expected are interchangeable. So we try only the earliest write of such a value.
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
+      // Writing 7 could contradict another `cas` that expected 7 and failed. So we try each write of an expected value
+      // separately.
       all.filter(({ writtenValue }) => expected.has(writtenValue)),
     ];
     const useful = first === undefined ? told : [...told, first];

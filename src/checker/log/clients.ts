@@ -265,6 +265,7 @@ export class ClientChecker {
 
   #judgeRead(asked: ClientOperation, served: readonly ServedRead[], answer: ReceivedAnswer, isOver: boolean): void {
     this.#readsAhead.delete(asked);
+    // A resent read can be served several times. Compute the correct answer for each time.
     const results = served.map(({ slot }) => this.replay.readStateBelow(slot, asked.operation));
     const at = results.indexOf(answer.result);
     const place = served[at];
@@ -277,8 +278,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // `results` has the correct answer for each time that a replica served the read. Null means that we cannot compute
-    // the answer yet. The client may have got exactly that answer, so we check again later.
+    // A null in `results` is an answer that we cannot compute yet. The client's answer may turn out to match, so we
+    // check again later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -495,10 +496,10 @@ class CommandsWithoutCall {
 }
 
 /**
- * After a kill, we may see an executed command before the client's trace record of the request. At most this many
- * commands wait for their record. Without the limit, a client that never reports would fill the memory.
+ * Maximum number of executed commands that wait for the client's trace record of the request. Without the limit, a
+ * client that never reports would fill the memory.
  *
- * The limit does not apply once a client has been killed.
+ * We stop enforcing the limit once we learn that any node was killed.
  */
 const lateRequestsMax = 1_000;
 
@@ -536,9 +537,9 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
-    // No state replayed so far gives this answer, but a state further on in the log might. So we wait until we have
-    // replayed some operation X that began after the read ended. The read must come before X, so states after X cannot
-    // explain the answer.
+    // No state replayed so far explains the answer to this read, but a later state might. We can stop waiting once we
+    // have replayed an operation that began after the read ended. The read cannot have seen any state after that
+    // operation.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

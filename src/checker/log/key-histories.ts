@@ -54,14 +54,11 @@ export class KeyHistories {
   #ids = 0;
   #nowMs = 0;
 
-  /**
-   * We report a violation only while the callback `isLogTold` returns true. True means that the checker knows the value
-   * of every slot that a replica has applied.
-   */
   constructor(
     private readonly violations: Violations,
     private readonly clocks: Clocks,
     app: AppName,
+    /** Whether the checker knows the value of every applied slot. While a value is missing, we report no violation. */
     private readonly isLogTold: () => boolean,
   ) {
     this.#model = app === 'kv' || app === 'register' ? createAppModel(app) : null;

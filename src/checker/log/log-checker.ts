@@ -100,8 +100,8 @@ class ReplicaLogChecker {
       this.#clients.judgeCommandsWithoutCall(node, record);
       return;
     }
-    // The sender's trace record may be lost (`senderLost`). A message that came straight from a client then shows what
-    // the client requested. A message forwarded by a replica does not count.
+    // If the client's own trace record is lost, we infer the request from the received message. We ignore messages that
+    // another replica has forwarded.
     const isHeard = senderLost && input.type === 'message' && !this.#replicaNodes.has(input.from);
     if (isHeard && input.message.type === 'client-request') {
       this.#clients.inferCalls(input.from, input.message.session, input.message.commands, record);

@@ -253,8 +253,8 @@ export class PendingQuorums {
     // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
     // votes may still arrive (`silent`).
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
-    // The value may have been proposed in several ballots, and any of them could still reach a quorum. So a member
-    // counts as `silent` unless we have seen its vote in every one of these ballots.
+    // The value may have been proposed in several ballots, and any of them could still reach a quorum. So we wait for a
+    // member whose vote is missing in at least one ballot.
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));
     const silent = seated.filter(isSilent);

@@ -138,10 +138,10 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The acceptor's latest `log-promised` record must still be on disk. A missing record is a violation even if a vote
-  // on disk implies the promise (`isImplied`). We report only that case here. Without such a vote, `recordBoot` has
-  // already reported the lost promise.
+  // Whether the disk still implies the latest promise. A vote in ballot 5 implies a promise for ballot 5. If the
+  // promise is lost entirely, `recordBoot` has already reported a violation.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
+  // A vote is no substitute: the `log-promised` record itself must still be on disk.
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its promise for ballot ${violations.ballotText(before)} is gone from its disk`;
     const first = evidence(

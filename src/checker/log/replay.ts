@@ -23,8 +23,8 @@ export type ReplayedCommand = {
   readonly command: Command;
   readonly result: string;
   /**
-   * Whether a replica reported applying this slot or a later one. When the trace ends, we replay the remaining chosen
-   * slots too. The flag is false only for those slots.
+   * Whether a replica reported applying this slot or a later one. False for a slot that was chosen but not yet applied
+   * when the trace ended.
    */
   readonly isReported: boolean;
   /** The replica that first applied the slot. `origin` is the trace record of that step. */
@@ -203,8 +203,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // The checker normally replays a slot after a replica has reported applying it. But a killed replica's report may
-    // never come. So the checker replays the chosen value anyway once a later slot is applied, or the trace has ended.
+    // Whether we may execute a chosen slot that no replica has reported applying. A killed replica's report may never
+    // come. So we stop waiting once a later slot is applied, or the trace has ended.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

@@ -77,9 +77,9 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the incarnations that were killed before we handled any of their records. `observeKill` applies to
-   * the node's current incarnation. So we postpone that call until we have handled the killed incarnation's first
-   * record.
+   * For each node, the incarnations that were killed before we handled any of their records. Calling `observeKill` at
+   * once would mark the previous incarnation as killed. So we postpone the call until we have handled the killed
+   * incarnation's first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */

@@ -58,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * An applied slot may still lack its votes in the trace. We then keep its history longer: for `liveSlotsMax` plus this
- * many slots. Even at top throughput, late votes have a few seconds to arrive.
+ * The votes for an applied slot may reach the trace late. While votes are missing, we keep the `SlotHistory` until the
+ * log has grown by this many extra slots. Even at top throughput, that takes a few seconds.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;

@@ -27,10 +27,13 @@ export function readStep(logProperties: LogProperties, record: StepRecord, sende
         ? logProperties.acceptors.currentAcceptor(from)
         : logProperties.acceptors.acceptorOf(from, disk);
     if (senderLost && cause !== null && sender !== null) inferLostReport(logProperties, record, cause, sender, message);
+    // The checker normally sees the votes for a slot before any message that announces the decision. A lost trace
+    // record of the sender breaks this order.
     const word = decidedBelowIn(message);
     if (word > 0)
       raiseUnreportedDecidedBelow(
         logProperties.acceptors.currentAcceptor(record.node),
+        // The sender may also pass on decisions whose votes the checker has not seen yet.
         senderLost ? word : Math.min(word, sender?.unreportedDecidedBelow ?? 0),
       );
     if (message.type === 'slot-promise' && sender !== null && nodeOfMemberId(message.ballot.node) === record.node) {
@@ -383,11 +386,8 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that `receiver` learned from a lost step that all slots before `below` are decided. A step is lost if its
- * record is missing from the trace.
- *
- * The checker may then see a decision before the votes for it. So when `receiver` applies these slots, the checker
- * waits for missing votes instead of reporting a violation at once.
+ * Prevents a false alarm when `receiver` applies one of the slots 0 to `below` - 1. The votes for the slot may reach
+ * the checker late. The checker will wait for the votes instead of reporting a violation at once.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -250,8 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor sent this message, and later restarted with nothing on disk for this decree. So it has forgotten
-      // `ballot`. We note the empty disk here, and the check below reports the violation.
+      // The acceptor has restarted since it sent this message, and its disk had nothing for this decree. We note the
+      // empty disk here. The check below then reports that the acceptor forgot the message's ballot.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

@@ -312,16 +312,17 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, newest first. `stream` may have to wait for their records. Skips an old
-   * process that was still running when the process of `stream` started.
+   * A restarted node's records must wait for the records of its earlier incarnations. Yields the incarnations to wait
+   * for, newest first.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
     for (let incarnation = stream.incarnation - 1; incarnation >= first; incarnation--) {
       const before = this.#stream(stream.node, incarnation);
+      // Two incarnations that ran at the same time have no fixed order.
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
-      // Once the listener has a record of `before`, nobody needs to wait for incarnations older than `before`.
+      // We have already delivered a record of this incarnation. So the wait for all older incarnations is over.
       if (before.nextDeliverySequence > 0) return;
     }
   }

@@ -400,7 +400,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
 }
 
 /**
- * Explains the lines that `historyLine` prints. They imitate the output of the "message log" project (see
+ * Explains the lines that `historyLine` prints. Their format comes from "message log", a third-party chat service (see
  * docs/your-files.md).
  */
 const historyLineLegend =

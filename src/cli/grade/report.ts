@@ -29,10 +29,7 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/**
- * Whether no test failed. A test that ran on an overloaded machine ('too busy') is not a failure. The result is also
- * true if all tests passed, so callers must check for that case first.
- */
+/** For a submission that did not pass all tests: whether an overloaded machine ('too busy') was the only cause. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

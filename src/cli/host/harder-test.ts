@@ -22,8 +22,9 @@ export function harderTestLines(
   { hasNemesisFired, hasUsedNetwork }: SeenFaults,
 ): readonly string[] {
   const hadDelays = rules.length > 0 && (nodes > 1 || hasUsedNetwork);
-  // We suggest no harder test if the run had a partition, pause or restart. Latency or loss is enough too, unless the
-  // user asked for more with `--nemesis`.
+  // The run was already hard enough in two cases:
+  // - A partition, pause or restart occurred.
+  // - The run had latency or loss, and the user did not pass `--nemesis`.
   if (hasNemesisFired || (hadDelays && nemesis.length === 0)) return [];
   const possible = nemesis.filter((name) => nodes > 1 || name !== 'partition');
   const faults = possible.length > 0 ? possible : [nodes > 1 ? 'partition' : 'kill'];

@@ -135,10 +135,7 @@ export function watchSession(
   return watch;
 }
 
-/**
- * Chooses between an earlier and a current result of the run. Keeps `before`, unless `before` is null or only `now`
- * meets the preset's expectation.
- */
+/** Of two results of a run, picks the one that meets the preset's expectation. On a tie, picks the earlier result. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -209,8 +209,9 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const runs = `${formatThousands(seeds)}${of} ${total === 1 ? 'run' : 'runs'}`;
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
+  // Whether some goals were missed even after many seeds.
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // A short run misses many coverage goals. Unless `isTame`, list only a few, so that the result stays on the screen.
+  // A short run misses many coverage goals. We then list only a few, so that the result stays on the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [

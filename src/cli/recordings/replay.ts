@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * A request to stop a node may begin the final shutdown, which we print differently. So we buffer the records that
- * follow, up to this limit. A shutdown produces fewer records: beyond the limit, we know that the run continues.
+ * After a request to stop a node, we buffer records to find out whether the final shutdown has begun. A shutdown never
+ * produces this many records. So a full buffer means that the run continues.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -80,7 +80,8 @@ class TeardownDetector {
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
   /**
-   * The supervisor stops nodes in batches. This is the sequence number of the first stop request in the latest batch.
+   * Where the final shutdown may have begun: the sequence number of a request to stop a node. Of several requests in a
+   * row, we keep the first.
    */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
@@ -104,8 +105,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // We buffer records from the moment a node is asked to stop. If the recording ends while we are buffering, that
-    // stop began the final shutdown. A truncated recording proves nothing, since the run may have continued.
+    // The last stop request was the final shutdown if the run ended soon afterwards, while we were still buffering.
+    // With a truncated recording, we cannot tell when the run ended.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -202,8 +202,8 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Builds the step-by-step explanation of a scenario that demonstrates a bug. A comment in the scenario announces its
- * command in advance: it appears in the previous step, as "Coming next: ...".
+ * Builds the step-by-step explanation of a scenario that demonstrates a bug. Each command's comment is shown one step
+ * early, as "Coming next: ...".
  */
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {

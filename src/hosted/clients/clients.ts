@@ -77,11 +77,8 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * The id of the last request that timed out. It is 0 if the program sent or received other messages before the
-   * timeout.
-   *
-   * Helps to detect a common bug: a program prints its answer to request 7 only when request 8 arrives. In this
-   * example, the field holds 7, and we recognise the late answer by this id.
+   * Helps to detect a common bug: a program prints its answer to request 7 only when request 8 arrives. Request 7 then
+   * times out, and we keep its id here to recognise the late answer. The value 0 means that we do not suspect the bug.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -197,7 +194,7 @@ export class HostedClient {
     const asked = this.#pending;
     if (asked === null) return;
     // Some buggy programs print an answer only when their next input arrives. We suspect this bug if the program has
-    // received our request (the + 1), and has sent or received nothing else since.
+    // received our request, and has sent or received nothing else.
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);
