@@ -85,8 +85,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. Sometimes several writers could
- * be T2. Then each of them gets an edge from T1, up to this limit.
+ * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. When the order of the later
+ * writes is unknown, T1 gets an edge to each writer. Writers beyond this limit get no edge.
  */
 const unorderedWritesMax = 8;
 
@@ -94,6 +94,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 
 /** The dependencies that must not form a cycle, for each model. */
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
+  // This model ignores `openWrite` edges. Clients may read aborted writes here, so a read does not prove that an
+  // unanswered transaction committed.
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
   // Snapshot isolation permits write skew: a cycle with two `overwrite` edges in a row. Such a cycle is no violation,
@@ -414,9 +416,7 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted, so its edges get a separate kind, `openWrite`. A client did
-      // read the transaction's append. Under `read-uncommitted`, this read does not prove a commit, so the edges are
-      // ignored. All stronger consistency models use the edges.
+      // An unanswered transaction may have been aborted, so its edges get a separate kind, `openWrite`.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {

@@ -30,7 +30,10 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /** Whether the checker gave up on causal order. A node's restart and its votes or promises may then be swapped. */
+  /**
+   * Whether the checker gave up on causal order. A vote or promise made after a restart may then seem to precede the
+   * restart.
+   */
   #isOutOfOrder = false;
   /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
   readonly #unexplained = new Set<string>();
