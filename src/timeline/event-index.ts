@@ -68,7 +68,7 @@ export class DecreeIndex {
    *
    * @param decree Pass null for the latest decrees.
    * @param event The last event of interest.
-   * @param marksBefore A safety margin: start `marksBefore * spacing` events earlier.
+   * @param marksBefore Start earlier by this many index entries. By default, the entries are 8,000 events apart.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);

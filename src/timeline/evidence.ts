@@ -21,8 +21,8 @@ const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
 /**
- * Whether this step proposes a value in response to a client's request. A request cannot make a proposal unsafe. So a
- * violation's evidence leaves out the sending of the request.
+ * Whether this step proposes a value in response to a client's request. We use this test to leave the client's step out
+ * of a violation's evidence. A request cannot make a proposal unsafe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&

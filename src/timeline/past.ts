@@ -22,9 +22,9 @@ export type PastRecords = {
   /** Returns the record of `event`. Returns null if the event is older than the stored range, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
-   * Like `recordAt`, with two differences:
-   * - It reads less of the file, which suits a one-off lookup.
-   * - It also finds records that were exempted from `discardUpTo`, such as node starts.
+   * Returns the record of `event`, for a one-off lookup. Compared with `recordAt`:
+   * - It reads less of the file.
+   * - It also finds the few old records that we keep for their lasting effect, such as node starts.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event later than `atMs`, or null if there is none. */

@@ -274,8 +274,8 @@ export class Timeline {
   }
 
   /**
-   * Takes a step in which a client receives an answer, and returns the event number of the client's request. The search
-   * goes back from event `last`. Returns null if the step has no answer, or if the request is not found.
+   * Returns the event number of the request whose answer a client receives in the given step. The search goes back from
+   * event `last`. Returns null if the step has no answer, or if the request is not found.
    */
   #requestEvent({ node, effects }: StepRecord, last: number): number | null {
     const result = effects.find(({ type }) => type === 'respond');
@@ -371,8 +371,9 @@ export class Timeline {
    * records, such as node starts. `isComplete` is false if records are missing.
    *
    * @param decree Pass null for the latest decrees.
-   * @param marks A safety margin. Each mark moves the start back by `decreeIndexSpacing` events (8,000 by default).
-   * @param eventsMax Limits the work: we read at most `2 * eventsMax` events.
+   * @param marks How many extra blocks of events to read before the decree begins. The client's request may be there. A
+   *   block has 8,000 events by default.
+   * @param eventsMax Limits how many events we read.
    */
   recordsOfDecree(
     decree: Decree | null,

@@ -24,8 +24,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far before the start of a decree we look for the client's request, in units of 8,000 events (by default). We try
- * 1 unit first, and 12 units if records are still missing.
+ * A client's request can come long before its decree begins. To find the request, we first look back by 1 index entry.
+ * If records are still missing, we look back by 12. The index has an entry every 8,000 events by default.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -26,10 +26,8 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false to tell the caller to search the whole run. There are two cases:
- * - The pane has no match.
- * - The user searches the message pane while the screen shows the past. A search of the pane could miss matches: a
- *   message may still be shown as "in flight", although its final state is "lost".
+ * Scrolls a pane or searches in it. Returns false if a search finds nothing in the pane. The caller then searches the
+ * whole run.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -64,6 +62,8 @@ function findMatchInPane(store: Store, pane: LivePane, direction: Direction): bo
     case 'diagram':
       return panes.diagram.findNextRow(words, direction);
     case 'messages':
+      // While the screen shows the past, return false, so that the whole run is searched instead. A search for "lost"
+      // in the pane would miss a message that is shown as "in flight" and is lost later.
       return (
         state.atEvent === null &&
         panes.messages.findNext((message) => messageHasWords(message, words, facts), direction)
@@ -186,8 +186,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // One event can produce several log lines, and the pane may have dropped some of them. So the search includes the
-  // event that produced the pane's oldest line.
+  // Start searching at the event of the pane's oldest line, not before it. The event may have earlier lines that the
+  // pane has dropped.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -209,8 +209,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
-    // While the screen shows the past and no message is selected, the search starts at the last visible message. Check
-    // the starting message too.
+    // A backward search normally skips its starting message. Include that message if the screen shows the past and
+    // nothing is selected. The search then starts at the last visible message, which may be a match.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();

@@ -153,9 +153,9 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // In a scenario file, a comment precedes the commands that it describes. `comments` says when we show it:
-  // - 'with the events': at the first of its commands. The file's opening comment is a summary, and is not shown.
-  // - 'after the events': once all its commands have been played. `open` holds the comment until then.
+  // In a scenario file, a comment precedes the commands that it describes. There are two ways to show the comment:
+  // - 'with the events': at the first command. We skip the file's opening comment, which is a summary.
+  // - 'after the events': after the last command. Until then, the comment waits in `open`.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];

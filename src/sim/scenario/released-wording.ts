@@ -25,8 +25,8 @@ import {
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Returns the error text that this release prints for a malformed operation. Earlier releases cut the text short with
- * "…".
+ * Returns the full error text for a malformed operation. Old scenario files contain a shortened text that ends in "…".
+ * We replace the shortened text with the full one.
  */
 const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
@@ -331,8 +331,8 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Inserts "=" before a proposed value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". `factsOf` needs
- * the "=" to recognize x as a value. Output of earlier releases already has the "=", as in "2.p0 = x".
+ * Helps `factsOf` recognize a proposed value, by putting "=" before the value. For example, "accepts x in ballot 2.p0"
+ * becomes "accepts = x in ballot 2.p0". Earlier releases printed an "=" themselves.
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');

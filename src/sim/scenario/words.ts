@@ -324,7 +324,8 @@ const formattersByProtocol: { readonly [Name in Protocol]: ProtocolFormatter } =
     effect: (effect, ballotText) =>
       describeBroadcastEffect(effect, ballotText) ?? describeSlotEffect(effect, ballotText),
     milestoneTypes: broadcastMilestoneTypes,
-    // We do not mark a node that may not vote. The printed configuration already lists the voters.
+    // Add no note to the "starts with ..." line of a non-voting node. The printed configuration already lists the
+    // voters.
     notMemberText: '',
     request: (value) => `submit ${shortOperation(value)}`,
   },

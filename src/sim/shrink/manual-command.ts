@@ -133,8 +133,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 
 /** Applies a `Renaming` to the message of a script command: replaces the message's decree, ballots and value. */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
-  // In a log message, we replace the ballot and keep the old values. The replay finds the message even with outdated
-  // values (see `matchingDatagram`).
+  // Values inside a log message need no renaming. The replay finds the message even if its values differ (see
+  // `matchingDatagram`).
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;
   if (!('decree' in message)) return message;
   const renamed = { ...message, decree: decree(message.decree) };

@@ -104,9 +104,8 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // In an atomic broadcast, a client buffers its values until its `submit-due` timer fires. `isGathered` means that
-    // this step sends the buffered values. The script then needs a `propose` command for each value, followed by the
-    // timer.
+    // Whether a broadcast client sends its buffered values in this step. A client buffers values until its `submit-due`
+    // timer fires. To reproduce the step, we add a `propose` command for each value, and then fire the timer.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -216,8 +215,9 @@ class TraceReader {
 /**
  * Adds the `sync` commands that a restarted node needs.
  *
- * A `hold-disk` command blocks a node's syncs, so that a crash loses the last writes. The syncs stay blocked after the
- * restart. So we add a `sync` command after each message or timer that the restarted node handles.
+ * After a `hold-disk` command, a node's writes become durable only through `sync` commands. This lets a crash lose the
+ * last writes. The hold continues after the restart. So we add a `sync` after each message or timer that the restarted
+ * node handles.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -343,8 +343,8 @@ function duplicateAndDeliver(
 }
 
 /**
- * Returns an action that fires the back-off timer of the proposer's previous round. This timer makes the proposer start
- * `round`. Returns no action for the proposer's first round.
+ * Returns an action that makes the proposer start `round`. The action fires the back-off timer left from the round
+ * before. Returns no action for the proposer's first round.
  */
 function backOffTimers(
   node: NodeId,

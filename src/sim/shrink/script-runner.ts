@@ -172,8 +172,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // A sync that `hold-disk` has blocked must not complete after the crash. `holdDisk` resets the hold, and so
-      // discards the blocked sync.
+      // Discard any sync that `hold-disk` has blocked, so that the sync cannot complete after the crash. Calling
+      // `holdDisk` a second time does the discarding.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);

@@ -282,8 +282,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   // Test that prepares from the old cluster do not harm the new one. We wipe all nodes except the old leader and,
   // usually, a minority of the acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
-  // The acceptors in `left` keep their disks. None of them has promised the old leader's ballot. So the old leader
-  // keeps resending its prepare, even after the new cluster has formed.
+  // The test needs the old leader to keep sending prepares while the new cluster runs. A leader resends its prepare as
+  // long as promises are missing. So we spare only acceptors that have not promised its ballot.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -374,12 +374,13 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // We reverse the order, so that the acceptors with the lowest ids join last (`late`). Replies from low ids arrive
-  // first.
+  // Highest id first.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
   const [behind] = acceptors;
+  // The acceptors that the leader adds later. We want their replies to arrive first when all acceptors are reachable.
+  // Replies arrive in the order of the ids, so we pick the lowest ids.
   const late = acceptors.slice(quorum);
   if (behind === undefined) return;
   for (const node of [...proposers, ...acceptors.slice(0, quorum)]) startIfDown(walk, node);

@@ -209,14 +209,14 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   if (walk.expireTimer(node, 'heartbeat')) walk.deliverAll();
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
+  // Complete the removal, which lowers the phase-1 quorum to 1. Any member could now elect itself. So the pending read
+  // needs a heartbeat reply from every member.
   hear(removal);
-  // Add `leaver` again. Two requests now wait for heartbeat replies: this change, and the read that `reader` sent
-  // above. We deliver a majority of the replies, which completes only the change.
-  //
-  // The phase-1 quorum was just lowered to 1, so any silent member could have elected itself. The read therefore needs
-  // a reply from every member.
+  // Add `leaver` again.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
+  // Let the membership change finish while the read keeps waiting. The change needs heartbeat replies from just one
+  // quorum, so we withhold the remaining replies.
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
   walk.stepDescriptions.push(
     `${reader.name} sends a read to ${node.name}, which waits for a quorum to confirm that it still leads. ` +
@@ -258,8 +258,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
       proposer: node.node,
     });
   }
-  // Accepts reach only two replicas: `node` (the leader) and `friend`. One exception reaches every replica: an accept
-  // that contains slot 0 and no other slot.
+  // Deliver the accept messages only to `node` (the leader) and `friend`. As an exception, an accept for slot 0 alone
+  // goes to every replica.
   walk.deliverAll({
     isDelivered: ({ message, to }) =>
       message.type !== 'slot-accept' ||

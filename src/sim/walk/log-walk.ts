@@ -127,7 +127,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // Make the replica forget its leader. A replica with a leader asks for decisions only when it seems to be behind.
+  // We want the replica to ask even if it seems up to date. Only a replica without a leader does so. These timeouts
+  // make the replica forget its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -208,8 +209,10 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Decides a few more slots, and hides the decisions from the followers in `staying`. The replicas in `gone` are still
- * up, and learn the decisions. The decisions must survive when these replicas stop for good.
+ * Decides a few more slots, and hides the decisions from the followers in `staying`. The decisions must survive the
+ * loss of the replicas in `gone`.
+ *
+ * @param gone The replicas that will soon stop for good. They learn the decisions first.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -242,8 +245,9 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Tests that a leader can continue without the replicas that elected it. Elects a leader outside `gone`, usually with
- * promises from `gone`. Call this just before the replicas in `gone` stop for good.
+ * Tests that a leader can continue after the replicas that elected it have stopped.
+ *
+ * @param gone The replicas that the caller is about to stop for good.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -252,6 +256,7 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
   const knowsAlone = walk.chanceOneIn(2);
   if (knowsAlone) decideOnStoppingReplicas(logWalk, gone, staying);
   for (let turn = walk.random.between(knowsAlone ? 0 : 1, 2); turn > 0; turn--) {
+    // Elect a leader that will survive. Its promises usually come from the replicas that are about to stop.
     const leader = walk.pick(staying);
     const side = [leader, ...gone, ...staying.filter((node) => node !== leader && walk.chanceOneIn(4))];
     // Cut the links between the replicas in `side` and all other nodes. With probability 2/3, also drop all catch-up

@@ -202,8 +202,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A walk can start a node twice, or stop nodes for good, but never both. The code that picks the nodes to stop
-  // assumes one process per node.
+  // A test may run two processes of one node at once, or stop nodes for good, but never both. The code that picks the
+  // nodes to stop assumes one process per node.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);

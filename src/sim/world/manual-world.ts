@@ -147,8 +147,9 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member asks the non-members whether a cluster already exists. We never deliver these messages. After
-  // a few timeouts, the member gives up and creates the cluster. We fire its timer until then.
+  // A cluster with a single initial member needs timeouts to get started. The member first asks the other nodes whether
+  // a cluster already exists. The question is never delivered here. After a few timeouts, the member creates the
+  // cluster.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

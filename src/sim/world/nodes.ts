@@ -78,7 +78,7 @@ export type SimulatedNode = {
   readonly processKey: NodeId;
   incarnation: number;
   /**
-   * The incarnation numbers that this process has had. Each restart adds one. Two processes of one node share a
+   * The incarnation numbers that this process has had. Each restart appends a number. Two processes of one node share a
    * counter: the first might have [1, 3], and the second [2].
    */
   readonly incarnations: number[];

@@ -361,8 +361,8 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
     'the option "written" (finish all disk writes first) is only for scenarios and the playground. Leave it out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
-  // An invalid "crash" command may be a mistyped planned crash. Return null, so that `parseFaultCommand` can list the
-  // crash points in its error. The exception is a command like "crash a2 written", which gets the error in `limit`.
+  // The user may have mistyped a planned crash. Leave the command to `parseFaultCommand`, whose error lists the crash
+  // points. "crash a2 written" is no typo: it is a scenario command, and the next line rejects it.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));
   const { action, name } = command.value;

@@ -178,7 +178,8 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // `null` means "show the present". `stopIfRunning` below pauses a simulation, so its newest event stays the present.
+  // Going to a simulation's newest event means returning to the present (`null`). No newer event will arrive, because
+  // we pause the simulation below.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }

@@ -281,8 +281,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Show only messages between the nodes involved in the violation. In a row without log lines, also show messages to
-  // uninvolved nodes. Otherwise the row could be empty.
+  // Hide the messages from or to uninvolved nodes. A row without log lines could then be empty, so that row keeps its
+  // messages to uninvolved nodes.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

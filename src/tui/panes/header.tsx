@@ -290,7 +290,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     // While the user steps through events, add a label such as "First violation: ". Otherwise `violation.text` would
     // seem to describe the event on the screen.
     const isStepping = facts.viewedEvent !== null && state.evidence === null;
-    // `verdict.violations` lists agreement violations first, even if another violation happened earlier.
+    // An agreement violation may not be the earliest one, because `verdict.violations` always lists agreement first.
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
     const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
     return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };

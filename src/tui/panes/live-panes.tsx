@@ -170,12 +170,10 @@ export class ScreenCanvas {
     this.#frame = frame;
   }
 
-  /**
-   * Returns all rows of the screen. Ink's last frame may contain a placeholder row from `PaintedRows`. Freshly painted
-   * rows replace the placeholder.
-   */
+  /** Returns all rows of the screen: Ink's last frame, with freshly painted panes inserted. */
   rows(input: PaintInput): readonly string[] {
     const frame = this.#frame;
+    // The panes are painted without React. Ink draws a single placeholder row to mark where all their rows belong.
     const at = frame.findIndex((row) => row.startsWith(paintedRowsPlaceholder));
     return at === -1 ? frame : [...frame.slice(0, at), ...this.#paint(input), ...frame.slice(at + 1)];
   }

@@ -52,8 +52,8 @@ export type ListView = {
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
   /**
-   * The list drops its oldest items. This field holds the dropped items that match the filter, found by replaying the
-   * run. Null without a filter. The diagram and the slot view do not use this field.
+   * Items that match the filter, but are too old to be in the list. We recover them by replaying the run. Null without
+   * a filter. The diagram and the slot view do not use this field.
    */
   readonly olderItems: OlderItems<unknown> | null;
 };

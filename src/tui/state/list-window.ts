@@ -91,8 +91,10 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds the matching items that the list dropped since the background search began. Clear `#aged` when the
-    // search is stopped or restarted. A restarted search passes a new, empty array as `older`.
+    // The items in `#aged` belong to one background search of the run. Discard them when that search ends:
+    // - The filter has changed.
+    // - The search was stopped (`older` is null).
+    // - The search was restarted (`older` is a new, empty array).
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -178,14 +180,14 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Searches up or down from the bottom of the page, for an item that passes the test `hits`. Selects the item and
-   * makes it the last one on the page. Returns false if nothing matches.
+   * Finds the next item that passes the test `hits`, going up or down from the page's last item. Selects the match and
+   * makes it the last item on the page. Returns false if nothing matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // Normally skip the bottom item, which may be the previous match. The exception is an upward search in a window
-    // that is not paused yet.
+    // The search starts at the page's last item. Skip that item, because it may be the previous match. A window that is
+    // not paused has no previous match, so an upward search includes the item.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];

@@ -232,7 +232,7 @@ export type State = {
   readonly guide: Guide | null;
   /**
    * The walkthrough of the run's violations, or null while it is closed. Each step shows one violation, and the diagram
-   * shows only the events that prove it. The walkthrough hides any other walkthrough in `guide`.
+   * shows only the events that prove it. If `guide` is set too, the screen shows `evidence`.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */

@@ -111,8 +111,8 @@ export function nextStepTarget(
 ): Extract<HomeTarget, { type: 'step' }> {
   const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
   const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
-  // Values in the tour are film titles. Later steps reuse the title that the student proposed in step 1. The titles in
-  // `otherFilms` are not reused, because rival proposers propose them.
+  // Values in the tour are film titles. Later steps reuse the title that the student proposed in step 1. We do not
+  // reuse the student's title if a rival proposer also proposes it (`otherFilms`).
   const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
   return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
 }

@@ -85,7 +85,7 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Estimate the fraction of events read, assuming one batch of items per event. Cap the estimate at 1.
+    // Estimate the progress. `told` is the number of callbacks so far, and we assume one callback per event.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

@@ -88,8 +88,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       logTracker.forgetMention(`${node} pre-vote`);
       logTracker.isFirstMention(`${node} leads`);
       const [ballot, names] = [ballotText(effect.ballot), promisersText(effect.promises, label)];
-      // A new leader finishes phase 1 on receiving a promise, never on a timeout. So a timeout here means that a former
-      // leader resumes its old ballot.
+      // Tell a returning leader from a new one. A returning leader resumes its old ballot after a timeout. A new leader
+      // takes over when a promise arrives.
       return info(
         timer === 'election-timeout' || timer === 'pre-vote-timeout'
           ? `leads again with its old ballot ${ballot}, without a new phase 1. The old promises came from ${names}`

@@ -75,9 +75,11 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients may exit by themselves after sending their last value, as students' clients do.
-     * - False: after any exit, the learners need not learn the client's unacknowledged values.
-     * - True: the learners must still learn these values, unless we stopped or killed the client.
+     * Whether a client's exit is normal once it has sent its last value, as with students' clients.
+     * - True: the exit excuses nothing. The learners must still learn the client's unacknowledged values.
+     * - False: after the exit, the learners need not learn these values.
+     *
+     * If we stopped or killed the client, the learners never need to learn these values.
      */
     private readonly mayEnd = false,
   ) {

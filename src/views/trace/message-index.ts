@@ -13,6 +13,7 @@ import { getOrAdd } from '../../paxos/update.js';
 
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
+  /** The id of each step's first message. */
   readonly firstIdByStep: Map<number, number>;
   /** Old messages are removed from the list. This is the step that sent the newest removed message. */
   lastDroppedStep: number;
@@ -34,9 +35,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Store the id of the step's first message. If a step appears twice in the trace, use the second appearance.
-    // `key.part` is the message's position within its step. So the first message of the current appearance is at most
-    // `key.part` ids back.
+    // A step can appear twice in the trace, and we index the later appearance. A gap in the ids reveals the repeat.
+    // Example: if a step starts at id 10, its part 2 has id 12 at most. A higher id belongs to a repeat.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

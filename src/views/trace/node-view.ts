@@ -92,8 +92,8 @@ export type Wait = {
   readonly setAtMs: number;
   /**
    * The length of the countdown at normal speed, starting at `setAtMs`. Normally this is the timer's maximum random
-   * delay. A periodic resend timer may get twice as long, because a resend can take two periods (see `isTick` in
-   * waits.ts).
+   * delay. We may double the length for a periodic resend timer, which resends only messages that are a full period
+   * old.
    */
   readonly maxMs: number;
 };

@@ -56,10 +56,7 @@ class TimeSamples {
 /** A value that was acknowledged to its client, but has not yet been read from every node. */
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
-  /**
-   * The start time of the latest read that did not return the value. Initially `acknowledgedAtMs`. We treat this time
-   * as the moment when the value reached all nodes, which is a lower bound.
-   */
+  /** The start time of the latest read that did not return the value. Initially `acknowledgedAtMs`. */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
 };
@@ -156,6 +153,8 @@ export class RunCostFold {
       }
       each.shownBy.add(node);
       if (each.shownBy.size < nodeCount) continue;
+      // Record how long the value took to reach all nodes. The result is a lower bound, because we measure only up to
+      // the last read that missed the value.
       this.spreadTimes.record(each.lackedAtMs - each.acknowledgedAtMs);
       this.spreading.delete(value);
     }

@@ -36,10 +36,7 @@ export type TrafficView = {
    * Returns the message count and response times of users' own programs (protocol 'guests'). Null for other protocols.
    */
   cost(): RunCost | null;
-  /**
-   * Whether a fault was injected. If not, the screen shows a warning. Only runs of users' own programs with the
-   * protocol 'guests' need the warning. For all other protocols, including 'course', the field is fixed at true.
-   */
+  /** If false, the screen warns that the run has had no faults so far. */
   readonly hadFaults: boolean;
 };
 
@@ -105,6 +102,8 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   get hadFaults(): boolean {
+    // We track faults only for users' own programs (protocol 'guests'). For other protocols, return true to hide the
+    // warning about a run without faults.
     return this.costFold?.hadFaults ?? true;
   }
 

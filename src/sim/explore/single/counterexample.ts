@@ -130,11 +130,9 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 /** One step on the path to a violation. `input` is null if the node crashes without handling an input. */
 export type TrailStep = {
   readonly type: MoveType;
+  /** The node that takes the step. The loss of a message counts as the sender's step if the sender is an acceptor. */
   readonly node: NodeId;
-  /**
-   * The receiver of the message, which is usually `node`. Dropping a message from an acceptor counts as a step of that
-   * acceptor, so `node` is then the sender.
-   */
+  /** The receiver of the step's message. Equals `node` in a step without a message. */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */

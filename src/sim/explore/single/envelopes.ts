@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. An acceptor's messages are stored with that acceptor's state, so they need no
- * acceptor id. `from` or `to` is then null.
+ * A message with its sender and receiver. An acceptor appears as null in `from` or `to`. Its id is not needed, because
+ * the search stores each acceptor together with its incoming and outgoing messages.
  */
 export type Envelope = {
   readonly from: NodeId | null;

@@ -71,9 +71,7 @@ export function createExpansion(options: ExpansionOptions) {
    * flight, or with a crash of the receiver.
    *
    * @param parcel The id of the message.
-   * @param place The sender's index among the acceptors. Any other sender has `missingAcceptorIndex`.
-   * @param holder The index of the entry in the state vector that contains the message.
-   * @param without The value of that entry once the message is removed.
+   * @param place Which acceptor sent the message, as an index. `missingAcceptorIndex` if the sender is no acceptor.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -83,6 +81,8 @@ export function createExpansion(options: ExpansionOptions) {
     if (step === null) return;
     if (!isAny) {
       resetToCurrentState();
+      // Remove the delivered message from the next state. `holder` says where the message was stored, and `without` is
+      // the id of what remains there.
       next[holder] = without;
       applyStep(seat, step);
       visitSuccessor(moveTypes.deliver, to, parcel, place, step);

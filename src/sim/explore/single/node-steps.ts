@@ -69,8 +69,8 @@ type AcceptorMove = {
 };
 
 /**
- * Delivers a message that an acceptor sent. In-flight messages are stored with the acceptor, in `AcceptorWithLinks`.
- * `nextStateId` identifies the `AcceptorWithLinks` without the delivered message.
+ * The delivery of a message that an acceptor sent. Delivery removes the message from the acceptor's `outbound` set. The
+ * result is a new `AcceptorWithLinks`, whose id is `nextStateId`.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 

@@ -269,13 +269,14 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
   const { phase1 } = majorityQuorums(configuration.acceptors.length);
   for (const { node, history } of nodes) {
     for (const proposal of history.proposals) {
+      // The earlier ballots that already have votes.
       const lower = acceptors
         .flatMap(({ votes }) => votes.map(({ ballot }) => ballot))
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` lists only the ballots that have votes. The other lower ballots could still get votes later. To rule
-      // that out, a quorum must have promised the proposal's ballot or a higher one.
+      // An earlier ballot with no votes so far could still choose a different value. To prevent this, a quorum must
+      // have promised at least the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -25,7 +25,7 @@ type ClientProgress = {
   requestedOperations: number;
   /**
    * The client's latest report of how many operations were sent and answered since the client started. Null before the
-   * first report. A trace of every step has no reports, so we count the operations ourselves.
+   * first report. Clients send no reports at the trace level `steps`, so we then count the operations ourselves.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };
