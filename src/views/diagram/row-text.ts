@@ -188,11 +188,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds phrases for the sent messages, such as "promises 1.r0", to a row's other phrases (`told`). Skips routine
- * messages, such as heartbeats.
+ * Adds a phrase for each sent message, such as "promises 1.r0", to the text of a diagram row.
  *
- * @param isNews Whether `told` already reports something important, meaning a log line above debug level. An important
- *   row gets extra phrases only for replies to clients.
+ * @param told The phrases that the row already has.
+ * @param isNews Whether the row has a log line above debug level.
  */
 function addSentMessages(
   messages: readonly MessageView[],
@@ -202,6 +201,8 @@ function addSentMessages(
 ): readonly string[] {
   const words = new Set<string>();
   for (const { message, key } of messages) {
+    // Keep the row short. Never mention routine messages, such as heartbeats. If the row already has news to tell,
+    // mention only replies to clients.
     if (!isRoutineMessage(message) && (!isNews || message.type === 'client-reply'))
       words.add(messageAction(message, key.from, diagramNames));
   }

@@ -54,7 +54,7 @@ const delayMaxMs = 60_000;
 
 /**
  * Parses a fault command that the user typed. Also parses the commands that end a fault:
- * - "mend" repairs a cut link. "mend" and "cut" give equal results, so the caller must check the verb.
+ * - "mend" repairs a cut link. We return the cut to be repaired, so the caller must check the verb.
  * - "spare" cancels a planned crash, and "honest" repairs a lying disk. Both return the fault in its "off" state.
  *
  * @param crashOf Returns example arguments for "crash", such as "a3 before-persist accept". The error message for a

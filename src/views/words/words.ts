@@ -69,8 +69,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  * have the whole replicated log. The caller adds the leader's name.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
-  // A node that rejoins with a new disk is both an old member (`leaving`) and a member without the whole log
-  // (`lacking`). Its old disk is gone, so leave the node out of the advice to keep old members running.
+  // Do not advise the user to keep an old member running if its old disk is gone. A node that has rejoined with a new
+  // disk appears in both `leaving` and `lacking`.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
