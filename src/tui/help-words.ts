@@ -81,7 +81,7 @@ export const symbolHelp: readonly HelpLine[] = [
   { keys: 'latest', text: 'the last line that a hosted program printed, or the last request of a client' },
   {
     keys: 'values',
-    text: 'in a test of your own atomic broadcast: how many values a client was given, or a learner has learned',
+    text: 'for your own atomic broadcast: the number of values that a client must submit, or that a learner has printed',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages were lost on their way to this node' },
@@ -170,11 +170,11 @@ export const messageHelp: readonly HelpLine[] = [
   },
   {
     keys: 'bootstrap-empty',
-    text: 'the answer to a bootstrap-probe from a replica that has an empty disk and knows of no cluster',
+    text: 'answers a bootstrap-probe with "my disk is empty, and I know of no cluster"',
   },
   {
     keys: 'acceptor-probe',
-    text: 'asks which acceptors are running. It may also carry a list of acceptors for them to save',
+    text: 'asks which acceptors are running. A proposer also uses it to send the acceptors a new list of members',
   },
 
   { keys: 'token', text: "carries a node's id from node to node in the startup election. The highest id wins" },
@@ -220,7 +220,10 @@ export const programWordHelp: readonly HelpLine[] = [
     keys: 'rerun',
     text: 'to go back to a past event of a simulation, and let the run continue differently. See "branch"',
   },
-  { keys: 'branch', text: 'a copy of a simulated run that continues differently from one event on' },
+  {
+    keys: 'branch',
+    text: 'a copy of a simulated run in which you change something, to see how the rest of the run changes',
+  },
   {
     keys: 'scenario',
     text: 'a text file that scripts a run step by step: which message arrives, which is lost, which node crashes',
@@ -271,7 +274,7 @@ export const programWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'edge case',
-    text: 'a rare situation in which bugs tend to hide. "paxos-tui sim --seeds" counts how many of them its runs reach',
+    text: 'a rare situation in which bugs tend to hide. "paxos-tui sim --seeds" reports how many edge cases occurred',
   },
   { keys: 'hosted program', text: 'your own implementation, which "paxos-tui host" runs as the nodes of a cluster' },
   { keys: 'workload', text: 'the kind of requests that the clients send' },
@@ -448,8 +451,8 @@ export const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'load 100 64b 20%',
     text:
-      'each client sends 100 operations, and then a new one for each answer. Each operation has 64 bytes, and 20% ' +
-      'of them are reads',
+      'each client always has 100 operations waiting for an answer. Each operation has 64 bytes, and 20% of them ' +
+      'are reads',
   },
   {
     keys: 'mend, heal',

@@ -53,7 +53,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'no acceptor deleted a vote before a snapshot had made that vote unnecessary',
+    sentence: 'each acceptor kept its votes on disk, until a snapshot replaced that part of the log',
     needsOnlyDecisions: false,
     broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
   },
@@ -63,8 +63,8 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer had a quorum of promises, and proposed the value of the highest vote that they reported, if ' +
-      'any',
+      'each proposer had a quorum of promises before it proposed. If the promises reported votes, the proposer ' +
+      'took the value from the highest ballot',
     needsOnlyDecisions: true,
   },
   'learned-means-chosen': {

@@ -107,7 +107,8 @@ const decreePropertySentences = {
     'no acceptor voted in a ballot below its promise, and each vote was on disk before it was sent',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer had a quorum of promises, and proposed the value of the highest vote that they reported, if any',
+    'each proposer had a quorum of promises before it proposed. If the promises reported votes, the proposer took ' +
+    'the value from the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'given enough time without faults, the nodes learned a decision',

@@ -50,7 +50,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'each receiver loses a different 10% of the messages',
+    about: 'each receiver misses 10% of the messages, at random',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

@@ -17,7 +17,7 @@ The tests are:
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
   loss           10% of the messages are lost, and reach no receiver
-  own-loss       each receiver loses a different 10% of the messages
+  own-loss       each receiver misses 10% of the messages, at random
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors runs: learners must learn nothing

@@ -31,7 +31,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .command('node')
     .description('run a sample program, with which you can try out "paxos-tui host"')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option('--script <file>', 'only write a script that starts this node, for use with a test tool')
+    .option('--script <file>', 'create a start script for this node, and exit. Test tools can then run the script')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

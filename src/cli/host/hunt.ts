@@ -140,7 +140,7 @@ async function search(
   }
   const outcome =
     scheduleCount === 0
-      ? `nothing was tested: no schedule finished within ${own.timeLimit} s (seed ${seed})`
+      ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
       : `no property was violated: ${tried}`;
   const text = `${outcome}\na schedule is a sequence of message deliveries and faults\n`;
   process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);

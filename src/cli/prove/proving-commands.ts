@@ -150,7 +150,7 @@ Other commands:
   open-decree              Starts the next instance of Paxos.
 
 To shorten the output of any command, put the word "quietly" before it.
-docs/scenarios.md in the repository explains every command and setting.
+The file docs/scenarios.md explains every command and setting.
 
 Exit codes:
   0  all output is as expected

@@ -6,6 +6,8 @@ import { type BallotFormatter, formatBallot, type NodeId } from '../../paxos/bal
 import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
+import type { Message } from '../../paxos/message.js';
+import { messageWords } from '../../views/words/message-words.js';
 import { describeEffect, formatMessage, type NodeLabel } from '../../sim/scenario/words.js';
 import type {
   DeliveryFaultRecord,
@@ -71,7 +73,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #stepLines(record: StepRecord): readonly string[] {
     const { node, input, cause, effects } = record;
     for (const { key, message } of sentCopiesOf(record))
-      this.#sent.set(messageKeyText(key), formatMessage(message, this.#ballotText));
+      this.#sent.set(messageKeyText(key), describeMessage(message, this.#ballotText));
     const outcomes = effects.filter(({ type }) => !unprintedEffects.includes(type));
     const lines = outcomes.map((effect) =>
       this.#line(
@@ -85,7 +87,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     const note = this.#notes.get(place) ?? '';
     this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [
-      this.#line(record, this.#route(cause, node), `${formatMessage(input.message, this.#ballotText)}${note}`),
+      this.#line(record, this.#route(cause, node), `${describeMessage(input.message, this.#ballotText)}${note}`),
       ...lines,
     ];
   }
@@ -130,3 +132,7 @@ function isPrinted(record: SupervisorRecord): boolean {
   const { event, subjectIncarnation } = record;
   return event.type !== 'spawned' && !(event.type === 'ready' && subjectIncarnation === 1);
 }
+
+/** Uses the dashboard's words for election messages. Scenarios have a shorter form, which users can type. */
+const describeMessage = (message: Message, ballotText: BallotFormatter): string =>
+  'election' in message ? messageWords(message, ballotText) : formatMessage(message, ballotText);

@@ -326,9 +326,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A leader works on several slots at once, so a change of members must take effect a few slots later. Bug: it ' +
-      'takes effect in the very next slot. But that slot may already have been decided with the vote of a ' +
-      'replica that the change removes.',
+    'A command in slot 5 removes a replica. The leader is already collecting votes for slot 6, so the removal must ' +
+      'wait a few slots. Bug: the removal applies from slot 6 on. Then slot 6 may be decided by a replica that is no ' +
+      'longer a member.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -362,8 +362,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
     breaks: 'agreement',
     sentence:
       'A cluster is set up again from scratch, but one acceptor still has its old votes. Bug: the new cluster lets ' +
-      'this acceptor in. A leader takes one of the old votes for a current one, and overwrites a value that the ' +
-      'new cluster has decided.',
+      'this acceptor in. A leader mistakes an old vote for a current one, and overwrites a value that the new ' +
+      'cluster has decided.',
     known: null,
   },
   'forgets-table-in-force': {
@@ -399,9 +399,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      "A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores one acceptor's " +
-      'answer, because it does not know that this acceptor has become a member. So the proposer may use the same ' +
-      'ballot again, for a different value.',
+      'A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores the answer of an ' +
+      'acceptor that is missing from its outdated list of acceptors. So the proposer may use the same ballot ' +
+      'again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

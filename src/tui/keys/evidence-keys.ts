@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'leave this view, and jump to the selected event',
+        label: 'go back to the run, at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {

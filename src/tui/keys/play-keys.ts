@@ -213,7 +213,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'deliver all such',
+        hint: 'deliver this kind',
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -245,7 +245,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'D',
-        hint: 'drop all such',
+        hint: 'drop this kind',
         label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,

@@ -82,11 +82,10 @@ export const decreesScreen: ProtocolScreen = {
   extraCommandVerbs: () => [],
   nextWordCompletions: () => [],
   unavailableReasons: {
-    whyNoSlots: 'There are no slots here: this cluster runs single-decree Paxos, not a replicated log.',
+    whyNoSlots: 'There are no slots here: only a replicated log supports that.',
     whyNoLoad: 'You cannot add load here, because this cluster is not a replicated log.',
     whyNoNextDecree: null,
-    whyNoMembershipChange:
-      'The members cannot be changed here: this cluster runs single-decree Paxos, not a replicated log.',
+    whyNoMembershipChange: 'The members cannot be changed here: only a replicated log supports that.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
   },

@@ -144,7 +144,8 @@ export const tourSteps: readonly TourStep[] = [
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
-      'Alien. Alien cannot have been chosen, or else phase 1 would have forced Ben to propose Alien too.',
+      "Alien. The higher ballot was Ben's. Ben's phase 1 found no vote for Alien, which proves that Alien was not " +
+      'chosen.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -453,8 +454,9 @@ export const logTourSteps: readonly TourStep[] = [
       'and press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 has rejoined as a new member. It votes only in new slots, where its forgotten promises no longer count. ' +
-      'All replicas agree on where these slots begin, because your "members" command was decided in the log.',
+      'r2 has rejoined as a new member. Your "members" command went into the log, so all replicas agree from which ' +
+      'slot on r2 may vote. r2 has never promised anything as this new member, so it has no promise that it could ' +
+      'break.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

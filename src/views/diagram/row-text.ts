@@ -303,7 +303,8 @@ function lostMessageTexts(messages: readonly MessageView[], { label }: DiagramNa
   for (const { state, to, message } of messages) {
     const fate = isRoutineMessage(message) ? undefined : lossWordsByState[state];
     if (fate === undefined) continue;
-    const words = `the ${message.type === 'json' ? '' : `${messageName(message.type)} `}message ${fate}`;
+    const name = 'election' in message ? 'election ' : message.type === 'json' ? '' : `${messageName(message.type)} `;
+    const words = `its ${name}message ${fate}`;
     found.set(words, (found.get(words) ?? new Set()).add(label(to)));
   }
   return [...found].map(([words, names]) => `${words} ${formatList([...names])}`);

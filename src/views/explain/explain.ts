@@ -140,7 +140,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self}'s disk was lost, so ${self} may have forgotten promises and no longer votes.`]
+      ? [`${self}'s disk was lost, so ${self} may have forgotten promises, and must not vote any more.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);

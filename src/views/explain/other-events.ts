@@ -276,7 +276,8 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     // For a single prepare or accept, explain only the consequence. The `drop` command has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
       const answer = type === 'prepare' ? 'promise' : 'vote in';
-      if (from === to) return `Even ${from} cannot ${answer} the ballot without receiving this ${messageNoun(type)}.`;
+      if (from === to)
+        return `${from}'s own copy of the ${messageNoun(type)} is lost, so ${from} cannot ${answer} the ballot yet.`;
       return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
     }
     if (new Set(copies.map((copy) => copy.from)).size > 1) {

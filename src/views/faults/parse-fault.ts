@@ -43,7 +43,7 @@ export const faultUsage: readonly string[] = [
 
 /** Returns a note on one line of `faultUsage`. Only "burst" has a note, which explains the numbers in its example. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? 'each message has a 5% chance to start a burst of about 4 lost messages' : '';
+  usage.startsWith('burst ') ? 'from time to time, loses several messages in a row; see "burst" in the help' : '';
 
 /**
  * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average

@@ -81,6 +81,8 @@ export function faultsSentence(
 /** Returns a text such as "loses all messages between the groups {p0} and {p1}". Empty if there are no groups. */
 function groupsText(groups: FaultSettings['groups'], label: (node: NodeId) => string): string {
   if (groups.length === 0) return '';
+  const isPair = groups.length === 2 && groups.every(({ length }) => length === 1);
+  if (isPair) return `loses all messages between ${formatList(groups.flat().map(label))}`;
   return `loses all messages between ${formatGroups(groups, label)}`;
 }
 

@@ -43,7 +43,7 @@ export function timerActionText(words: string): string {
     case 'request-due':
       return 'will submit the value';
     case 'request-retry':
-      return 'will ask again for the value to be proposed';
+      return 'will submit the value again';
     case 'decision-resend':
       return 'will tell the others the decision again';
     default:

@@ -73,7 +73,7 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   // disk appears in both `leaving` and `lacking`.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
-  const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
+  const advice = needed.length === 0 ? '' : `. Until the change is complete, ${removed} must keep running`;
   const why = `too few members have the whole log (still behind: ${formatList(lacking)})`;
   return `cannot complete the membership change yet, because ${why}${advice}`;
 }

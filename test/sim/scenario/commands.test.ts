@@ -119,7 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete, because the recording has a gap: it lacks the steps that led to 2 of its events',
+      'the check is incomplete, because the recording has a gap just before 2 of its events',
     ]);
   });
 
