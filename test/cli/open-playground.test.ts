@@ -40,7 +40,7 @@ test('a comment of a gallery file is a preview, after the sentence about the cur
 
 test.each(bugNames)('%s names its bug only once, and its captions fit in six rows of 80 columns', async (bug) => {
   const captions = await captionsOf(bug);
-  expect(captions.join('\n')).not.toMatch(/Broken rule|Coming next: (?:This|These|Here) /);
+  expect(captions.join('\n')).not.toMatch(/In correct Paxos,|Coming next: (?:This|These|Here) /);
   expect(captions.slice(1).filter((text) => text.includes('Coming next') && text.length > 400)).toEqual([]);
 });
 

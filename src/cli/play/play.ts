@@ -175,6 +175,9 @@ function detailSentences({ record, lines }: LoggedEvent, layout: ClusterLayout):
 
 type ExplainedCommand = Pick<PlayState['playedCommands'][number], 'command' | 'comment' | 'explanation'>;
 
+/** Lines of a scenario's output have no full stop. When they are wrapped, the reader needs one. */
+const withFullStop = (sentence: string): string => (/[.?!:]$/.test(sentence) ? sentence : `${sentence}.`);
+
 function playedCommandLines(
   playedCommands: readonly ExplainedCommand[],
   closing: readonly string[],
@@ -184,7 +187,7 @@ function playedCommandLines(
     for (const paragraph of comment) lines.push(...wrapText(paragraph, textColumns), '');
     lines.push(`${String(place + 1).padStart(3)}. ${command}`);
     for (const sentence of explanation)
-      lines.push(...wrapText(sentence, textColumns - indent.length).map((line) => indent + line));
+      lines.push(...wrapText(withFullStop(sentence), textColumns - indent.length).map((line) => indent + line));
     lines.push('');
   }
   for (const paragraph of closing) lines.push(...wrapText(paragraph, textColumns), '');
@@ -211,7 +214,7 @@ function summaryLines(
   const evidence = verdict.property === '' ? verdict.text : `${verdict.property}: ${verdict.text}`;
   const safety = {
     holds: 'Safety holds: no property was violated',
-    violated: `Safety is VIOLATED: ${evidence}`,
+    violated: verdict.property === 'progress' ? `Progress is VIOLATED: ${verdict.text}` : `Safety is VIOLATED: ${evidence}`,
     unknown:
       verdict.property === ''
         ? `Safety is unknown: ${verdict.text}`

@@ -95,7 +95,7 @@ export type QuestionRun = {
  * Shows why a rule of Paxos is needed. Plays a scenario once with correct Paxos, and once with `bug`, which breaks the
  * rule. Each run skips the commands whose message or timer does not exist.
  *
- * `galleryText` is the text of the bug's example scenario. Its "Broken rule:" comment states the rule.
+ * `galleryText` is the text of the bug's example scenario. Its first comment states the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -104,7 +104,7 @@ export function playQuestion(
   createMachine: (options: MachineOptions) => Machine,
 ): { readonly withRule: QuestionRun; readonly withoutRule: QuestionRun } {
   const quirk = ` quirk=${bug}`;
-  const rule = /^# Broken rule: (.*(?:\n# .+)*)/.exec(galleryText)?.[1]?.replaceAll('\n#', '') ?? '';
+  const rule = /^# In correct Paxos, (.*(?:\n# .+)*)/.exec(galleryText)?.[1]?.replaceAll('\n#', '') ?? '';
   const isBrokenAsWritten = scenario.includes(quirk);
   const sound = scenario.replace(quirk, '');
   const isLog = /^cluster (?:.* )?(?:broadcast|replicas)\b/m.test(sound);

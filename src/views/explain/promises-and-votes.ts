@@ -393,8 +393,8 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const already = `${valueWords(other.value)} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     if (isPaxosIntact) {
       return [
-        `${votes} in ballot ${ballot}, which will never get the ${quorumSize} votes that it needs: ` +
-          `${already}, and the acceptors that chose it reject lower ballots.`,
+        `${votes} in ballot ${ballot}, but this ballot will never reach ${quorumSize} votes. ` +
+          `${already}. Everybody who voted in that ballot rejects lower ballots.`,
       ];
     }
     return [
