@@ -7,12 +7,13 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { BroadcastBugName, LogBugName, BugName, Bugs } from '../../src/paxos/bugs.js';
 import type { Preset } from '../../src/schema/preset.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
 import { hardlyShown } from './gallery/broadcast-swarms.js';
 import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset, shownByHandAlone } from './gallery/log-swarm-preset.js';
 import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds/seeds.js';
 import { expectedCombinationsOf } from '../../src/sim/walk/message-combinations.js';
-import { runQuickWalk, type SeedResult } from '../../src/sim/seeds/run-seed.js';
+import { runQuickWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import {
   answersChangesAtOnce,
   checkpointsOmitKnown,
@@ -82,6 +83,17 @@ test.each<readonly [string, Preset, Walks]>([
   });
   expect(told).toEqual([]);
   expect(expectedCombinationsOf(preset).filter((name) => sightings[name] === undefined)).toEqual([]);
+});
+
+test('an outdated leader may propose a value for a slot that a newer leader has decided', () => {
+  const reasons: string[] = [];
+  const onRecord = (record: TraceRecord) => {
+    if (record.kind !== 'step') return;
+    reasons.push(...record.effects.flatMap((effect) => (effect.type === 'ignored' ? effect.reason : [])));
+  };
+  const { verdict } = seedRunners.strokes({ preset: fiveAcceptors, seed: 508, createMachine, onRecord });
+  expect(reasons).toContain('accept 1.21 with another value than the decided one in slot 2');
+  expect(verdict.violations).toEqual([]);
 });
 
 /** `shownBy` is the first seed that exposes the bug. */

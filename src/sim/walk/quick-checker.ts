@@ -35,8 +35,13 @@ type SlotVotes = {
   readonly processesWithDecision: Set<string>;
 };
 
-/** Matches the error message of a node that has noticed a violation itself. */
-const violationPattern = /second value|contradicts|match its digest|cannot be read|another value than the decided/;
+/**
+ * Matches the error message of a node that has noticed a violation itself.
+ *
+ * An acceptor also complains about a proposal that differs from the decision. That is no violation, since the proposal
+ * may come from an outdated leader. `#checkProposal` catches the real case, in which the ballot is higher.
+ */
+const violationPattern = /second value|contradicts|match its digest|cannot be read/;
 
 export class QuickChecker {
   finding: QuickFinding | null = null;
