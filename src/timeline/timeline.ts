@@ -373,7 +373,7 @@ export class Timeline {
    * @param decree Pass null for the latest decrees.
    * @param marks How many extra blocks of events to read before the decree begins. The client's request may be there. A
    *   block has 8,000 events by default.
-   * @param eventsMax Limits how many events we read.
+   * @param eventsMax Limits the work: we read at most twice this many events.
    */
   recordsOfDecree(
     decree: Decree | null,

@@ -26,8 +26,9 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false if a search finds nothing in the pane. The caller then searches the
- * whole run.
+ * Scrolls a pane or searches in it. A search returns false if the caller should search the whole run instead:
+ * - The pane has no match.
+ * - The search is in the message pane, and the screen shows the past (see `findMatchInPane`).
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;

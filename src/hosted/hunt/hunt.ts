@@ -209,6 +209,8 @@ export class Hunt {
   /**
    * Shrinks the first few schedules in `failed`, and returns the shortest result. Shrinking removes commands as long as
    * the same property is still violated.
+   *
+   * @param failed The failing schedules, shortest first.
    */
   async shrink(failed: readonly FailedSchedule[], onReplay: () => void): Promise<FailedSchedule> {
     const shrunk = await Promise.all(

@@ -2,7 +2,7 @@
  * Computes and caches the steps that the model checker can take from a node's state.
  *
  * An acceptor's steps depend only on its state and on the messages in flight to and from it. `AcceptorWithLinks` holds
- * both, and serves as the cache key.
+ * both, and serves as the cache key. A variable named `column` holds an `AcceptorWithLinks` or its id.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
