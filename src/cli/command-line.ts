@@ -48,7 +48,7 @@ Exit codes:
   2    bad usage or input
   3    the run did not have the expected outcome
   4    the run could not be fully checked
-  5    the replay of a run differs from its recording (only "paxos-tui check")
+  5    "paxos-tui check" ran a recording again, and got different results
   70   paxos-tui had an internal error
   129  the terminal was closed (SIGHUP)
   130  you pressed ctrl-c (SIGINT)
@@ -200,7 +200,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'with "--netem kernel", the firewall really drops the lost messages. Normally, the loss is simulated. ' +
+        'with "--netem kernel", Linux drops the messages, instead of paxos-tui. Normally, the loss is simulated. ' +
           'Needs root, and a preset that uses multicast',
       ).choices(['kernel']),
     )

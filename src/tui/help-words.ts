@@ -76,12 +76,12 @@ export const symbolHelp: readonly HelpLine[] = [
   { keys: 'promised', text: 'the highest ballot that the node has promised' },
   {
     keys: 'answered',
-    text: 'how many requests a hosted program has answered, or how many answers a client has received',
+    text: 'in a run of "paxos-tui host", this column counts the requests that were answered',
   },
   { keys: 'latest', text: 'the last line that a hosted program printed, or the last request of a client' },
   {
     keys: 'values',
-    text: 'for your own atomic broadcast: the number of values that a client must submit, or that a learner has printed',
+    text: 'in a run of "paxos-tui host --course", this column counts each client\'s input and each learner\'s output',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages were lost on their way to this node' },
@@ -116,7 +116,7 @@ export const symbolHelp: readonly HelpLine[] = [
   },
   {
     keys: 'sent token 10',
-    text: 'the node has forwarded the election token of node 10. See "token"',
+    text: 'in the startup election, the node has told its neighbour that 10 is the highest id so far',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'undecided', text: 'no node knows of a chosen value yet' },
@@ -145,7 +145,7 @@ export const messageHelp: readonly HelpLine[] = [
   },
   {
     keys: 'redirect',
-    text: 'a replica tells a client that it is not the leader. It names the leader, if it knows one',
+    text: 'a replica\'s answer to a client: "I am not the leader". The answer names the leader, if one is known',
   },
   { keys: 'accepted', text: 'a vote: the acceptor has accepted the proposal, and has saved it to disk' },
   { keys: 'rejected', text: 'the acceptor refuses a ballot, because it has promised a higher one' },
@@ -164,9 +164,7 @@ export const messageHelp: readonly HelpLine[] = [
   },
   {
     keys: 'bootstrap-probe',
-    text:
-      'asks whether a cluster exists already. The replica with the lowest id asks all others before it forms a ' +
-      'new one',
+    text: 'asks whether a cluster exists already. Only if nobody knows of one is a new cluster formed',
   },
   {
     keys: 'bootstrap-empty',
@@ -210,7 +208,7 @@ export const programWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'event log',
-    text: 'the pane "Log", which describes the events in sentences. This pane is not the log of commands',
+    text: 'the pane "Log", which describes each event in a sentence. Do not confuse it with the replicated log',
   },
   {
     keys: 'filter',
@@ -306,7 +304,7 @@ export const logWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'hole',
-    text: 'a slot without a decision, before slots that have one. Replicas cannot execute anything beyond a hole',
+    text: 'an undecided slot that is followed by decided slots. Replicas cannot execute anything beyond a hole',
   },
   { keys: 'election', text: 'a replica tries to become leader by running phase 1' },
   {
@@ -438,9 +436,7 @@ export const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'leave 25%',
-    text:
-      'sets how long a burst lasts. With each message, the link has a 25% chance to leave the burst, so a burst ' +
-      'lasts about 4 messages',
+    text: 'sets how quickly a burst ends. After each lost message, the burst ends with a chance of 25%',
   },
   {
     keys: 'lose 80%',

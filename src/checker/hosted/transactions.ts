@@ -543,8 +543,8 @@ export class TransactionChecker implements WorkloadChecker {
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
     const what =
-      `transactions T1 and T2 read conflicting versions of the list at key ${key.name}. T1 saw ${first?.element} ` +
-      `as element number ${place + 1}, where T2 saw ${elements[place]}`;
+      `transactions T1 and T2 read conflicting versions of the list at key ${key.name}. T1's list has the value ` +
+      `${first?.element} where T2's list has the value ${elements[place]} (position ${place + 1})`;
     // If the two reads disagree on the order of committed appends, even the weakest model, `read-uncommitted`, is
     // violated. Any other disagreement involves an append that may be uncommitted. We report that as a violation of
     // `read-committed`.

@@ -35,9 +35,9 @@ const properties = {
     broadcastSentence: 'each learner learned the slots in order, without a gap (after a restart, it may start over)',
   },
   'applied-is-prefix': {
-    sentence: 'all replicas applied the same commands in the same order, as far as each has got',
+    sentence: 'all replicas applied the same commands in the same order, though some may lag behind',
     needsOnlyDecisions: true,
-    broadcastSentence: 'all learners learned the same values in the same order, as far as each has got',
+    broadcastSentence: 'all learners learned the same values in the same order, though some may lag behind',
   },
   membership: {
     sentence: 'each decision had a quorum of votes, all from members of the cluster',

@@ -230,7 +230,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
 
 /** Tells the user that the causes of some events are missing from the recording. `waiting` counts these events. */
 export const missingCauseText = (waiting: number): string =>
-  `the recording has a gap just before ${waiting === 1 ? 'one of its events' : `${waiting} of its events`}`;
+  `the recording lacks the cause of ${waiting === 1 ? 'one event' : `${waiting} events`}`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;

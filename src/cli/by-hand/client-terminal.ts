@@ -140,9 +140,7 @@ function formatAnsweredRequest(
 ): string {
   const shown = operation.length > 30 ? `${operation.slice(0, 29)}…` : operation;
   const who = replica === null ? 'the cluster' : `replica ${replica}`;
-  const complete = dim(
-    `   (${who} answered the request "${printable(shown)}" in ${Math.max(1, Math.round(latencyMs))} ms)`,
-  );
+  const complete = dim(`   (${who} answered "${printable(shown)}" in ${Math.max(1, Math.round(latencyMs))} ms)`);
   return `${printable(plainResult(result).replaceAll('\t', '    '))}${complete}`;
 }
 

@@ -33,11 +33,11 @@ export const workloadsHelpText = `Workloads (-w), and what your nodes must do in
   consensus        agree on one of the values that clients propose
 
 Consistency models for the txn workloads, from weakest to strongest:
-  read-uncommitted     writes take effect in one consistent order
+  read-uncommitted     all keys see the transactions' writes in the same order
   read-committed       also, reads never see aborted or half-finished work
   snapshot-isolation   also, each transaction sees the data of a single moment
   serializable         transactions behave as if they ran one at a time
-  strict-serializable  also, their order agrees with real time`;
+  strict-serializable  also, a transaction sees all that finished before it`;
 
 const helpText = `
 Writing a program:

@@ -142,7 +142,8 @@ async function search(
     scheduleCount === 0
       ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
       : `no property was violated: ${tried}`;
-  const text = `${outcome}\na schedule is a sequence of message deliveries and faults\n`;
+  const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
+  const text = `${outcome}\n${note}`;
   process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;

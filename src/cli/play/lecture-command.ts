@@ -31,9 +31,9 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. "run duel" simulates the preset "duel"; you can
-also name a scenario or a broken version of Paxos. "seed: 3" changes a setting
-of the preset. Put such settings directly below the "run" line.
+The first line is the title. The "run" line says what to simulate: a preset, a
+scenario or a broken version of Paxos. Directly below that line, you can change
+settings of the preset, such as "seed: 3".
 
 Each "until" line pauses the run. Below that line, write the text that your
 students should read during the pause. For example:

@@ -51,7 +51,7 @@ export function addPlayCommand(
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option(
       '--acceptors <n>',
-      'without a scenario: number of acceptors (default: 5; with --names, every named node)',
+      'without a scenario: number of acceptors (default: 5, or the number of --names)',
       parseCount,
     )
     .option('--proposers <n>', 'without a scenario: number of proposers (default: every node may propose)', parseCount)

@@ -214,7 +214,8 @@ function summaryLines(
   const evidence = verdict.property === '' ? verdict.text : `${verdict.property}: ${verdict.text}`;
   const safety = {
     holds: 'Safety holds: no property was violated',
-    violated: verdict.property === 'progress' ? `Progress is VIOLATED: ${verdict.text}` : `Safety is VIOLATED: ${evidence}`,
+    violated:
+      verdict.property === 'progress' ? `Progress is VIOLATED: ${verdict.text}` : `Safety is VIOLATED: ${evidence}`,
     unknown:
       verdict.property === ''
         ? `Safety is unknown: ${verdict.text}`

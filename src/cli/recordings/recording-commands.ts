@@ -34,8 +34,8 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
-For a recording, paxos-tui checks the properties of Paxos. It also replays the
-run, and checks that each node does again what the recording says.
+For a recording, paxos-tui checks the properties of Paxos. It also runs the
+recorded steps again, and compares the results with the recording.
 
 Checking the output of your own Paxos (--course):
   Give the files that your learners wrote. paxos-tui checks three rules:
@@ -54,8 +54,8 @@ Exit codes:
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  a replay of the run differs from the recording. paxos-tui reports this
-     only for recordings that were made by the same version
+  5  paxos-tui ran the recorded steps again, and got different results. This
+     check applies only to recordings from the same version of paxos-tui
 `;
 
 const whyHelpText = `

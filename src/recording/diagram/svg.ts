@@ -264,7 +264,7 @@ function arrowLabelText(message: Message, ballotText: BallotFormatter): string {
   if (message.type === 'rejected') return `rejected, promised ${ballotText(message.promised)}`;
   if (message.type === 'accepted') return `accepted ${ballotText(message.proposal.ballot)}`;
   return 'election' in message
-    ? messageWords(message, ballotText).replace(/ \(startup election.*$/, '')
+    ? messageWords(message, ballotText).replace(/ \(startup election.*?(?:so far:( \d+))?\)$/, '$1')
     : messageWords(message, ballotText);
 }
 

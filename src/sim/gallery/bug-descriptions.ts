@@ -233,8 +233,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Only one replica knows what was decided in a slot. Bug: after a restart, it tells the new leader not to ' +
-      'propose in that slot. Then it crashes for good. The leader waits forever to hear what was decided there.',
+    "Bug: a restarted replica claims that it has deleted a slot, although nobody else has that slot's decision. So " +
+      'the new leader waits for a copy from this replica. If the replica crashes for good, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -267,14 +267,14 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   'claims-above-its-ballot': describeLogBug(
     'agreement',
     'A leader proposes x for a slot, but learns that y was chosen under a newer leader. Bug: the old leader keeps ' +
-      'leading, and tells its followers only that the slot is decided. They have voted for x, so they assume that x ' +
-      'won.',
+      'leading, and sends its followers the news "this slot is decided". They have voted for x, so they assume that ' +
+      'x won.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader proposes x for a slot, but y is chosen under a newer leader. The old leader loads a snapshot, which ' +
-      'does not say whether x or y won. Bug: the old leader keeps leading, and tells its followers that the slot is ' +
-      'decided. They have voted for x, so they assume that x won.',
+    'A leader proposes x for a slot, but y is chosen under a newer leader. The old leader loads a snapshot, and so ' +
+      'skips the slot without seeing that y won. Bug: the old leader keeps leading, and tells its followers that the ' +
+      'slot is decided. They have voted for x, so they assume that x won.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -326,9 +326,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A command in slot 5 removes a replica. The leader is already collecting votes for slot 6, so the removal must ' +
-      'wait a few slots. Bug: the removal applies from slot 6 on. Then slot 6 may be decided by a replica that is no ' +
-      'longer a member.',
+    'A command in slot 5 removes a replica. But that replica may already have voted in slot 6, so it must stay a ' +
+      'member for a few more slots. Bug: the removal applies right away. The quorum for slot 6 then includes a ' +
+      'non-member.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -369,9 +369,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'An acceptor has saved a new list of members, but the list never took effect. Bug: after a restart, the ' +
-      'acceptor uses this list anyway. It rejects every proposer that uses the real list. If a quorum needs this ' +
-      'acceptor, no leader can be elected.',
+      'A new list of members counts only after a quorum has saved it. Bug: after a restart, an acceptor uses a ' +
+      'list that too few acceptors have saved. It rejects every proposer that uses the real list. If a quorum ' +
+      'needs this acceptor, no leader can be elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -399,8 +399,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots are already used. Bug: it ignores the answer of an ' +
-      'acceptor that is missing from its outdated list of acceptors. So the proposer may use the same ballot ' +
+      'A restarted proposer asks the acceptors which ballots are already used. Bug: the proposer ignores the ' +
+      'answer of one acceptor, which it wrongly takes for a non-member. So the proposer may use the same ballot ' +
       'again, for a different value.',
     known: null,
   },
@@ -414,7 +414,7 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'If a value is submitted twice, a learner must print it twice. Bug: if both copies are decided together in ' +
+      'If clients submit two equal values, a learner must print both. Bug: if both copies are decided together in ' +
       'one slot, the learner prints only one.',
     known: null,
   },

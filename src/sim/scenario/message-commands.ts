@@ -50,8 +50,8 @@ export function forEachSelectedMessage(
       ? selectAllMatching(inFlight, words.slice(1), cluster)
       : selectDatagram(inFlight, words, cluster);
   if (!selection.ok) {
-    const there = inFlight.length === 0 ? 'nothing' : inFlight.map(describe).join('; ');
-    return requestRejected(`${selection.reason}; in flight: ${there}`);
+    const there = inFlight.length === 0 ? 'no message is in flight' : `in flight: ${inFlight.map(describe).join('; ')}`;
+    return requestRejected(`${selection.reason}; ${there}`);
   }
   return commandSucceeded(selection.datagrams.flatMap((datagram) => act(datagram, scenario, cluster)));
 }

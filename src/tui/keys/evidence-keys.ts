@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'go back to the run, at the selected event',
+        label: 'close the evidence, and show the whole run around the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {

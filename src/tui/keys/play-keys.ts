@@ -213,7 +213,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'deliver this kind',
+        hint: 'deliver similar',
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -245,7 +245,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'D',
-        hint: 'drop this kind',
+        hint: 'drop similar',
         label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,

@@ -169,7 +169,7 @@ function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   const { lossRatio } = facts.cluster;
   const loss = lossRatio > 0 ? [`loss ${formatRatio(lossRatio)}${isShort ? '' : ' on all links'}`] : [];
   const others = faultsInForce(facts).length - loss.length;
-  const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'more fault' : 'fault')] : loss;
+  const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'other fault' : 'fault')] : loss;
   const held = facts.heldMessages.length;
   return [
     ...(faults.length > 0

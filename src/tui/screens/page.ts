@@ -112,7 +112,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
       'checked',
       checked.length === 0
         ? `no properties: the setting "trace=${level}" records too few details of this run`
-        : `${checked.join(', ')}`,
+        : `${checked.length} properties; press ? to read what they mean`,
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
   ];

@@ -144,8 +144,8 @@ export const tourSteps: readonly TourStep[] = [
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
-      "Alien. The higher ballot was Ben's. Ben's phase 1 found no vote for Alien, which proves that Alien was not " +
-      'chosen.',
+      "Alien. The higher ballot was Ben's. If Alien had been chosen, Ben would have heard of it in phase 1, and " +
+      'would not have proposed Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -454,9 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'and press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 has rejoined as a new member. Your "members" command went into the log, so all replicas agree from which ' +
-      'slot on r2 may vote. r2 has never promised anything as this new member, so it has no promise that it could ' +
-      'break.',
+      'r2 has rejoined as a new member. Your "members" command went into the log, so all replicas agree on the ' +
+      'first slot in which r2 may vote. As a new member, r2 has no old promises that it could break.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

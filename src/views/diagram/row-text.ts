@@ -304,7 +304,7 @@ function lostMessageTexts(messages: readonly MessageView[], { label }: DiagramNa
     const fate = isRoutineMessage(message) ? undefined : lossWordsByState[state];
     if (fate === undefined) continue;
     const name = 'election' in message ? 'election ' : message.type === 'json' ? '' : `${messageName(message.type)} `;
-    const words = `its ${name}message ${fate}`;
+    const words = `the ${name}message ${fate}`;
     found.set(words, (found.get(words) ?? new Set()).add(label(to)));
   }
   return [...found].map(([words, names]) => `${words} ${formatList([...names])}`);

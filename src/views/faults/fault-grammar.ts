@@ -231,5 +231,5 @@ export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readon
     const ends = new Set([minMs, maxMs].map((ms) => Number(((ms * timeScale) / unitMs).toFixed(3))));
     return `${[...ends].join(' to ')} ${unit}`;
   };
-  return [spanAt(1), pace === 'full' ? '' : ` (${spanAt(paces[pace].timeScale)} in slow motion)`];
+  return [spanAt(1), pace === 'full' ? '' : ` (slowed down to ${spanAt(paces[pace].timeScale)})`];
 }

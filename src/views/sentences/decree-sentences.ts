@@ -351,7 +351,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
 const acknowledgedWords = {
   'token-ack': 'the election token',
   'role-ack': 'the list of roles',
-  'start-ack': 'the START message',
+  'start-ack': 'the order to start Paxos',
   'decision-ack': 'the decision',
 };
 
@@ -361,7 +361,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `returns ${next}'s election token to ${next}, because nobody had a higher id`;
+    return `tells ${next} that no node has a higher id than ${next} (startup election)`;
   }
   return candidate === self
     ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`

@@ -219,7 +219,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const text =
         joiners.length === 0
           ? `tells ${receivers} which replicas are members of the cluster`
-          : `lets ${formatNodes(joiners, label)} copy the log. A new replica can vote only after "members add"`;
+          : `lets ${formatNodes(joiners, label)} copy the log. A new replica can vote only after the command ` +
+            '"members add"';
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -285,8 +286,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   if (fillers.length > 0) {
     const why = logTracker.lacksRule
       ? ''
-      : '. A membership change takes effect a fixed number of slots after it is decided, and the no-ops fill that ' +
-        'gap';
+      : '. The new members start at a later slot, and the log must reach that slot first';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {

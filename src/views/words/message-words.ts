@@ -87,7 +87,10 @@ export function messageWords(message: Message, ballotText: BallotFormatter): str
   switch (message.type) {
     case 'token':
     case 'token-ack':
-      return `${message.type} for node ${message.candidate} (startup election${attemptWords(message.election)})`;
+      return (
+        `${message.type} (startup election${attemptWords(message.election)}, highest id so far: ` +
+        `${message.candidate})`
+      );
     case 'role':
     case 'start':
     case 'role-ack':

@@ -34,7 +34,7 @@ export function timerActionText(words: string): string {
   switch (type) {
     case 'phase-resend':
       return repeating === 'decision'
-        ? 'will announce again that the proposal has won'
+        ? 'will announce the result again'
         : `will repeat the ${repeating} message for ballot ${ballot}`;
     case 'back-off':
       return `will try a ballot above ${ballot}`;

@@ -74,8 +74,8 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until the change is complete, ${removed} must keep running`;
-  const why = `too few members have the whole log (still behind: ${formatList(lacking)})`;
-  return `cannot complete the membership change yet, because ${why}${advice}`;
+  const why = `A quorum of the new members must first have the whole log (not yet: ${formatList(lacking)})`;
+  return `cannot complete the membership change yet. ${why}${advice}`;
 }
 
 /** Returns "a quorum needs 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */

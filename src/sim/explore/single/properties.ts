@@ -280,7 +280,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a different value may already be chosen, or may still be chosen in a lower ballot';
+      const risk = 'a lower ballot could end up with a different chosen value';
       const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe, because ${risk}`;
       return { property: 'safe-at', text };
     }
