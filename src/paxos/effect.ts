@@ -238,7 +238,8 @@ export type NonCheckpointRecord =
    * when it joined.
    *
    * In an atomic broadcast, the last entry is the acceptor's newest configuration. If there are two entries, the first
-   * is the active configuration (the one that a quorum has persisted). Version 0.1.0 always wrote one entry.
+   * is the active configuration (the newest one that the acceptor knows a quorum has persisted). A record with one
+   * entry leaves the active configuration unchanged. Version 0.1.0 always wrote one entry.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**

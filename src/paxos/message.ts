@@ -72,8 +72,8 @@ export type LogMessage =
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * The leader sends this to all replicas, with a new `nonce` each time. A replica replies only if it has promised no
-   * ballot above `ballot`. The nonce proves that the reply is newer than this heartbeat.
+   * The leader sends this to all replicas, with a new `nonce` each time. A replica echoes the nonce only if it has
+   * promised no ballot above `ballot`. The nonce proves that the reply is newer than this heartbeat.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
   /** Reply to a heartbeat. A replica also sends it unasked to announce a new snapshot; `nonce` is then 0. */
@@ -202,7 +202,7 @@ export type BroadcastMessage =
    * A proposer also uses this message to set up the voting acceptors:
    * 1. The proposer sends a `configuration`, which the acceptors persist.
    * 2. Once a quorum has persisted the configuration, the proposer sends it again with `isActive`.
-   * 3. From then on, the acceptors whose disks are in the configuration may vote.
+   * 3. An acceptor votes only if an active configuration lists its disk.
    */
   | {
       readonly type: 'acceptor-probe';

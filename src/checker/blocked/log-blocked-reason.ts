@@ -410,8 +410,9 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice on regaining a quorum after a disk was lost, such as "To continue, bring back r1". Returns '' if no
- * disk is lost. `missing` is the number of additional members that a quorum needs.
+ * Returns advice on regaining a quorum after a disk was lost, such as "To continue, bring back r1". If too many disks
+ * are lost, the advice is to start a new cluster. Returns '' if no disk is lost. `missing` is the number of additional
+ * members that a quorum needs.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

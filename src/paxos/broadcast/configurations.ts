@@ -10,7 +10,7 @@
  * configuration C:
  *
  * 1. Propose: the proposer asks the acceptors to persist C. C becomes "active" once a quorum of its members has agreed.
- *    Until then, C has no effect. An acceptor agrees on two conditions:
+ *    Until then, C has no effect. An acceptor agrees only if both conditions hold:
  *    - C's number is higher than any number that the acceptor has persisted.
  *    - C keeps all members of the latest active configuration that the acceptor knows.
  * 2. Announce: the proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact. An

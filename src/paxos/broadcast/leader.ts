@@ -64,7 +64,7 @@ import {
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
-  // Phase 1 skips the decided slots that any quorum can tell us about. Example: 3 of 5 acceptors know all decisions
+  // Phase 1 skips the decided slots that every quorum can tell us about. Example: 3 of 5 acceptors know all decisions
   // below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
   // Postpone the campaign while many acceptors lag far behind. We would have to re-propose many decided slots, which is

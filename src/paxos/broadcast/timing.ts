@@ -44,8 +44,8 @@ export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A proposer postpones its campaign if acceptors lag behind by more than this many decided slots. The delay lets the
- * acceptors catch up. Otherwise the new leader would have to re-propose all the slots that they missed.
+ * A proposer postpones its campaign if it would have to re-propose more than this many decided slots. The delay lets
+ * lagging acceptors learn those decisions first.
  */
 export const reportedSlotsMax = 256;
 /**

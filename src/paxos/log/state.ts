@@ -378,7 +378,7 @@ type RedirectedClients = {
 
 type RedirectedClient = {
   readonly client: NodeId;
-  /** The ballot of the leader to which the client was redirected. With a new leader, we count the redirects afresh. */
+  /** The ballot of the leader to which the client was redirected. With a new ballot, we count the redirects afresh. */
   readonly ballot: Ballot;
   /** The last timer tick in which this client was redirected. */
   readonly lastRedirectTick: number;

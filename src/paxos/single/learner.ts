@@ -143,8 +143,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. A proposer announces a decision only to the learners. So we forward a proposer's
- * decision to all proposers, clients and other learners.
+ * Learns a decision from another node. A proposer announces a decision only to the learners. So if the sender is not a
+ * learner, we forward the decision to all proposers, clients and other learners.
  */
 function handleDecision(
   learner: Learner,

@@ -193,7 +193,7 @@ function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing
   // sooner could preempt another proposer that is about to finish.
   const questions = (proposing.queriesByNode.get(from) ?? 0) + 1;
   proposing.queriesByNode.set(from, questions);
-  // A restarted proposer may have forgotten the decision. So it starts a ballot as soon as any node asks.
+  // A restarted proposer may have forgotten the decision. So the first query after a restart starts a ballot at once.
   const isFirstAfterRestart = proposer.hasRestarted && proposing.queryBallotCount === 0;
   const needed = Math.min(queriesBeforeBallot * 2 ** proposing.queryBallotCount, queriesBeforeBallotMax);
   if (!isFirstAfterRestart && questions < needed) return [];

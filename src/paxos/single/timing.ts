@@ -42,7 +42,7 @@ export const decisionSendsMax = 6;
 export const queriesBeforeBallot = 4;
 /**
  * `queriesBeforeBallot` doubles with each ballot, up to this limit. A node sends a query at least every 3 seconds
- * (`learnQuery`), so 16 queries take under a minute.
+ * (`learnQuery`), so 16 queries take under a minute if none is lost.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */

@@ -408,7 +408,7 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 
 /**
  * Whether a replica that knows no members yet may adopt this `join-reply`. The check applies only to initial members
- * that were started by hand. They refuse a reply from a non-member.
+ * that were started by hand. They refuse a reply that does not list its own sender as a member.
  *
  * Example: a user wipes all members (r0, r1 and r2) to begin a new log, but leaves the non-member r3 running. If r0
  * adopted r3's reply, r0 would be stuck in the old log, which has no members left to decide anything.

@@ -37,8 +37,8 @@ const missedHeartbeatsMaxInChange = 20;
 /**
  * Returns the pending membership change as a batch if it can be proposed now, otherwise null.
  *
- * The new members must first answer a heartbeat, to show that they are running. Meanwhile, the change stays in
- * `leader.pendingChange`. A change that is held up for any other reason is dropped, and its client resends it.
+ * A quorum of the new members must first answer a heartbeat, to show that they are running. Meanwhile, the change stays
+ * in `leader.pendingChange`. In every other case, this function clears that field. The client resends a dropped change.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
