@@ -242,9 +242,7 @@ describe('gaps', () => {
     const cut = script.records.filter((record) => record.node !== a2);
     const { state, unknown, pending, violations } = verdictOf(cut);
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
-    expect(unknown).toEqual([
-      expect.stringMatching(/^the recording is missing what happened just before \d+ of its events$/),
-    ]);
+    expect(unknown).toEqual([expect.stringMatching(/^the recording lacks the cause of \d+ events$/)]);
   });
 
   test('the number of waiting records is bounded', () => {

@@ -144,7 +144,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['play thing', 'there is no scenario thing; run "paxos-tui scenario" for a list'],
   ['play ./none.txt', './none.txt: there is no such file'],
   ['play src', 'src: is a folder, not a scenario'],
-  [`play ${badScenario}`, `${badScenario}:4: no message matches "Amy->Ben prepare"; in flight: nothing`],
+  [`play ${badScenario}`, `${badScenario}:4: no message matches "Amy->Ben prepare"; no message is in flight`],
   [
     `play ${emptyScenario}`,
     `${emptyScenario}: the scenario has no commands; begin it with a line such as "cluster friends=Amy,Ben,Cal"`,

@@ -43,7 +43,8 @@ describe('the walk through a scenario is printed', () => {
     const log = file('log.txt', '# A log.\ncluster replicas=3 clients=1\n\nlead r0\n');
     const { code, stdout } = await runHere('play', log);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^A log\.\n\n {2}1\. cluster replicas=3 clients=1\n {5}r0 starts\.\n/);
+    expect(stdout).toMatch(/^A log\.\n\n {2}1\. cluster replicas=3 clients=1\n {5}r0, r1, r2 and c3 start\. /);
+    expect(stdout).toContain(' start. The cluster consists of r0, r1 and r2.\n');
     expect(stdout).toContain('\n  2. lead r0\n     r0 prepares ballot 1.r0 (phase 1)');
     expect(stdout).toContain('\n     r1 promises ballot 1.r0, and reports no votes.\n');
     expect(stdout).not.toContain('----');
@@ -53,7 +54,7 @@ describe('the walk through a scenario is printed', () => {
     const log = file('verdict.txt', 'cluster replicas=3 clients=1\n\nlead r0\n\nverdict\n');
     const { code, stdout } = await runHere('play', log, '--print');
     expect(code).toBe(0);
-    expect(stdout).toMatch(/\n {2}3\. verdict\n {5}all properties hold so far\n+$/);
+    expect(stdout).toMatch(/\n {2}3\. verdict\n {5}all properties hold so far\.\n+$/);
   });
 
   test.each([

@@ -95,7 +95,10 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'transactions.mjs',
       '-w txn-list-append --node-count 2 -- split',
-      /read-uncommitted: transactions T1 and T2 read conflicting versions of the list at key \d+\. At position \d+/,
+      new RegExp(
+        'read-uncommitted: transactions T1 and T2 read conflicting versions of the list at key \\d+\\. ' +
+          "T1's list has the value \\d+ where T2's list has the value \\d+ \\(position \\d+\\)",
+      ),
     ],
     [
       'transactions.mjs',

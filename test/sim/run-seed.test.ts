@@ -161,7 +161,7 @@ describe('failures of a seed', () => {
   test('a decree that should be decided but is not fails the seed', () => {
     const { failures } = runSeed({ preset: run3, seed: 1, createMachine: neverAccepts }, false);
     const text = expect.stringMatching(
-      /^decree \d+ was not decided\. The cluster had still not recovered \d+ ms after the faults stopped/,
+      /^decree \d+ was not decided\. The cluster had still not recovered [\d,]+ ms after the faults stopped/,
     );
     expect(failures[0]?.trial.outcome).toEqual({ state: 'failed', text });
   });

@@ -28,7 +28,7 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
   return judge.verdict();
 }
 
-const unexplained = 'no known fault explains this wait, so paxos-tui itself may have a bug';
+const unexplained = 'no known fault explains this wait, so this version of Paxos may have a bug';
 
 describe('a client waits and nothing happens', () => {
   test('with a running quorum, progress is violated after 100 s, but not after 80 s', () => {

@@ -48,7 +48,7 @@ const blames = new RegExp(
   [
     'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks that promise',
     'wrongly promises|as if it|believes|has forgotten (?:it|both)',
-    '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|fails to write',
+    '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|without really accepting',
   ].join('|'),
 );
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;

@@ -16,7 +16,7 @@ test.each([
   ['quietly propose c4 value=get a to=r1', 'c4 sends the request "get a" to r1.'],
   ['quietly deliver all client-request', 'All client-request messages arrive. r1 leads.'],
   ['drop all accept to=r2', 'All accept messages to r2 are lost.'],
-  ['deliver r0->r1 accept 1.r0 slot 0: put a 1', 'r1 receives "accept 1.r0 slot 0: put a 1" from r0. r1 leads.'],
+  ['deliver r0->r1 accept 1.r0 slot 0: put a 1', 'r1 receives "accept 1.r0 slot 0" from r0. r1 leads.'],
   ['drop all accepted', 'All "accepted" messages in flight are lost.'],
   ['drop all to=r0', 'All messages to r0 are lost.'],
   ['campaign r2 with r1', 'r2 tries to become the leader, and sends prepare messages.'],
@@ -24,11 +24,11 @@ test.each([
   ['deliver Amy->Cal accepted 1.Amy', 'Cal receives "accepted 1.Amy" from Amy. r1 leads.'],
   ['deliver Amy->Amy rejected', 'Amy receives "rejected" (sent to self). r1 leads.'],
   ['quietly drop all', 'All messages in flight are lost.'],
-  ['quietly deliver everything', 'All messages arrive. r1 leads.'],
-  ['wait 10s', '10 s pass. r1 leads.'],
+  ['quietly deliver everything', 'The network delivers every message that can get through. r1 leads.'],
+  ['wait 10s', '10 seconds pass. r1 leads.'],
   ['restart r0 wiped', 'r0 restarts with an empty disk.'],
   ['cut r1 -> r0', 'The link from r1 to r0 is cut: messages on it are lost.'],
-  ['partition r0 | r1 r2', 'The network splits into (r0) and (r1 r2).'],
+  ['partition r0 | r1 r2', 'The network now loses all messages between (r0) and (r1 r2).'],
   ['cluster friends=Amy,Ben quorum=1', 'Amy and Ben start.'],
 ])('%s', (command, sentence) => {
   expect(commandSentence(command, [], 'r1 leads.')).toBe(sentence);
@@ -75,6 +75,7 @@ test('a step that delivers all messages says what they lead to', async () => {
   const opened = await openPlayground('a-replica-asks-others-if-the-leader-does-not-answer', installation);
   const steps = opened.ok && 'guide' in opened ? (opened.guide?.steps ?? []) : [];
   expect(steps.map(({ text }) => text)).toContain(
-    'All messages arrive. Slot 0 is CHOSEN: r1 and r2 accepted "put a 1" in ballot 1.r2.',
+    'The network delivers every message that can get through. ' +
+      'Slot 0 is CHOSEN: r1 and r2 accepted "put a 1" in ballot 1.r2.',
   );
 });

@@ -34,7 +34,7 @@ test.each([
   ['parts-of-two-snapshots-are-never-combined', 'receives "snapshot-request" from', '"snapshot-request below'],
   ['a-replica-that-was-started-twice-still-counts', 'receives "accepted" from', '"accepted [2]"'],
   ['another-replica-forwards-requests-to-the-leader', 'loses all messages between (r0) and (c3)', 'splits into'],
-  ['a-leader-without-a-quorum-steps-down', 'the network loses others', 'All messages arrive'],
+  ['a-leader-without-a-quorum-steps-down', 'the network loses others', 'The network delivers every message'],
   ['a-ballot-belongs-to-one-process', 'c1, p1, a1, a2, a3 and l1 start.', 'l1 asks which acceptors'],
   ['a-ballot-belongs-to-one-process', 'A second process starts with the same id as p1.', 'p1 restarts'],
   ['a-replica-asks-others-if-the-leader-does-not-answer', 'r0 asks r1 for missed decisions.', 'whether it has missed'],

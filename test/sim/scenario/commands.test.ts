@@ -119,7 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete, because the recording has a gap just before 2 of its events',
+      'the check is incomplete, because the recording lacks the cause of 2 events',
     ]);
   });
 
@@ -281,7 +281,7 @@ describe('commands for processes and disks', () => {
 describe('an invalid command fails with its line number', () => {
   test.each([
     ['destroy a2', 'unknown command "destroy", expected one of cluster, '],
-    ['deliver p0->a2 prepare', 'no message matches "p0->a2 prepare"; in flight: nothing'],
+    ['deliver p0->a2 prepare', 'no message matches "p0->a2 prepare"; no message is in flight'],
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
     ['deliver all from=a9', 'no message matches, because no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
