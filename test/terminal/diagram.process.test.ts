@@ -18,7 +18,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   onTestFinished(() => terminal.close());
   await terminal.until(/\? help/);
   terminal.press('5');
-  await terminal.until(/known to 5 of 5[\s\S]*\[Diagram\][\s\S]* is CHOSEN: /);
+  await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[Diagram\][\s\S]* is CHOSEN: /);
   expect(terminal.screen().filter((row) => /^ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(3);
   terminal.press('/CHOSEN\rn');
   await terminal.until(/ Event \d+ [\s\S]*y why/);

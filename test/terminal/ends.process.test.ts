@@ -136,7 +136,7 @@ test.each([
 describe('without colours', () => {
   test('with NO_COLOR the screen shows its text without colour codes', async () => {
     const terminal = kept(openProgram(['run', '--pace', 'full'], size, { NO_COLOR: '1' }));
-    await terminal.until(/decided 210, known to 2 of 2/);
+    await terminal.until(/decided 210, known to all learners and clients/);
     expect(terminal.written()).not.toMatch(/\u001b\[(?:3|4|9|10)[0-8][;m]/);
     expect(terminal.written()).toMatch(/\u001b\[1m/); // Bold is not a colour.
   });
@@ -150,6 +150,6 @@ describe('without colours', () => {
 
 test('with --ascii the screen has only ASCII characters', async () => {
   const terminal = kept(openProgram(['run', '--ascii', '--pace', 'full'], size));
-  await terminal.until(/decided 210, known to 2 of 2/);
+  await terminal.until(/decided 210, known to all learners and clients/);
   expect(terminal.screen().join('\n')).not.toMatch(/[^\n\x20-\x7e]/);
 });

@@ -18,7 +18,7 @@ async function command(text: string): Promise<void> {
 describe('run3 at 80 x 24', () => {
   beforeAll(async () => {
     terminal = openProgram(['run3', '--set', 'pace=fast'], { columns: 80, rows: 24 });
-    await terminal.until(/decided \d+, known to (\d) of \1/);
+    await terminal.until(/decided \d+, known to (?:all learners|(\d) of \1)/);
   });
   afterAll(() => terminal.close());
 
@@ -59,7 +59,7 @@ describe('run3 at 80 x 24', () => {
     await command('heal');
     await terminal.until(/All network faults have ended\./);
     await command('release all');
-    await terminal.until(/decree 1 [\s\S]*decided \d+, known to (\d) of \1/);
+    await terminal.until(/decree 1 [\s\S]*decided \d+, known to (?:all learners|(\d) of \1)/);
     // `release all` misses messages that were held just after it took its list. Their resends get through.
     await terminal.untilNot(/fault \(press B(?: for details)?\)/);
   });

@@ -46,7 +46,7 @@ function startsAndDecides(): void {
 
   test('the cluster elects a leader and decides, and all learners and clients learn the value', async () => {
     await terminal.until(/E l10/);
-    await terminal.until(/decided \d+, known to 13 of 13/);
+    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
     await terminal.until(/ safe /);
   });
 
@@ -95,7 +95,7 @@ function obeysKeys(): void {
     terminal.press('d');
     await terminal.until(/decree 1/);
     terminal.press('p99 p1\r');
-    await terminal.until(/decided \d+, known to 13 of 13/);
+    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });
 
   test('the help lists the keys, and typing filters it', async () => {

@@ -33,7 +33,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe('run2 --sim --seed 6', () => {
   beforeAll(async () => {
     terminal = openProgram(['run2', '--sim', '--seed', '6', '--pace', 'full', '--record', file], size);
-    await terminal.until(/decided \d+, known to 13 of 13/);
+    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });
   afterAll(() => terminal.close());
 
@@ -60,7 +60,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to rerun/);
     terminal.press('E');
     await terminal.until(/event (\d+) of \1 at \S+ s \(s: resume\)/);
-    await terminal.until(/decided \d+, known to 13 of 13/);
+    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });
 
   test('y shows the certificate of the selected node', async () => {
@@ -110,7 +110,7 @@ describe('run2 --sim --seed 6', () => {
   test('S starts it again from the same seed, without a question', async () => {
     terminal.press('S');
     await terminal.until(/simulation, seed 6 .*19\/19 nodes up/);
-    await terminal.until(/decided \d+, known to 13 of 13/);
+    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });
 
   test('q quits at once and restores the terminal', async () => {

@@ -97,6 +97,9 @@ describe('the table of keys', () => {
   });
 });
 
+/** If a key has several meanings, the help ends each of them with a full stop. */
+const endsWithLabel = (text: string, label: string): boolean => text.endsWith(label) || text.endsWith(`${label}.`);
+
 describe('the help', () => {
   test('names every binding, except those of questions and of the input line', () => {
     const texts = (['home', 'run', 'play'] as const).flatMap((screen) => helpLines('', screen).map(({ text }) => text));
@@ -107,7 +110,7 @@ describe('the help', () => {
       'evidence',
     ]);
     const labelLines = listed.flatMap(({ label }) => label?.split('\n') ?? []);
-    expect(labelLines.filter((line) => !meanings.some((text) => text.endsWith(line)))).toEqual([]);
+    expect(labelLines.filter((line) => !meanings.some((text) => endsWithLabel(text, line)))).toEqual([]);
   });
 
   test.each([
@@ -119,7 +122,7 @@ describe('the help', () => {
   ] as const)('lists each key of the %s screen once, with %j first', (screen, first) => {
     const labels = keyBindings.flatMap(({ label }) => label ?? []);
     const keys = helpLines('', screen, first).flatMap((line) =>
-      labels.some((label) => line.text.endsWith(label)) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
+      labels.some((label) => endsWithLabel(line.text, label)) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
     );
     expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
   });
@@ -165,9 +168,9 @@ describe('the help', () => {
 
   test('says what a key does in each view', () => {
     expect(helpLines('cleanly')[1]?.text.split('\n')).toEqual([
-      'stop the selected node, and let it shut down cleanly',
-      'In the faults panel, press x to remove the selected fault',
-      'In the list of held messages, press x to drop the selected message',
+      'stop the selected node, and let it shut down cleanly.',
+      'In the faults panel, press x to remove the selected fault.',
+      'In the list of held messages, press x to drop the selected message.',
     ]);
   });
 

@@ -329,7 +329,7 @@ test(':slot goes to a slot, and d is refused', () => {
   ]);
   expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
   expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain(
-    'next slot: each command gets one automatically',
+    'each new command goes into a slot automatically',
   );
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });

@@ -139,7 +139,7 @@ test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the f
   expect(headerRows(stateAt(80, 24), facts, 3)[1]).toMatch(/loss 20 %.* \(press B\) .*decided/);
   expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
   const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
-  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[1]).toMatch(/loss 20 %.*, 1 more fault \(press B\)/);
+  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[1]).toMatch(/loss 20 %.*, 1 other fault \(press B\)/);
 });
 
 test.each([

@@ -48,7 +48,7 @@ describe('a screen', () => {
     for (const { label } of feed.cluster.nodes.values()) expect(text).toMatch(new RegExp(`\\b${label}\\b`));
     expect(text).toMatch(/a3 +acceptor +up/);
     expect(text.match(new RegExp(`= ${chosenProposal?.value}\\b`, 'g'))?.length).toBeGreaterThanOrEqual(13);
-    expect(text).toContain(`decided ${chosenProposal?.value}, known to 13 of 13`);
+    expect(text).toContain(`decided ${chosenProposal?.value}, known to all learners and clients`);
     expect(text).toContain('safe');
   });
 
@@ -208,5 +208,5 @@ test('the diagram describes the first messages of a replicated log in sentences'
   const text = screenOf(press(stateAt(160, 60), factsOf(feed), '5').state, feed).join('\n');
   expect(text).toContain('r0 asks if a cluster already exists');
   expect(text).toContain('r1 replies that its disk is empty');
-  expect(text).toContain('r1 replies that it has no leader');
+  expect(text).toContain('r1 replies that it does not hear from a leader');
 });

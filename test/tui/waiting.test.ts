@@ -67,7 +67,7 @@ test('small cells label their numbers', async () => {
 });
 
 test('a delay is shown scaled by the pace', () => {
-  expect(delayTexts(300, 300, 'normal')).toEqual(['300 ms', ' (6 s in slow motion)']);
-  expect(delayTexts(10, 20, 'fast')).toEqual(['10 to 20 ms', ' (40 to 80 ms in slow motion)']);
+  expect(delayTexts(300, 300, 'normal')).toEqual(['300 ms', ' (slowed down to 6 s)']);
+  expect(delayTexts(10, 20, 'fast')).toEqual(['10 to 20 ms', ' (slowed down to 40 to 80 ms)']);
   expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);
 });

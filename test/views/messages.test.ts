@@ -231,9 +231,9 @@ test('messages are described with the usual Paxos terms', () => {
     'accepted 1.p0 = 55',
     'decision 1.p0 = 55',
     'rejected 1.p0 (promised 2.p1)',
-    'token 6 of election 1',
+    'token (startup election, highest id so far: 6)',
     'request 55',
-    'START of election 2',
+    'START (startup election, attempt 2)',
   ]);
 });
 

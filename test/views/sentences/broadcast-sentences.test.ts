@@ -35,7 +35,7 @@ test('the log shows the steps of the leader election in order', () => {
     /^a\d promises ballot \d+\.p\d, and reports no votes$/,
     new RegExp(
       String.raw`^p\d leads with ballot \d+\.p\d, now that it has promises from a\d(, a\d)? and a\d\. ` +
-        'From slot 0 on, it can skip phase 1$',
+        'These promises cover slot 0 and all later slots, so each new command needs only phase 2$',
     ),
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));

@@ -101,19 +101,19 @@ describe('the election', () => {
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
       'l5 sends its id (an "election token") to p0. The election only picks the node that hands out the roles',
-      'p0 sends token-ack 5 of election 1 to l5',
+      'p0 tells l5 that the election token has arrived',
       "p0 forwards l5's election token to p1",
       'p0 sends its id (an "election token") to p1. The election only picks the node that hands out the roles',
       "p1 does not forward p0's election token: the highest id wins the election, and p1 has a higher id than p0",
-      'p1 sends token-ack 0 of election 1 to p0',
-      'p1 has the highest id of all reachable nodes, so it wins startup election number 1. ' +
-        'The election only picks the node that hands out the roles',
+      'p1 tells p0 that the election token has arrived',
+      'p1 has the highest id of all reachable nodes, so it wins the startup election. ' +
+        'The winner only hands out the roles',
       'p1 assigns roles to p0',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
       "p0 forwards l5's election token to p1",
-      'p1 has the highest id of all reachable nodes, so it wins startup election number 1. ' +
-        'The election only picks the node that hands out the roles',
+      'p1 has the highest id of all reachable nodes, so it wins the startup election. ' +
+        'The winner only hands out the roles',
       'p1 assigns roles to p0',
     ]);
   });

@@ -138,7 +138,7 @@ describe('a replica that restarts', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
       'r1 restarts without its original disk. It may have forgotten promises, ' +
-        'so it cannot vote. To let it vote again, remove it from the cluster and add it back',
+        'so it must not vote. If r1 is a member, remove it and add it back, so that it can vote again',
     ]);
   });
 });
@@ -151,7 +151,7 @@ test('a join reply is worded differently for a joining node and for initial memb
   });
   expect(lines).toEqual([
     'r0 tells r1 and r2 which replicas are members of the cluster',
-    'r0 lets r3 copy the log. To let r3 vote too, use "members add"',
+    'r0 lets r3 copy the log. A new replica can vote only after the command "members add"',
   ]);
 });
 
@@ -170,7 +170,7 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1, now that it has promises from r1 and r2');
+  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1, and has promises from r1 and r2');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
 });
 

@@ -4,9 +4,17 @@ import { runHere } from '../../cli/run-here.js';
 
 /** Each row has a scenario, a text that must appear, and a text that must not. */
 const rows: readonly (readonly [string, string, string])[] = [
-  ['a-leader-asks-who-is-running-before-a-change', 'fills slots 2-4 with no-ops. A membership', 'found no vote'],
-  ['old-members-decide-the-slots-before-a-change', 'fills slots 1-3 with no-ops. A membership', 'found no vote'],
-  ['a-new-leader-fills-holes-with-no-ops', 'so that later slots can be executed', 'A membership change'],
+  [
+    'a-leader-asks-who-is-running-before-a-change',
+    'fills slots 2-4 with no-ops. The new members start',
+    'found no vote',
+  ],
+  [
+    'old-members-decide-the-slots-before-a-change',
+    'fills slots 1-3 with no-ops. The new members start',
+    'found no vote',
+  ],
+  ['a-new-leader-fills-holes-with-no-ops', 'so that later slots can be executed', 'The new members start'],
   ['a-new-leader-fills-holes-with-no-ops', '"put c 3" (from c3), with no-ops in slots 0-1', 'and 1 more'],
   [
     'a-promise-in-parts-counts-when-it-is-complete',
