@@ -12,6 +12,13 @@ import { parseCluster } from '../../src/sim/scenario/cluster.js';
 import { type Ending, goOnWithWhatIsMissing } from './missing.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 10;
+/**
+ * Seeds that the quick run includes too:
+ * - 65: a learner reaches too few acceptors to get the configuration.
+ * - 163: a learner reaches no acceptor that knows the decision.
+ * - 728: a client hears no proposer, so the proposers take turns as leader. They decide slots, so this is no duel.
+ */
+const regressionSeeds = [65, 163, 728];
 
 function drawCluster(seed: number): Preset {
   const random = seededRandom(seed);
@@ -72,7 +79,8 @@ function endingOf(seed: number): Ending {
 
 test('all submitted values are answered and learned, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
-  expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
+  const regressions = regressionSeeds.filter((seed) => seed > seedsMax).map(endingOf);
+  expect([...endings, ...regressions].filter(({ isServed }) => !isServed)).toEqual([]);
   // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -11,6 +11,11 @@ import { pick } from '../../src/sim/schedules/faults.js';
 import { type Ending, goOnWithWhatIsMissing } from './missing.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 30;
+/**
+ * Seeds that the quick run includes too. In both, the network separates the leader from a member that a membership
+ * change needs. The change is incomplete in seed 859, and delayed in seed 1409.
+ */
+const regressionSeeds = [859, 1409];
 
 function drawCluster(seed: number): Preset {
   const random = seededRandom(seed);
@@ -44,7 +49,8 @@ function endingOf(seed: number): Ending {
 
 test('every running client is answered, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
-  expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
+  const regressions = regressionSeeds.filter((seed) => seed > seedsMax).map(endingOf);
+  expect([...endings, ...regressions].filter(({ isServed }) => !isServed)).toEqual([]);
   // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

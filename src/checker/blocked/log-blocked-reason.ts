@@ -53,6 +53,8 @@ export class LogBlockedReason {
   private blockedChange: BlockedEffect | null = null;
   /** The first slot that no replica has applied, according to the records. */
   private nextSlot = 0;
+  /** One above the highest slot that any node of an atomic broadcast has decided. */
+  private decidedEndSlot = 0;
   private leader: NodeId | null = null;
   private preemptions = 0;
   private ballots = 0;
@@ -73,8 +75,8 @@ export class LogBlockedReason {
     return forkInto(new LogBlockedReason(), this);
   }
 
-  fold(record: TraceRecord): void {
-    if (record.kind === 'step') this.#step(record);
+  fold(record: TraceRecord, view: ClusterView): void {
+    if (record.kind === 'step') this.#step(record, view);
     else if (record.kind === 'facts') this.#facts(record);
     else if (record.kind === 'process' && hasEnded(record)) this.#forget(record.subject);
   }
@@ -96,6 +98,33 @@ export class LogBlockedReason {
     if (waiting.length === 0) return null;
     const labels = formatList(waiting.map(({ label }) => label));
     return `${labels} ${waiting.length === 1 ? 'waits' : 'wait'} for an answer`;
+  }
+
+  /**
+   * Explains how the network keeps a running learner of an atomic broadcast from a slot that another learner has
+   * applied. A learner fetches missed decisions from any one acceptor. But it first needs the configuration, and takes
+   * that only from a quorum of answers to its own probe.
+   */
+  laggingLearnerText(view: ClusterView): string | null {
+    const { faultSettings, nodes, logView, preset } = view;
+    const members = this.configurations.at(-1)?.members;
+    if (view.protocol !== 'broadcast' || preset?.trace === 'counters') return null;
+    if (faultSettings === null || logView === null || members === undefined) return null;
+    const able = members.filter((member) => this.#statusOf(view, member).why === null);
+    const quorum = logView.settings.quorums.phase2;
+    for (const { node, label, roles, processState, replica } of nodes.values()) {
+      const slot = (replica?.lastAppliedSlot ?? -1) + 1;
+      if (!roles.includes('learner') || processState !== 'up' || slot >= this.nextSlot) continue;
+      const reached = membersReachedBy(faultSettings, node, able);
+      if (reached.length === able.length) continue;
+      const hasDecision = reached.some((acceptor) => (nodes.get(acceptor)?.replica?.decidedBelow ?? 0) > slot);
+      const stuck = `because of ${barrierText(faultSettings)}, ${label} cannot learn slot ${slot}`;
+      if (!hasDecision) return `${stuck}: it reaches no acceptor that knows the decision`;
+      if (slot > 0 || reached.length >= quorum) continue;
+      const labels = formatList(reached.map((acceptor) => labelInView(view, acceptor)));
+      return `${stuck}: it must first get the configuration from ${quorum} acceptors, but reaches only ${labels}`;
+    }
+    return null;
   }
 
   #obstacle(view: ClusterView): string | null {
@@ -131,7 +160,7 @@ export class LogBlockedReason {
     const { nodes: silent = [], change } = this.blockedChange ?? {};
     if (change === undefined || silent.length === 0 || this.changes.size === 0) return null;
     const labels = silent.map((node) => labelInView(view, node));
-    return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}`;
+    return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}${this.#cutOffText(view, silent)}`;
   }
 
   /** Returns a sentence saying that a membership change cannot finish until more members have the whole log. */
@@ -139,14 +168,31 @@ export class LogBlockedReason {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));
     const { leaving = [], nodes } = this.incompleteChange;
-    return `the leader ${memberChangeIncompleteText(names(leaving), names(nodes))}`;
+    return `the leader ${memberChangeIncompleteText(names(leaving), names(nodes))}${this.#cutOffText(view, nodes)}`;
   }
 
-  #step(record: StepRecord): void {
+  /**
+   * Returns a further sentence that names the running nodes in `awaited` that the network separates from the leader.
+   * Returns '' if there are none. The leader itself only knows that these nodes do not answer.
+   */
+  #cutOffText(view: ClusterView, awaited: readonly NodeId[]): string {
+    const { faultSettings, nodes } = view;
+    const { leader } = this;
+    if (faultSettings === null || leader === null) return '';
+    const apart = awaited
+      .filter((node) => nodes.get(node)?.processState === 'up' && !canReachEachOther(faultSettings, leader, node))
+      .map((node) => labelInView(view, node));
+    if (apart.length === 0) return '';
+    const cause = barrierText(faultSettings);
+    return `. Because of ${cause}, the leader ${labelInView(view, leader)} cannot reach ${formatList(apart)}`;
+  }
+
+  #step(record: StepRecord, { protocol }: ClusterView): void {
     const { node, input, effects } = record;
     if (input.type === 'boot') this.#forget(node);
     for (const effect of effects) {
       if (effect.type === 'applied') this.#applied(effect.decree);
+      else if (effect.type === 'decide' && protocol === 'broadcast') this.#decided(effect.decree);
       else if (effect.type === 'snapshot') this.#applied(effect.decree - 1);
       else if (effect.type === 'configured') this.#configured(effect.configuration);
       else if (effect.type === 'blocked' && effect.leaving !== undefined) this.incompleteChange = effect;
@@ -197,6 +243,20 @@ export class LogBlockedReason {
     if (slot < this.nextSlot) return;
     this.nextSlot = slot + 1;
     this.hasLeader = true; // An applied slot proves that a leader was elected, even if the trace lacks the election.
+    this.#endDuel();
+  }
+
+  /**
+   * Ends a duel when an atomic broadcast decides a new slot. Only learners apply slots there, and the leaders can make
+   * progress while every learner is down or cut off.
+   */
+  #decided(slot: number): void {
+    if (slot < this.decidedEndSlot) return;
+    this.decidedEndSlot = slot + 1;
+    this.#endDuel();
+  }
+
+  #endDuel(): void {
     this.preemptions = 0;
     this.ballots = 0;
     this.rivals.clear();
