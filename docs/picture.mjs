@@ -156,7 +156,7 @@ setTimeout(() => {
 const run = open(['run3', '--pace', 'slow'], 112, 34);
 await run.shows(/a2 +promises ballot 1\.p0/);
 run.child.write(':kill a2\r');
-await run.shows(/known to 5 of 5/);
+await run.shows(/known to all learners/);
 run.child.write('5');
 await run.shows(/\[Diagram\][\s\S]* is CHOSEN: /);
 // The cursor moves up to the moment of the choice, which the lines below the diagram then explain.

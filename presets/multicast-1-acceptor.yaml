@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: One acceptor of three
-teaches: One of three acceptors is not a quorum, so nothing is decided and the learners print nothing.
+teaches: A single acceptor is not a quorum, so nothing is decided and the learners print nothing.
 lesson: 34
 nodes: { proposers: 2, acceptors: 1, learners: 2 }
 values: 100

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Two acceptors of three
-teaches: A quorum is two of three acceptors, so the third may be missing from the start.
+teaches: A quorum is two of three acceptors, so the cluster works even if the third never starts.
 lesson: 33
 nodes: { proposers: 2, acceptors: 2, learners: 2 }
 values: 100

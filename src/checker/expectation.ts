@@ -72,7 +72,7 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
-export const noReasonFoundText = 'paxos-tui found no cause. A longer time limit may help';
+export const noReasonFoundText = 'paxos-tui found no further cause. If the cluster is just slow, raise the time limit';
 
 /**
  * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to

@@ -261,7 +261,10 @@ describe('rules for chosen values', () => {
       {
         property: 'chosen-means-quorum',
         text: 'p0 treats x as chosen in ballot 1.p0, but only 1 acceptor accepted it in that ballot. A quorum needs 2',
-        evidence: [{ text: 'a2 had accepted x in ballot 1.p0' }, { text: 'p0 treats x as chosen in ballot 1.p0' }],
+        evidence: [
+          { text: 'x in ballot 1.p0 is proposed, but gets votes only from a2' },
+          { text: 'p0 treats x as chosen in ballot 1.p0' },
+        ],
       },
     ]);
   });

@@ -55,7 +55,7 @@ describe('after a decision', () => {
     const page = currentPage(asked, { ...factsAfter(firstVoted), decisionReasons });
     expect(page?.title).toMatch(/^Why \d+ was chosen in decree 0/);
     expect(page?.lines?.join('\n')).toMatch(
-      /Who has learned the value\n +No node has learned the value yet: each acceptor knows only its own vote\./,
+      /Who has learned the value\n +No node has learned the value yet, because nobody has counted a quorum of votes for it\./,
     );
   });
 

@@ -108,7 +108,7 @@ export class LogBlockedReason {
   laggingLearnerText(view: ClusterView): string | null {
     const { faultSettings, nodes, logView, preset } = view;
     const members = this.configurations.at(-1)?.members;
-    if (view.protocol !== 'broadcast' || preset?.trace === 'counters') return null;
+    if (preset?.trace === 'counters') return null;
     if (faultSettings === null || logView === null || members === undefined) return null;
     const able = members.filter((member) => this.#statusOf(view, member).why === null);
     const quorum = logView.settings.quorums.phase2;

@@ -272,13 +272,14 @@ function learnedDecisionSentences(
   { knowers, votes, quorum }: Certificate,
   certificateNames: CertificateNames,
 ): readonly string[] {
-  if (knowers.length === 0) return ['No node has learned the value yet: each acceptor knows only its own vote.'];
+  if (knowers.length === 0)
+    return ['No node has learned the value yet, because nobody has counted a quorum of votes for it.'];
   const how = {
     counted:
       votes.length < quorum.phase2
         ? 'treated the value as chosen without a quorum of votes'
         : 'learned the value by counting a quorum of votes',
-    told: 'learned the value from another node',
+    told: votes.length < quorum.phase2 ? 'took the value from another node' : 'learned the value from another node',
     recovered: 'found the decision on disk after a restart',
   } as const;
   return (['counted', 'told', 'recovered'] as const).flatMap((way) => {

@@ -72,7 +72,7 @@ export class HostedAnswerTracker {
     const label = (node: NodeId): string => labelOf(configuration, node);
     if (this.#crash !== null) {
       const { node, exitText } = this.#crash;
-      return { state: 'failed', text: `${label(node)} ended by itself (${exitText}). ${text}` };
+      return { state: 'failed', text: `${label(node)} ended by itself (${exitText}); ${text}` };
     }
     if (elapsedMs < withinMs && fulfilled === 0) return { state: 'open', text };
     if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', text };

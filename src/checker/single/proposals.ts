@@ -225,7 +225,7 @@ export function judgeQuorum(
   const accepted =
     voters === ''
       ? `${isSecondValue ? 'no vote counts for' : 'nobody had accepted'} ${what}`
-      : `${voters} had accepted ${what}`;
+      : `${what} is proposed, but gets votes only from ${voters}`;
   const first = evidence(ballot?.origin ?? origin, accepted, { slot: history.decree, nodes });
   violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
 }
@@ -316,8 +316,8 @@ export function judgePromiseReport(
   const promise = `promise for ballot ${violations.ballotText(message.ballot)}`;
   const held = reportText(violations, accepted?.value ?? null);
   const text =
-    `an acceptor misreports its last vote. It had ${held}, ` +
-    `but its ${promise} says that it ${reportText(violations, report)}`;
+    `an acceptor misreports its highest vote. It had ${held}, but its ${promise} says that it ` +
+    `${reportText(violations, report)}`;
   const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
   const second = evidence(origin, `the acceptor's ${promise} says that it ${reportText(violations, report)}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);

@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'close the evidence, and show the whole run around the selected event',
+        label: 'return to the full diagram at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {

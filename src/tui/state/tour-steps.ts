@@ -143,9 +143,8 @@ export const tourSteps: readonly TourStep[] = [
       'Press 1, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
       'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
-      "Alien. The higher ballot was Ben's. If Alien had been chosen, Ben would have heard of it in phase 1, and " +
-      'would not have proposed Barbie.',
+      'Cal must propose Barbie, the film from the higher ballot, because it might be chosen. He can ignore Alien. ' +
+      'If Alien had been chosen, Ben would have heard of it in phase 1, and proposed it.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -199,7 +198,8 @@ export const tourSteps: readonly TourStep[] = [
       'Ben. Press X to crash him. Press R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
       'Ben must not vote. He forgot his vote for Alien, and Cal never voted. Together, Ben and Cal are a majority ' +
-      'that knows nothing of Alien. They could choose a second film. So a node that has lost its disk never votes.',
+      'that knows nothing of Alien. They could choose a second film. So a node that has lost its disk must not ' +
+      'vote, unless it rejoins as a new member.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'

@@ -11,7 +11,7 @@ import {
   type NodeView,
   slotsBehind,
 } from '../trace/node-view.js';
-import { plainResult, withMemberNames } from '../words/recorded-words.js';
+import { plainResult } from '../words/recorded-words.js';
 import { formatCount, formatProposal, formatThousands } from '../words/words.js';
 
 /** The state of the run at the shown event. */
@@ -194,7 +194,7 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
   // The load generator pads values with dots, which would make the answer look truncated. Show "+ 40 dots" instead.
-  const answer = withMemberNames(plainResult(client.lastResult)).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const pending = `${formatThousands(open)} pending`;
   if (client.answeredOperations === 0) return `${formatCount(open, 'request')} pending`;
   const counts = `${formatCount(client.answeredOperations, 'request')} done${open === 0 ? '' : `, ${pending}`}`;

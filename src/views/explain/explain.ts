@@ -102,7 +102,7 @@ export function eventLogSentences(record: TraceRecord, naming: Naming): readonly
 export function withoutRepeats(command: string, sentences: readonly string[]): readonly string[] {
   const distinct = [...new Set(sentences)];
   if (!/^(?:quietly )?wait /.test(command) || distinct.length === sentences.length) return sentences;
-  return [...distinct, '(Repeated lines are left out.)'];
+  return [...distinct, 'Repeated lines are left out.'];
 }
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */

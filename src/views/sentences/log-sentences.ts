@@ -236,7 +236,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // sentence leaves these ids out.
       const asks =
         configuration.number === 0
-          ? `starts a new cluster, and asks ${names} to save the list of its acceptors`
+          ? `starts a new cluster, and asks ${names} to save the list of members`
           : `asks ${names} to save a new list of acceptors`;
       const text = isActive ? `announces that the acceptors are ${names}` : asks;
       return once('configures', `${configuration.number} ${isActive}`, text);

@@ -241,7 +241,7 @@ function clientReplySentence(
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'before it has executed any command' : `after executing the log up to slot ${index - 1}`;
+  const state = index === 0 ? 'before it has executed any command' : `after executing slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''

@@ -35,7 +35,7 @@ export function timerActionText(words: string): string {
     case 'phase-resend':
       return repeating === 'decision'
         ? 'will announce the result again'
-        : `will repeat the ${repeating} message for ballot ${ballot}`;
+        : `will resend "${repeating}" for ballot ${ballot}`;
     case 'back-off':
       return `will try a ballot above ${ballot}`;
     case 'learn-query':

@@ -52,7 +52,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['../gallery/counts-across-ballots', 'l5 needs 2 votes for x in this ballot', 'heard only from a3'],
   ['../gallery/proposes-again-unprepared', 'without any promise for this ballot', 'having received any'],
   ['../gallery/takes-rejection-for-promise', 'p1 does not give up this ballot', 'next ballot will be higher'],
-  ['../gallery/never-asks-itself', 'counts only once. (Repeated lines are left out.)', 'only once. Amy does not know'],
+  ['../gallery/never-asks-itself', 'counts only once. Repeated lines are left out.', 'only once. Amy does not know'],
 ];
 
 test.each(rows)('%s says "%s", and not "%s"', (scenario, present, absent) => {
@@ -68,7 +68,7 @@ test.each([
   ['gallery/wiped-member-votes', 'so it must not vote', 'so it cannot vote'],
   [
     'gallery/raises-mark-at-restart',
-    '(Repeated lines are left out.)',
+    'Repeated lines are left out.',
     'saved answer. r1 gets an already executed command from c3, so it just sends the saved answer. c3 sends',
   ],
 ])('the printout of %s says "%s"', async (file, present, absent) => {

@@ -30,7 +30,7 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether there is already a leader$/,
-    /^p\d starts a new cluster, and asks a1, a2 and a3 to save the list of its acceptors$/,
+    /^p\d starts a new cluster, and asks a1, a2 and a3 to save the list of members$/,
     /^p\d prepares ballot \d+\.p\d \(phase 1\): it asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises ballot \d+\.p\d, and reports no votes$/,
     new RegExp(

@@ -86,7 +86,7 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       'r0 delays the read "get x" from c4 until a quorum confirms that r0 still leads',
-      'r0 answers a read after executing the log up to slot 2. The answer is up to date, ' +
+      'r0 answers a read after executing slot 2. The answer is up to date, ' +
         'because a quorum has confirmed that r0 still leads',
     ]);
   });
