@@ -199,7 +199,7 @@ export const tourSteps: readonly TourStep[] = [
     explanation:
       'Ben must not vote. He forgot his vote for Alien, and Cal never voted. Together, Ben and Cal are a majority ' +
       'that knows nothing of Alien. They could choose a second film. So a node that has lost its disk must not ' +
-      'vote, unless it rejoins as a new member.',
+      'vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
