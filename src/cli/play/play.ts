@@ -116,7 +116,7 @@ function explainCommand(
   const sentence = commandSentence(command, records);
   if (events.length === 0) {
     if (sentence === `${command}.`) return null;
-    return [command.startsWith('deliver ') ? 'No node receives a message.' : sentence];
+    return [command.startsWith('deliver ') ? 'No node handles a message in this step.' : sentence];
   }
   if (/^(?:drop |start \S+ again)/.test(command)) return [sentence];
   const main = events.flatMap(mainSentences);

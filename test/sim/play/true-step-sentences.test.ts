@@ -30,7 +30,7 @@ test.each([
   ['a-restarted-acceptor-still-votes-for-its-leader', 'The acceptors receive "accept"', 'acceptors receives'],
   ['a-wiped-replica-comes-back-as-a-new-member', 'r1 votes in slot 3 (ballot 2.r2).', 'sends accepted'],
   ['a-wiped-replica-comes-back-as-a-new-member', '12. drop all All messages in flight are lost.', 'lost: r1'],
-  ['a-wiped-replica-comes-back-as-a-new-member', 'No node receives a message.', '(nothing)'],
+  ['a-wiped-replica-comes-back-as-a-new-member', 'No node handles a message in this step.', '(nothing)'],
   ['parts-of-two-snapshots-are-never-combined', 'receives "snapshot-request" from', '"snapshot-request below'],
   ['a-replica-that-was-started-twice-still-counts', 'receives "accepted" from', '"accepted [2]"'],
   ['another-replica-forwards-requests-to-the-leader', 'loses all messages between (r0) and (c3)', 'splits into'],
