@@ -64,10 +64,9 @@ describe('the presets show what they teach', () => {
   );
 
   test('minority: nothing is decided, and the output explains why', async () => {
-    const seconds = isLong ? 5 : 2; // The preset's own duration, or enough for a few client timeouts.
-    const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
+    const { code, stdout } = await run('minority', '--headless');
     expect(code).toBe(0);
-    expect(stdout).toContain(`\nthe outcome is as expected: nothing was decided for ${seconds} s\n`);
+    expect(stdout).toContain('\nthe outcome is as expected: nothing was decided for 5 s\n');
     expect(stdout).toMatch(/^why: a2, a3 and a4 are down\. Only 2 of 5 acceptors can vote, but a quorum needs 3$/m);
   });
 
