@@ -135,7 +135,7 @@ export function watchSession(
   return watch;
 }
 
-/** Of two results of a run, picks the one that meets the preset's expectation. On a tie, picks the earlier result. */
+/** Picks the result that meets the preset's expectation. On a tie, picks the earlier result. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

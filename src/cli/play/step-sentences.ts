@@ -1,0 +1,84 @@
+/** Explains one command of a scenario of a replicated log or a broadcast, mostly in the words of the event log. */
+import type { NodeId } from '../../paxos/ballot.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { commandSentence } from '../../sim/play/script.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { withoutRepeats } from '../../views/explain/explain.js';
+import type { EventLogLine } from '../../views/sentences/event-log.js';
+import { hasEffect } from '../../views/trace/step.js';
+import { slotWords } from '../../views/words/log-words.js';
+import { isRoutineMessage, messageName } from '../../views/words/message-words.js';
+import { formatNodes } from '../../views/words/words.js';
+
+type LoggedEvent = { readonly record: TraceRecord; readonly lines: readonly EventLogLine[] };
+
+const lineSentence = ({ label, text }: EventLogLine): string => `${label} ${text}.`;
+const mainSentences = ({ lines }: LoggedEvent): readonly string[] =>
+  lines.filter(({ level }) => level !== 'debug').map(lineSentence);
+
+/** Explains a command and its events. Returns null for a command such as `verdict`, which only prints something. */
+export function explainCommand(
+  command: string,
+  events: readonly LoggedEvent[],
+  layout: ClusterLayout,
+): readonly string[] | null {
+  const records = events.map(({ record }) => record);
+  const sentence = commandSentence(command, records);
+  if (events.length === 0) {
+    if (sentence === `${command}.`) return null;
+    return [command.startsWith('deliver ') ? 'No node handles a message in this step.' : sentence];
+  }
+  if (/^(?:drop |start \S+ again)/.test(command)) return [sentence];
+  const main = events.flatMap(mainSentences);
+  if (command.startsWith('cluster ')) {
+    // The details of the start matter only if the replicas are left waiting to form their cluster.
+    const isFormed = records.some((record) => record.kind === 'step' && hasEffect(record, 'configured'));
+    if (isFormed || command.includes(' broadcast')) return [sentence];
+    return [sentence, ...main.filter((text) => !text.endsWith(' starts.'))];
+  }
+  if (main.length === 0) return [...new Set([sentence, ...events.flatMap((event) => detailSentences(event, layout))])];
+  if (!/^deliver (?!everything)/.test(command)) return withoutRepeats(command, main);
+  return events.flatMap((event) => [...mainSentences(event), ...voteSentences(event.record, layout)]);
+}
+
+/** Says whether an acceptor voted. The event log has no line for a vote, because a long run has too many of them. */
+function voteSentences(record: TraceRecord, layout: ClusterLayout): readonly string[] {
+  if (record.kind !== 'step' || rolesOf(layout, record.node).includes('learner')) return [];
+  const name = labelOf(layout, record.node);
+  const votes = record.effects.flatMap((effect) => {
+    if (effect.type !== 'send') return [];
+    const { message } = effect;
+    if (message.type !== 'slot-accepted' && message.type !== 'broadcast-accepted') return [];
+    const slots = slotWords(message.first, 'count' in message ? message.count : message.digests.length);
+    return `${name} votes in ${slots} (ballot ${ballotFormatterOf(layout)(message.ballot)}).`;
+  });
+  const isAsked = record.input.type === 'message' && record.input.message.type === 'slot-accept';
+  return votes.length === 0 && isAsked ? [`${name} does not vote.`] : [...new Set(votes)];
+}
+
+/** Returns the event log's debug lines without disk writes, and with short sentences instead of raw messages. */
+function detailSentences({ record, lines }: LoggedEvent, layout: ClusterLayout): readonly string[] {
+  if (record.kind !== 'step') return record.kind === 'fate' ? lines.map(lineSentence) : [];
+  const { node, input, effects } = record;
+  const label = (each: NodeId): string => labelOf(layout, each);
+  const sends = effects.filter((effect) => effect.type === 'send');
+  const isRaw = (text: string): boolean =>
+    sends.some(({ message }) => text.startsWith(`sends ${messageName(message.type)} `));
+  const sent = sends.flatMap(({ to, group, message }) => {
+    const name = messageName(message.type);
+    const receivers =
+      group === undefined
+        ? formatNodes(
+            to.filter((each) => each !== node),
+            label,
+          )
+        : `the ${group}`;
+    const hasOwnSentence =
+      ['accepted', 'promise', 'snapshot'].includes(name) ||
+      (name === 'accept' && hasEffect(record, 'propose')) ||
+      (input.type === 'timer' && input.timer.type === name);
+    if (hasOwnSentence || receivers === '' || isRoutineMessage(message)) return [];
+    return `${label(node)} sends "${name}" to ${receivers}.`;
+  });
+  return [...lines.filter(({ text }) => !isRaw(text)).map(lineSentence), ...voteSentences(record, layout), ...sent];
+}
