@@ -55,6 +55,12 @@ describe('one seed', () => {
     expect((await runHere('sim', own)).stdout).toContain('seed 6 (repeat with --seed 6)\n');
   });
 
+  test('the suggested options repeat a run that had --set and --app', async () => {
+    const { stdout } = await runHere('sim', 'replicas', '--app', 'bank', '--set', 'loss=5%');
+    const [, options = ''] = /\(repeat with (.*)\)$/m.exec(stdout) ?? [];
+    expect((await runHere('sim', 'replicas', ...options.split(' '))).stdout).toBe(stdout);
+  });
+
   test('gives the same output each time, even if clients draw random values', async () => {
     const first = await runHere('sim', 'multicast', '--seed', '6');
     expect(first.code).toBe(0);
