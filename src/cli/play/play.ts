@@ -1,3 +1,4 @@
+/** paxos-tui play: opens a playground in the terminal, or prints the steps of a scenario. */
 import { createMachine } from '../../paxos/machine.js';
 import { createPlayground } from '../../sim/play/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
