@@ -1,6 +1,7 @@
 /** Assembles the dashboard, handles signals and errors, and restores the terminal in every case. */
 import { render } from 'ink';
-import { asciiGlyphs, unicodeGlyphs } from './terminal/look.js';
+import { asciiGlyphs, setBackground, unicodeGlyphs } from './terminal/look.js';
+import { chosenBackground } from './terminal/palette.js';
 import type { HomeTarget, HomeEntry } from './state/menu.js';
 import type { RunSaver } from './run-saver.js';
 import { listenToKeys } from './terminal/keys.js';
@@ -47,6 +48,12 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
     onError: fail,
   });
   const stopKeys = listenToKeys(process.stdin, (presses) => store.handleKeyPresses(presses));
+  if (chosenBackground(process.env) === null) {
+    screen.askBackground(process.stdin, (background) => {
+      setBackground(background);
+      store.refreshScreen();
+    });
+  }
   runner.start(store, options.initialContent);
   const end = await ended;
   store.close();

@@ -21,7 +21,7 @@ import {
   waitingLines,
 } from './diagram-view.js';
 import { nodesOf, type RunFacts } from '../state/facts.js';
-import { accent, bad, bold, dim, good, inverse, nodePaint, type Paint, plainPaint, warn } from '../terminal/look.js';
+import { accent, bad, bold, dim, good, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import {
   emptyListReason,
   type HighlightedEvent,
@@ -196,7 +196,7 @@ function paintColumnNames(layout: DiagramLayout, state: State): string {
   return padStyled(dim(start) + names.join(''), width);
 }
 
-const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : nodePaint(node));
+const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : bold);
 /** Matches a part of a diagram row that has one colour: a stretch of lifelines, a lost-message mark, or an arrow. */
 const lifelinePattern = new RegExp(
   `[${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone} ` +

@@ -12,7 +12,7 @@ import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/trace/messages.js';
 import { formatProposal, formatSeconds, formatThousands } from '../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../state/facts.js';
-import { type Glyphs, dim, inverse, messagePaint, nodePaint, warn } from '../terminal/look.js';
+import { type Glyphs, bold, dim, inverse, messagePaint, warn } from '../terminal/look.js';
 import {
   emptyListReason,
   listCountText,
@@ -155,9 +155,9 @@ function paintMessage(
   const fates = wrap && fateColumns > 0 ? wrapText(isChosen ? whole : fate, fateColumns) : [fate];
   const first =
     time +
-    nodePaint(from)(alignRight(nodeLabelIn(facts, from), labelColumns)) +
+    bold(alignRight(nodeLabelIn(facts, from), labelColumns)) +
     dim(`${glyphs.arrow} `) +
-    nodePaint(message.to)(alignLeft(nodeLabelIn(facts, message.to), labelColumns)) +
+    bold(alignLeft(nodeLabelIn(facts, message.to), labelColumns)) +
     // If a message has no ballot, the message type may extend into the ballot column.
     (shown.ballot === ''
       ? alignLeft(shown.type, ownTypeColumns + ballotColumns)

@@ -3,7 +3,7 @@ import { decreeCells } from '../../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { currentWaits, waitText } from '../../views/cluster/waits.js';
 import type { RunFacts } from '../state/facts.js';
-import { type Look, looks, nodeLook } from '../terminal/look.js';
+import { type Look, looks } from '../terminal/look.js';
 import { linkFaultTexts, nodeTableFaultTexts } from '../state/faults-in-force.js';
 
 export type Column = {
@@ -67,7 +67,7 @@ export const numberColumn = (title: string, text: FormatCell, look?: CellLook): 
 export const nameColumn = textColumn(
   'node',
   ({ label }) => label,
-  ({ node }) => nodeLook(node),
+  () => looks.bold,
 );
 export const pidColumn = textColumn(
   'pid',

@@ -2,78 +2,95 @@
  * Text styles ("looks"), named by their meaning. Each look exists as Ink props, as in `<Text {...looks.warn}>`, and as
  * a function that styles a string.
  *
- * The colours are readable on white and on black. No information is shown by colour alone.
+ * palette.ts has the colours and their meanings. No information is shown by colour alone.
  */
 import type { Outcome } from '../../views/cluster/outcome.js';
 import chalk from 'chalk';
-import type { BackgroundColorName, ChalkInstance, ForegroundColorName } from 'chalk';
+import type { ChalkInstance } from 'chalk';
 import type { TextProps } from 'ink';
-import type { NodeId } from '../../paxos/ballot.js';
-import { nodeColour } from '../../views/cluster/node-colours.js';
+import { getOrAdd } from '../../paxos/update.js';
+import { assumedBackground, type Background, type Palette, palettes } from './palette.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import type { MessageState } from '../../views/trace/messages.js';
 
-export type Look = Pick<TextProps, 'color' | 'backgroundColor' | 'bold' | 'dimColor' | 'inverse'>;
+export type Look = Pick<TextProps, 'color' | 'bold' | 'dimColor' | 'inverse'>;
 
 const hasColours = chalk.level > 0;
 // With colours disabled, chalk also drops bold, dim and inverse. The selection would be invisible without these styles,
 // so we turn them back on.
 if (!hasColours && process.stdout.isTTY) chalk.level = 1;
 
-const colouredLook = (look: Look, withoutColours: Look = {}): Look => (hasColours ? look : withoutColours);
+function looksOn(background: Background) {
+  const coloured = (meaning: keyof Palette, style: Look = {}, withoutColours: Look = style): Look =>
+    hasColours ? { color: `ansi256(${palettes[background][meaning]})`, ...style } : withoutColours;
+  return {
+    plain: {} as Look,
+    dim: coloured('dim', {}, { dimColor: true }),
+    faint: coloured('faint', {}, { dimColor: true }),
+    bold: { bold: true } as Look,
+    inverse: { inverse: true } as Look,
+    good: coloured('good'),
+    voted: coloured('voted'),
+    warn: coloured('warn'),
+    bad: coloured('bad'),
+    accent: coloured('accent'),
+    key: coloured('accent', { bold: true }),
+    leader: { bold: true } as Look,
+    // A chip is inverted, so its contrast is that of its colour.
+    alarm: coloured('bad', { inverse: true, bold: true }),
+    goodChip: coloured('good', { inverse: true }),
+    warnChip: coloured('warn', { inverse: true }),
+    badChip: coloured('bad', { inverse: true }),
+    accentChip: coloured('accent', { inverse: true, bold: true }),
+  };
+}
 
-export const looks = {
-  plain: {},
-  dim: { dimColor: true },
-  bold: { bold: true },
-  inverse: { inverse: true },
-  good: colouredLook({ color: 'ansi256(28)' }),
-  warn: colouredLook({ color: 'ansi256(130)' }),
-  bad: colouredLook({ color: 'ansi256(160)' }),
-  accent: colouredLook({ color: 'ansi256(31)' }),
-  leader: colouredLook({ color: 'ansi256(28)', bold: true }, { bold: true }),
-  alarm: colouredLook({ color: 'whiteBright', backgroundColor: 'red', bold: true }, { inverse: true, bold: true }),
-  goodChip: colouredLook({ color: 'black', backgroundColor: 'green' }, { inverse: true }),
-  warnChip: colouredLook({ color: 'black', backgroundColor: 'yellow' }, { inverse: true }),
-} satisfies { readonly [meaning: string]: Look };
+export const looks = looksOn(assumedBackground(process.env));
+export type LookName = keyof typeof looks;
+
+const styles = new Map<LookName, ChalkInstance>();
+
+/** Changes all looks in place. The terminal names its background only after the first frame may have been drawn. */
+export function setBackground(background: Background): void {
+  for (const [name, look] of Object.entries(looksOn(background))) Object.assign(looks[name as LookName], look);
+  styles.clear();
+}
 
 /** Turns an outcome of the run into a piece of styled text. */
 export const outcomeSegment = ({ tone, ...texts }: Outcome) => ({ ...texts, look: looks[tone] });
-
-/** The look of a node. A node has the same colour everywhere on the screen. */
-export const nodeLook = (node: NodeId): Look => colouredLook({ color: `ansi256(${nodeColour(node)})` });
 
 // The styles above as string functions, for text that is painted without Ink.
 
 export type Paint = (text: string) => string;
 
-function painterOf({ color, backgroundColor, bold, dimColor, inverse }: Look): Paint {
+export const paintAs = (name: LookName, text: string): string =>
+  getOrAdd(styles, name, () => styleOf(looks[name]))(text);
+
+function styleOf({ color, bold, dimColor, inverse }: Look): ChalkInstance {
   let style: ChalkInstance = chalk;
-  if (color !== undefined) {
-    const code = /^ansi256\((\d+)\)$/.exec(color)?.[1];
-    style = code === undefined ? style[color as ForegroundColorName] : style.ansi256(Number(code));
-  }
-  if (backgroundColor !== undefined)
-    style = style[`bg${backgroundColor.charAt(0).toUpperCase()}${backgroundColor.slice(1)}` as BackgroundColorName];
+  if (color !== undefined) style = style.ansi256(Number(color.slice('ansi256('.length, -1)));
   if (bold) style = style.bold;
   if (dimColor) style = style.dim;
-  if (inverse) style = style.inverse;
-  return (text) => style(text);
+  return inverse ? style.inverse : style;
 }
+
+const painterOf =
+  (name: LookName): Paint =>
+  (text) =>
+    paintAs(name, text);
 
 export const plainPaint: Paint = (text) => text;
 
-export const dim = painterOf(looks.dim);
-export const bold = painterOf(looks.bold);
-export const inverse = painterOf(looks.inverse);
-export const good = painterOf(looks.good);
-export const warn = painterOf(looks.warn);
-export const bad = painterOf(looks.bad);
-export const accent = painterOf(looks.accent);
-export const goodChip = painterOf(looks.goodChip);
-export const warnChip = painterOf(looks.warnChip);
-
-export const nodePaint = (node: NodeId): Paint => painterOf(nodeLook(node));
+export const dim = painterOf('dim');
+export const faint = painterOf('faint');
+export const bold = painterOf('bold');
+export const inverse = painterOf('inverse');
+export const good = painterOf('good');
+export const warn = painterOf('warn');
+export const bad = painterOf('bad');
+export const accent = painterOf('accent');
+export const goodChip = painterOf('goodChip');
+export const warnChip = painterOf('warnChip');
 
 /** Returns the style for lines of this log level. Warnings and errors also get a marker character (`levelMark`). */
 export function levelPaint(level: SentenceLevel): Paint {
