@@ -194,7 +194,7 @@ export class Timeline {
       if (record !== null) foldRecord(folds, record);
     }
     const { blockedReason, ...views } = folds;
-    const verdict = { ...this.#verdicts.verdictAt(event), stuck: blockedReason.reasonText() };
+    const verdict = { ...this.#verdicts.verdictAt(event), ...blockedReason.explanation() };
     return {
       event,
       record: this.#records.recordAt(event),

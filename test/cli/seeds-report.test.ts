@@ -28,6 +28,7 @@ function failure(state: Verdict['state'], outcome: 'held' | 'failed', otherHash:
     unknown: [],
     pending: 0,
     pendingSinceMs: null,
+    obstacle: null,
     stuck: null,
     checked: [],
     notChecked: [],

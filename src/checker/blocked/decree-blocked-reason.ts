@@ -1,19 +1,12 @@
-/** Explains in one sentence why the current decree is not decided. */
+/** Finds out why the current decree is not decided. */
 import { paces } from '../../faults/pace.js';
 import { type Ballot, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { singleDecreeQuorums, type Role } from '../../paxos/configuration.js';
 import { majorityQuorums, type QuorumSizes } from '../../paxos/quorum.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../views/trace/node-view.js';
-import { formatQuantity, formatList } from '../../views/words/words.js';
-import {
-  allMessagesLostSentence,
-  canReach,
-  duelText,
-  partitionedSentence,
-  silentNodesText,
-  obstacleWords,
-} from './obstacles.js';
+import type { Obstacle, Stall, Unavailability, UnavailableNode } from '../verdict/obstacle.js';
+import { allMessagesLost, canReach, duel, labelsOf, separationOf, unavailableAmong } from './obstacles.js';
 import { forkInto } from '../../views/trace/fork.js';
 import { readEffect } from '../../views/trace/step-events.js';
 
@@ -74,31 +67,23 @@ export class DecreeBlockedReason {
     }
   }
 
-  reasonText(view: ClusterView, held: () => string | null): string | null {
+  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
     if (view.chosenProposal === null) return this.#obstacle(view, held);
     if (undecidedNodes(view).length === 0) return null;
-    if (decidedNodes(view).length > 0) return undeliveredDecisionSentence(view, view.chosenProposal.value);
-    const obstacle = this.#obstacle(view, held);
-    return obstacle === null
-      ? null
-      : `no running node has learned the chosen value ${view.chosenProposal.value} yet, and ${obstacle}`;
+    const chosen = view.chosenProposal.value;
+    if (decidedNodes(view).length > 0) return undeliveredDecision(view, chosen);
+    const cause = this.#obstacle(view, held);
+    return cause === null ? null : { kind: 'chosen-unlearned', chosen, cause };
   }
 
-  waitingText(view: ClusterView): string | null {
+  wait(view: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
     if (view.chosenProposal === null && !this.isChosen && !this.#hasValue(view)) return null;
-    const waiting = undecidedNodes(view).filter(isLive);
-    if (waiting.length === 0) return null;
-    return `${formatList(waiting.map(({ label }) => label))} ${waiting.length === 1 ? 'waits' : 'wait'} for a decision`;
+    const waiting = labelsOf(undecidedNodes(view).filter(isLive));
+    return waiting.length === 0 ? null : { waiting, awaited: 'decision' };
   }
 
-  #obstacle(view: ClusterView, held: () => string | null): string | null {
-    return (
-      allMessagesLostSentence(view) ??
-      missingRoleSentence(view) ??
-      partitionSentence(view) ??
-      held() ??
-      this.#electionSentence(view)
-    );
+  #obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
+    return allMessagesLost(view) ?? missingRole(view) ?? separation(view) ?? held() ?? this.#contest(view);
   }
 
   /**
@@ -107,12 +92,12 @@ export class DecreeBlockedReason {
    * - No client or proposer has a value to propose.
    * - The proposers keep pre-empting each other.
    */
-  #electionSentence(view: ClusterView): string | null {
-    if (view.leader === null) return obstacleWords.noWinner;
-    if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return noValueSentence(view);
+  #contest(view: ClusterView): Obstacle | null {
+    if (view.leader === null) return { kind: 'no-winner' };
+    if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return missingValue(view);
     const isOver = view.lastRecordAtMs - this.preemptedAtMs > duelEndsAfterMs * paces[view.pace].timeScale;
     if (this.preemptions < duelPreemptionsMin || isOver) return null;
-    return duelText(view, this.rivals, this.ballots);
+    return duel(view, null, this.rivals, this.ballots);
   }
 
   /** Whether a running client or proposer holds a value to be decided. */
@@ -161,40 +146,39 @@ const quorumsOf = ({ preset }: ClusterView): QuorumSizes =>
   preset === null ? majorityQuorums(1) : singleDecreeQuorums(preset.configuration);
 
 /** Says that too few acceptors are available for a quorum, or that no proposer or no learner is available. */
-function missingRoleSentence(view: ClusterView): string | null {
+function missingRole(view: ClusterView): Obstacle | null {
   const acceptors = nodesWithRole(view, 'acceptor');
   const silent = acceptors.filter((node) => unavailableReason(node, true) !== null);
   const { phase2 } = quorumsOf(view);
   const answering = acceptors.length - silent.length;
   if (answering < phase2) {
-    const can = `${answering} of ${formatQuantity(acceptors.length, 'acceptor')} can vote`;
-    const left = answering === 0 ? 'No acceptor can vote' : `Only ${can}`;
-    return `${unavailableNodesText(silent, true)}. ${left}, but ${obstacleWords.noQuorum} ${phase2}`;
+    const unavailable = unavailableNodes(silent, true);
+    return { kind: 'too-few-acceptors', unavailable, able: answering, total: acceptors.length, needed: phase2 };
   }
   const proposers = nodesWithRole(view, 'proposer');
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {
-    return `no proposer can propose: ${unavailableNodesText(proposers, true)}`;
+    return { kind: 'no-proposer', unavailable: unavailableNodes(proposers, true) };
   }
   // A running client can get the decision directly from the proposers, without a learner. So unavailable learners block
   // nothing while a client is available.
   const isSilent = (node: NodeView): boolean => unavailableReason(node, false) !== null;
-  return nodesWithRole(view, 'client').every(isSilent) ? noLearnerSentence(view) : null;
+  return nodesWithRole(view, 'client').every(isSilent) ? missingLearner(view, null) : null;
 }
 
-function noLearnerSentence(view: ClusterView): string | null {
+function missingLearner(view: ClusterView, chosen: string | null): Obstacle | null {
   const learners = nodesWithRole(view, 'learner');
   if (learners.length === 0 || learners.some((node) => unavailableReason(node, false) === null)) return null;
-  return `no learner can learn the decision: ${unavailableNodesText(learners, false)}`;
+  return { kind: 'no-learner', chosen, unavailable: unavailableNodes(learners, false) };
 }
 
 /** Explains how a partition or cut links prevent a decision. Returns null if they do not prevent it. */
-function partitionSentence(view: ClusterView): string | null {
+function separation(view: ClusterView): Obstacle | null {
   const { faultSettings } = view;
   if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
   const able = (role: Role, needsSeat: boolean): readonly NodeView[] =>
     nodesWithRole(view, role).filter((node) => unavailableReason(node, needsSeat) === null);
   const acceptorCount = nodesWithRole(view, 'acceptor').length;
-  return partitionedSentence(faultSettings, {
+  return separationOf(faultSettings, {
     proposers: able('proposer', true),
     acceptors: able('acceptor', true),
     learners: able('learner', false),
@@ -205,31 +189,30 @@ function partitionSentence(view: ClusterView): string | null {
 }
 
 /** Explains why no value was submitted. */
-function noValueSentence(view: ClusterView): string | null {
+function missingValue(view: ClusterView): Obstacle | null {
   const clients = nodesWithRole(view, 'client');
   if (clients.every((node) => unavailableReason(node, false) !== null)) {
     return clients.length === 0
-      ? 'there is no client to submit a value'
-      : `${obstacleWords.noValue}, because ${unavailableNodesText(clients, false)}`;
+      ? { kind: 'no-client' }
+      : { kind: 'no-value', unavailable: unavailableNodes(clients, false) };
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>
     unavailableReason(node, false) === null && plans.some((plan) => plan.node === node.node && plan.value !== null);
-  return clients.some(hasValue) ? null : `${obstacleWords.noValue}: press p to propose one`;
+  return clients.some(hasValue) ? null : { kind: 'no-value', unavailable: [] };
 }
 
 /** Names the nodes that cannot learn the chosen value, and says why. */
-function undeliveredDecisionSentence(view: ClusterView, value: string): string | null {
+function undeliveredDecision(view: ClusterView, chosen: string): Obstacle | null {
   const waiting = undecidedNodes(view);
   const unreached = waiting.filter((node) => node.processState === 'paused' || (isLive(node) && node.lossRatio >= 1));
-  if (view.lossRatio >= 1 && waiting.some(isLive))
-    return `some nodes cannot learn the chosen value ${value}, because all messages are lost (loss 100 %)`;
+  if (view.lossRatio >= 1 && waiting.some(isLive)) return { kind: 'decision-lost', chosen };
   if (unreached.length > 0)
-    return `some nodes cannot learn the chosen value ${value}, because ${unavailableNodesText(unreached, false)}`;
+    return { kind: 'decision-undelivered', chosen, unavailable: unavailableNodes(unreached, false) };
   const { faultSettings } = view;
-  const learners = noLearnerSentence(view);
+  const learners = missingLearner(view, chosen);
   const hasLearned = nodesWithRole(view, 'learner').some(({ decidedProposal }) => decidedProposal !== null);
-  if (learners !== null && !hasLearned) return `${value} is chosen, but ${learners}`;
+  if (learners !== null && !hasLearned) return learners;
   const knowing = decidedNodes(view);
   const parted = waiting.filter(
     (node) =>
@@ -237,9 +220,7 @@ function undeliveredDecisionSentence(view: ClusterView, value: string): string |
       faultSettings !== null &&
       !knowing.some((other) => canReach(faultSettings, other.node, node.node)),
   );
-  if (parted.length === 0) return null;
-  const labels = formatList(parted.map(({ label }) => label));
-  return `${labels} cannot hear from any node that has learned the chosen value ${value}`;
+  return parted.length === 0 ? null : { kind: 'decision-separated', chosen, nodes: labelsOf(parted) };
 }
 
 const isLive = (node: NodeView): boolean => node.processState === 'up' || node.processState === 'starting';
@@ -251,12 +232,12 @@ const nodesWithRole = (view: ClusterView, role: Role): readonly NodeView[] =>
  * Returns why a node is unavailable, or null if it is available. If `needsSeat` is set, the node must be able to vote
  * or propose, which rules out a node that has lost its disk.
  */
-function unavailableReason(node: NodeView, needsSeat: boolean): string | null {
+function unavailableReason(node: NodeView, needsSeat: boolean): Unavailability | null {
   if (node.processState === 'paused') return 'paused';
   if (!isLive(node)) return 'down';
-  if (node.lossRatio >= 1) return 'cut off (loss 100 %)';
-  return needsSeat && node.mustAbstain ? 'unable to take part (disk lost)' : null;
+  if (node.lossRatio >= 1) return 'cut-off';
+  return needsSeat && node.mustAbstain ? 'abstains' : null;
 }
 
-const unavailableNodesText = (nodes: readonly NodeView[], needsSeat: boolean): string =>
-  silentNodesText(nodes.map((node) => ({ label: node.label, why: unavailableReason(node, needsSeat) })));
+const unavailableNodes = (nodes: readonly NodeView[], needsSeat: boolean): readonly UnavailableNode[] =>
+  unavailableAmong(nodes.map((node) => ({ label: node.label, why: unavailableReason(node, needsSeat) })));

@@ -1,4 +1,4 @@
-/** Explains in one sentence why a log makes no progress. */
+/** Finds out why a log makes no progress. */
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type Role, selectByPaxosProtocol } from '../../paxos/configuration.js';
@@ -7,31 +7,13 @@ import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js
 import { isMembersOperation } from '../../paxos/log/membership/membership.js';
 import type { ProtocolEventsRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../views/trace/node-view.js';
-import { shortOperation } from '../../views/words/log-words.js';
-import {
-  formatQuantity,
-  formatList,
-  memberChangeBlockedText,
-  memberChangeIncompleteText,
-} from '../../views/words/words.js';
-import {
-  allMessagesLostSentence,
-  barrierText,
-  canReach,
-  duelText,
-  labelInView,
-  type NodeStatus,
-  silentNodesText,
-  obstacleWords,
-} from './obstacles.js';
+import type { CutOff, Obstacle, Stall, Unavailability } from '../verdict/obstacle.js';
+import { allMessagesLost, barrierOf, canReach, duel, labelInView, labelsOf, unavailableAmong } from './obstacles.js';
 import type { MulticastSettings } from '../../paxos/settings/groups.js';
 import { forkInto } from '../../views/trace/fork.js';
 
 /** We report duelling leaders after this many pre-emptions with no slot applied in between. One or two are normal. */
 const duelPreemptionsMin = 4;
-
-/** Status text for a member that has lost its disk: its current disk id differs from the id in the configuration. */
-const wrongDiskText = 'unable to vote (disk lost)';
 
 type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
 
@@ -82,22 +64,20 @@ export class LogBlockedReason {
   }
 
   /** Returns the reason why the cluster makes no progress, or null. */
-  reasonText(view: ClusterView, held: () => string | null): string | null {
-    return allMessagesLostSentence(view) ?? this.#obstacle(view) ?? (this.#mayAwaitAnswer(view) ? held() : null);
+  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
+    return allMessagesLost(view) ?? this.#obstacle(view) ?? (this.#mayAwaitAnswer(view) ? held() : null);
   }
 
   /** Whether a client might be waiting for an answer. Always true at trace level `counters`, which hides requests. */
   #mayAwaitAnswer = ({ preset }: ClusterView): boolean => this.pendingRequests.size > 0 || preset?.trace === 'counters';
 
-  waitingText({ nodes }: ClusterView): string | null {
+  wait({ nodes }: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
     const all = [...nodes.values()];
     // A node that does not report to us may be down, which would explain the wait. So we report no stall.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
-    if (waiting.length === 0) return null;
-    const labels = formatList(waiting.map(({ label }) => label));
-    return `${labels} ${waiting.length === 1 ? 'waits' : 'wait'} for an answer`;
+    return waiting.length === 0 ? null : { waiting: labelsOf(waiting), awaited: 'answer' };
   }
 
   /**
@@ -105,7 +85,7 @@ export class LogBlockedReason {
    * applied. A learner fetches missed decisions from any one acceptor. But it first needs the configuration, and takes
    * that only from a quorum of answers to its own probe.
    */
-  laggingLearnerText(view: ClusterView): string | null {
+  laggingLearner(view: ClusterView): Obstacle | null {
     const { faultSettings, nodes, logView, preset } = view;
     const members = this.configurations.at(-1)?.members;
     if (preset?.trace === 'counters') return null;
@@ -118,73 +98,57 @@ export class LogBlockedReason {
       const reached = membersReachedBy(faultSettings, node, able);
       if (reached.length === able.length) continue;
       const hasDecision = reached.some((acceptor) => (nodes.get(acceptor)?.replica?.decidedBelow ?? 0) > slot);
-      const stuck = `because of ${barrierText(faultSettings)}, ${label} cannot learn slot ${slot}`;
-      if (!hasDecision) return `${stuck}: it reaches no acceptor that knows the decision`;
+      const barrier = barrierOf(faultSettings);
+      if (!hasDecision) return { kind: 'learner-lacks-decision', barrier, learner: label, slot };
       if (slot > 0 || reached.length >= quorum) continue;
-      const labels = formatList(reached.map((acceptor) => labelInView(view, acceptor)));
-      return `${stuck}: it must first get the configuration from ${quorum} acceptors, but reaches only ${labels}`;
+      const reaches = reached.map((acceptor) => labelInView(view, acceptor));
+      return { kind: 'learner-lacks-configuration', barrier, learner: label, reaches, needed: quorum };
     }
     return null;
   }
 
-  #obstacle(view: ClusterView): string | null {
+  #obstacle(view: ClusterView): Obstacle | null {
     const { preset } = view;
     // At trace level `counters`, the records do not show what blocks the cluster.
     if (preset === null || preset.trace === 'counters') return null;
-    return selectByPaxosProtocol(preset.configuration, {
+    return selectByPaxosProtocol<Obstacle | null>(preset.configuration, {
       decrees: () => null,
       log: () => this.#logObstacle(view),
       broadcast: (_, multicast) => {
         const isHeard = [...view.nodes.values()].some(({ processState }) => processState !== 'unheard');
-        if (!isHeard)
-          return 'no node has reported to this dashboard yet (nodes that do not run paxos-tui never report)';
-        return this.#broadcastObstacle(view, multicast) ?? this.#duelSentence(view) ?? this.#leaderSentence();
+        if (!isHeard) return { kind: 'no-node-reports' };
+        return this.#broadcastObstacle(view, multicast) ?? this.#duel(view) ?? this.#missingLeader();
       },
     });
   }
 
-  #logObstacle(view: ClusterView): string | null {
+  #logObstacle(view: ClusterView): Obstacle | null {
     return (
-      this.#bootstrapSentence(view) ??
-      this.#missingMembersSentence(view) ??
-      this.#partitionSentence(view) ??
-      this.#duelSentence(view) ??
-      this.#leaderSentence() ??
-      this.#blockedChangeSentence(view) ??
-      this.#incompleteChangeSentence(view)
+      this.#bootstrap(view) ??
+      this.#missingMembers(view) ??
+      this.#separation(view) ??
+      this.#duel(view) ??
+      this.#missingLeader() ??
+      this.#delayedChange(view) ??
+      this.#unfinishedChange(view)
     );
   }
 
   /** Says that the leader is delaying a membership change, and names the unresponsive members that cause the delay. */
-  #blockedChangeSentence(view: ClusterView): string | null {
+  #delayedChange(view: ClusterView): Obstacle | null {
     const { nodes: silent = [], change } = this.blockedChange ?? {};
     if (change === undefined || silent.length === 0 || this.changes.size === 0) return null;
     const labels = silent.map((node) => labelInView(view, node));
-    return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}${this.#cutOffText(view, silent)}`;
+    return { kind: 'change-delayed', change, silent: labels, cutOff: cutOffFrom(view, this.leader, silent) };
   }
 
-  /** Returns a sentence saying that a membership change cannot finish until more members have the whole log. */
-  #incompleteChangeSentence(view: ClusterView): string | null {
+  /** Says that a membership change cannot finish until more members have the whole log. */
+  #unfinishedChange(view: ClusterView): Obstacle | null {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));
     const { leaving = [], nodes } = this.incompleteChange;
-    return `the leader ${memberChangeIncompleteText(names(leaving), names(nodes))}${this.#cutOffText(view, nodes)}`;
-  }
-
-  /**
-   * Returns a further sentence that names the running nodes in `awaited` that the network separates from the leader.
-   * Returns '' if there are none. The leader itself only knows that these nodes do not answer.
-   */
-  #cutOffText(view: ClusterView, awaited: readonly NodeId[]): string {
-    const { faultSettings, nodes } = view;
-    const { leader } = this;
-    if (faultSettings === null || leader === null) return '';
-    const apart = awaited
-      .filter((node) => nodes.get(node)?.processState === 'up' && !canReachEachOther(faultSettings, leader, node))
-      .map((node) => labelInView(view, node));
-    if (apart.length === 0) return '';
-    const cause = barrierText(faultSettings);
-    return `. Because of ${cause}, the leader ${labelInView(view, leader)} cannot reach ${formatList(apart)}`;
+    const cutOff = cutOffFrom(view, this.leader, nodes);
+    return { kind: 'change-incomplete', leaving: names(leaving), lacking: names(nodes), cutOff };
   }
 
   #step(record: StepRecord, { protocol }: ClusterView): void {
@@ -292,61 +256,45 @@ export class LogBlockedReason {
    * Names the nodes that a replica is waiting for in order to bootstrap the cluster. Returns null once any replica
    * knows the members.
    */
-  #bootstrapSentence(view: ClusterView): string | null {
+  #bootstrap(view: ClusterView): Obstacle | null {
     if (this.configurations.length > 0) return null;
-    const { nodes, faultSettings } = view;
+    const { nodes } = view;
     const replicas = [...nodes.values()].filter(({ replica }) => replica !== null);
     if (replicas.every(({ replica, processState }) => replica?.diskId === null && processState === 'unheard'))
-      return 'no replica has reported to this dashboard yet';
+      return { kind: 'no-replica-reports' };
     const [waits] = [...this.waitingToBootstrap.keys()].sort((a, b) => a - b);
     const others = waits === undefined ? [] : (this.waitingToBootstrap.get(waits) ?? []);
-    if (waits === undefined || others.length === 0) return 'no replica knows yet which replicas belong to the cluster';
+    if (waits === undefined || others.length === 0) return { kind: 'members-unknown' };
     const label = (node: NodeId): string => labelInView(view, node);
-    const awaited = formatList(others.map(label));
-    const sentence = `the cluster cannot start until ${label(waits)} hears from ${awaited}`;
-    const isThere = (node: NodeId): boolean => nodes.get(node)?.processState === 'up';
-    const apart = others.filter(
-      (node) =>
-        isThere(node) && isThere(waits) && faultSettings !== null && !canReachEachOther(faultSettings, waits, node),
-    );
-    if (apart.length === 0 || faultSettings === null) return sentence;
-    return `${sentence}, but ${partitionCause(faultSettings)} ${label(waits)} from ${formatList(apart.map(label))}`;
+    const cutOff = nodes.get(waits)?.processState === 'up' ? cutOffFrom(view, waits, others) : null;
+    return { kind: 'bootstrap', node: label(waits), awaited: others.map(label), cutOff };
   }
 
   /**
    * Says which slot is stuck because too few members are available for a quorum. Returns null if the current
    * configuration and all later ones have a quorum.
    */
-  #missingMembersSentence(view: ClusterView): string | null {
+  #missingMembers(view: ClusterView): Obstacle | null {
     const next = this.#nextOf(view);
-    for (const configuration of this.#configurationsFrom(next)) {
-      const sentence = this.#quorumSentence(view, configuration);
-      if (sentence !== null) return `slot ${Math.max(next, configuration.from)} is stuck, because ${sentence}`;
+    for (const { from, members, quorums } of this.#configurationsFrom(next)) {
+      const unavailable = unavailableAmong(members.map((member) => this.#statusOf(view, member)));
+      const total = members.length;
+      const able = total - unavailable.length;
+      const answer = able < quorums.phase2 ? 'vote' : 'promise';
+      const needed = answer === 'vote' ? quorums.phase2 : quorums.phase1;
+      if (able < needed)
+        return { kind: 'too-few-members', slot: Math.max(next, from), unavailable, able, total, needed, answer };
     }
     return null;
-  }
-
-  #quorumSentence(view: ClusterView, { members, quorums }: MemberConfiguration): string | null {
-    const silent = members.map((member) => this.#statusOf(view, member)).filter(({ why }) => why !== null);
-    const able = members.length - silent.length;
-    const [answer, needed] = able < quorums.phase2 ? ['vote', quorums.phase2] : ['promise', quorums.phase1];
-    if (able >= needed) return null;
-    if (silent.some(({ why }) => why === notReportingText)) {
-      const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
-      return `${silentNodesText(silent)}: ${heard}, but ${obstacleWords.noQuorum} ${needed}`;
-    }
-    const share = `${able} of ${formatQuantity(members.length, 'member')}`;
-    const left = `${share}, but ${obstacleWords.noQuorum} ${formatQuantity(needed, answer)}`;
-    return `${silentNodesText(silent)}. That leaves ${left}${neededNodesText(silent, needed - able)}`;
   }
 
   #statusOf(view: ClusterView, { node, disk }: { readonly node: NodeId; readonly disk: string | null }) {
     return { node, label: labelInView(view, node), why: this.#unavailableReason(view.nodes.get(node), disk) };
   }
 
-  #unavailableReason(node: NodeView | undefined, disk: string | null): string | null {
-    if (node?.processState === 'later') return 'not started yet';
-    if (node?.processState === 'unheard') return notReportingText;
+  #unavailableReason(node: NodeView | undefined, disk: string | null): Unavailability | null {
+    if (node?.processState === 'later') return 'not-started';
+    if (node?.processState === 'unheard') return 'not-reporting';
     if (
       node === undefined ||
       (node.processState !== 'up' && node.processState !== 'starting' && node.processState !== 'paused')
@@ -354,31 +302,28 @@ export class LogBlockedReason {
       return 'down';
     }
     if (node.processState === 'paused') return 'paused';
-    if (node.lossRatio >= 1) return 'cut off (loss 100 %)';
+    if (node.lossRatio >= 1) return 'cut-off';
     const runsOn = node.replica?.diskId ?? disk;
-    return disk !== null && runsOn !== disk ? wrongDiskText : null;
+    return disk !== null && runsOn !== disk ? 'wrong-disk' : null;
   }
 
   /** Explains how a partition or broken links separate the members from each other, or clients from the leader. */
-  #partitionSentence(view: ClusterView): string | null {
+  #separation(view: ClusterView): Obstacle | null {
     const { faultSettings, nodes } = view;
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
     const next = this.#nextOf(view);
     const label = (node: NodeId): string => labelInView(view, node);
+    const barrier = barrierOf(faultSettings);
     for (const { from, members, quorums } of this.#configurationsFrom(next)) {
       const able = members.filter(({ node, disk }) => this.#unavailableReason(nodes.get(node), disk) === null);
       const needed = Math.max(quorums.phase1, quorums.phase2);
       const reached = able.map(({ node }) => membersReachedBy(faultSettings, node, able));
       if (reached.some((others) => others.length >= needed)) continue;
-      const each = able.map(({ node }, index) => {
-        const others = (reached[index] ?? []).filter((other) => other !== node).map(label);
-        return `${label(node)} reaches ${others.length === 0 ? 'nobody' : formatList(others)}`;
-      });
-      const slot = Math.max(next, from);
-      return (
-        `because of ${barrierText(faultSettings)}, no member can gather a quorum for slot ${slot}. ` +
-        `A quorum needs ${needed} of the ${members.length} members, but ${each.join('; ')}`
-      );
+      const reach = able.map(({ node }, index) => ({
+        label: label(node),
+        reaches: (reached[index] ?? []).filter((other) => other !== node).map(label),
+      }));
+      return { kind: 'members-separated', barrier, slot: Math.max(next, from), reach, total: members.length, needed };
     }
     const leader = this.leader;
     if (leader === null || nodes.get(leader)?.processState !== 'up') return null;
@@ -386,7 +331,7 @@ export class LogBlockedReason {
       (client) => !this.#isHeard(view, faultSettings, client, leader),
     );
     if (apart.length === 0) return null;
-    return `${partitionCause(faultSettings)} ${formatList(apart.map(label))} from the leader ${label(leader)}`;
+    return { kind: 'leader-separated', barrier, from: label(leader), nodes: apart.map(label) };
   }
 
   /** Whether the client and the leader can exchange messages, directly or through a replica that forwards requests. */
@@ -404,7 +349,7 @@ export class LogBlockedReason {
    * Explains why an atomic broadcast makes no progress: there are too few acceptors for a quorum, there is no proposer,
    * or no proposer reaches a quorum. Acceptors need not reach each other.
    */
-  #broadcastObstacle(view: ClusterView, { acceptorsMax }: MulticastSettings) {
+  #broadcastObstacle(view: ClusterView, { acceptorsMax }: MulticastSettings): Obstacle | null {
     const { nodes, logView, faultSettings } = view;
     const nodesWithRole = (role: Role) =>
       [...nodes.values()].filter(({ roles }) => roles.includes(role)).map(({ node }) => ({ node, disk: null }));
@@ -414,35 +359,34 @@ export class LogBlockedReason {
     const able = acceptors.filter(({ why }) => why === null);
     const quorum = logView?.settings.quorums.phase2 ?? 1;
     if (able.length < quorum) {
-      const most = `${able.length} of at most ${formatQuantity(acceptorsMax, 'acceptor')}`;
-      const silent = silentNodesText(acceptors);
-      const known = `${most} ${able.length === 1 ? 'is' : 'are'} ${availableText(acceptors)}`;
-      return `${silent === '' ? '' : `${silent}: `}${known}, and ${obstacleWords.noQuorum} ${quorum}`;
+      const unavailable = unavailableAmong(acceptors);
+      return {
+        kind: 'too-few-broadcast-acceptors',
+        unavailable,
+        able: able.length,
+        total: acceptorsMax,
+        needed: quorum,
+      };
     }
     const ableProposers = proposers.filter(({ why }) => why === null);
-    if (ableProposers.length === 0) return `no proposer is ${availableText(proposers)}: ${silentNodesText(proposers)}`;
+    if (ableProposers.length === 0) return { kind: 'no-broadcast-proposer', unavailable: unavailableAmong(proposers) };
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
-    const reached = ableProposers.map((proposer) => ({
-      proposer,
-      labels: able
-        .filter(({ node }) => canReachEachOther(faultSettings, proposer.node, node))
-        .map(({ label }) => label),
+    const reach = ableProposers.map((proposer) => ({
+      label: proposer.label,
+      reaches: labelsOf(able.filter(({ node }) => canReachEachOther(faultSettings, proposer.node, node))),
     }));
-    if (reached.some(({ labels }) => labels.length >= quorum)) return null;
-    const each = reached.map(
-      ({ proposer, labels }) => `${proposer.label} reaches ${labels.length === 0 ? 'no acceptor' : formatList(labels)}`,
-    );
-    const cause = barrierText(faultSettings);
-    return `because of ${cause}, no proposer can reach a quorum of ${quorum} acceptors: ${each.join(', ')}`;
+    if (reach.some(({ reaches }) => reaches.length >= quorum)) return null;
+    const barrier = barrierOf(faultSettings);
+    return { kind: 'broadcast-proposers-separated', barrier, reach, total: acceptorsMax, needed: quorum };
   }
 
-  #duelSentence(view: ClusterView): string | null {
+  #duel(view: ClusterView): Obstacle | null {
     if (this.preemptions < duelPreemptionsMin) return null;
-    return `slot ${this.nextSlot} is stuck, because ${duelText(view, this.rivals, this.ballots)}`;
+    return duel(view, this.nextSlot, this.rivals, this.ballots);
   }
 
-  #leaderSentence(): string | null {
-    return this.hasLeader ? null : `${obstacleWords.noLeader}, because no ballot has a quorum of promises`;
+  #missingLeader(): Obstacle | null {
+    return this.hasLeader ? null : { kind: 'no-leader' };
   }
 }
 
@@ -459,30 +403,14 @@ function membersReachedBy(
 const canReachEachOther = (settings: FaultSettings, one: NodeId, other: NodeId): boolean =>
   one === other || (canReach(settings, one, other) && canReach(settings, other, one));
 
-const partitionCause = ({ groups }: FaultSettings): string =>
-  groups.length > 0 ? 'the partition separates' : 'cut links separate';
-
-/**
- * Chooses between "2 acceptors are available" and "2 acceptors are reporting". We say "reporting" if some node does not
- * report to the dashboard, since we cannot know whether that node is available.
- */
-const availableText = (nodes: readonly NodeStatus[]): string =>
-  nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
-
-/**
- * Returns advice on regaining a quorum after a disk was lost, such as "To continue, bring back r1". If too many disks
- * are lost, the advice is to start a new cluster. Returns '' if no disk is lost. `missing` is the number of additional
- * members that a quorum needs.
- */
-function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
-  const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);
-  if (whole.length === silent.length) return '';
-  if (whole.length < missing) return '. Too many disks are lost, so no quorum can ever form again. Start a new cluster';
-  const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
-  return `. To continue, bring back ${who}`;
+/** Finds the running nodes in `awaited` that the network separates from `from`, which only knows that they are silent. */
+function cutOffFrom(view: ClusterView, from: NodeId | null, awaited: readonly NodeId[]): CutOff | null {
+  const { faultSettings } = view;
+  if (faultSettings === null || from === null) return null;
+  const nodes = awaited
+    .filter((node) => view.nodes.get(node)?.processState === 'up' && !canReachEachOther(faultSettings, from, node))
+    .map((node) => labelInView(view, node));
+  return nodes.length === 0 ? null : { barrier: barrierOf(faultSettings), from: labelInView(view, from), nodes };
 }
 
 const hasEnded = ({ event }: ProcessRecord): boolean => event.type === 'exited' || event.type === 'not-reporting';
-
-/** Describes a node that does not report to this dashboard. The node might still be running. */
-const notReportingText = 'not reporting';

@@ -1,22 +1,9 @@
-/** Sentences that say what blocks a decree or a log: unavailable nodes, duelling leaders, partitions and cut links. */
+/** Finds the obstacles that several protocols share: unavailable nodes, duelling leaders, partitions and cut links. */
 import { arePartitioned } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { getOrAdd } from '../../paxos/update.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
-import { formatQuantity, formatList } from '../../views/words/words.js';
-
-/** The dashboard looks for these phrases in a status sentence to tell why the cluster is stuck. */
-export const obstacleWords = {
-  noLeader: 'there is no leader yet',
-  noWinner: 'Paxos cannot start until a node wins the election',
-  noValue: 'no client has a value to submit',
-  noQuorum: 'a quorum needs',
-} as const;
-
-/** Whether `sentence`, which explains why the cluster is blocked, names the given cause. */
-export const isObstacle = (sentence: string | null, obstacle: keyof typeof obstacleWords): boolean =>
-  sentence?.includes(obstacleWords[obstacle]) === true;
+import type { Barrier, Obstacle, Unavailability, UnavailableNode } from '../verdict/obstacle.js';
 
 /** The available nodes by role. A partition or cut links may still separate them. */
 export type AvailableNodes = {
@@ -32,22 +19,14 @@ export type AvailableNodes = {
 type LabelledNode = { readonly node: NodeId; readonly label: string };
 
 /** A node, and the reason why it is unavailable; null if it is available. */
-export type NodeStatus = { readonly label: string; readonly why: string | null };
+export type NodeStatus = { readonly label: string; readonly why: Unavailability | null };
 
-/** Example: "r1 and r3 are down, r4 is paused". */
-export function silentNodesText(nodes: readonly NodeStatus[]): string {
-  const byReason = new Map<string, string[]>();
-  for (const { label, why } of nodes) if (why !== null) getOrAdd(byReason, why, () => []).push(label);
-  return [...byReason]
-    .map(([why, labels]) => `${formatList(labels)} ${labels.length === 1 ? 'is' : 'are'} ${why}`)
-    .join(', ');
-}
+export const unavailableAmong = (nodes: readonly NodeStatus[]): readonly UnavailableNode[] =>
+  nodes.flatMap(({ label, why }) => (why === null ? [] : [{ label, why }]));
 
-/** Example: "p1 and p2 keep interrupting each other with higher ballots (7 ballots so far)". */
-export function duelText(view: ClusterView, rivals: ReadonlySet<NodeId>, ballots: number): string {
+export function duel(view: ClusterView, slot: number | null, rivals: ReadonlySet<NodeId>, ballots: number): Obstacle {
   const labels = [...rivals].sort((a, b) => a - b).map((node) => labelInView(view, node));
-  const count = formatQuantity(ballots, 'ballot');
-  return `${formatList(labels)} keep interrupting each other with higher ballots (${count} so far)`;
+  return { kind: 'duel', slot, rivals: labels, ballots };
 }
 
 /** Returns a node's label. If `nodes` lacks the node, makes up a label from its id: "r3" for a log, else "n3". */
@@ -66,39 +45,31 @@ export function canReach({ rules, groups }: FaultSettings, from: NodeId, to: Nod
   );
 }
 
-export const allMessagesLostSentence = ({ lossRatio }: ClusterView): string | null =>
-  lossRatio >= 1 ? 'all messages are lost (loss 100 %)' : null;
+export const allMessagesLost = ({ lossRatio }: ClusterView): Obstacle | null =>
+  lossRatio >= 1 ? { kind: 'all-lost' } : null;
 
-export const barrierText = ({ groups }: FaultSettings): string => (groups.length > 0 ? 'the partition' : 'cut links');
+export const barrierOf = ({ groups }: FaultSettings): Barrier => (groups.length > 0 ? 'partition' : 'cut-links');
 
-/**
- * Explains how a partition or cut links prevent a decision although enough nodes are available. Returns null if they do
- * not prevent it.
- */
-export function partitionedSentence(settings: FaultSettings, able: AvailableNodes): string | null {
+/** Finds how a partition or cut links prevent a decision although enough nodes are available. */
+export function separationOf(settings: FaultSettings, able: AvailableNodes): Obstacle | null {
   const hears = (from: LabelledNode, to: LabelledNode): boolean => canReach(settings, from.node, to.node);
   const { proposers, acceptors, learners, clients, acceptorCount, quorum } = able;
   const answering = (proposer: LabelledNode): readonly LabelledNode[] =>
     acceptors.filter((acceptor) => hears(proposer, acceptor) && hears(acceptor, proposer));
-  const cause = barrierText(settings);
+  const barrier = barrierOf(settings);
   const capable = proposers.filter((proposer) => answering(proposer).length >= quorum);
   if (capable.length === 0) {
-    const each = proposers.map((proposer) => `${proposer.label} reaches ${labelsText(answering(proposer))}`);
-    const needs = `${quorum} of ${formatQuantity(acceptorCount, 'acceptor')}`;
-    return `because of ${cause}, no proposer can reach a quorum (${needs}): ${each.join(', ')}`;
+    const reach = proposers.map((proposer) => ({ label: proposer.label, reaches: labelsOf(answering(proposer)) }));
+    return { kind: 'proposers-separated', barrier, reach, total: acceptorCount, needed: quorum };
   }
   const learns = (learner: LabelledNode): boolean =>
     acceptors.filter((acceptor) => hears(acceptor, learner)).length >= quorum ||
     capable.some((proposer) => hears(proposer, learner));
-  if (!learners.some(learns))
-    return `because of ${cause}, no learner (${labelsText(learners)}) can receive a quorum of votes`;
+  if (!learners.some(learns)) return { kind: 'learners-separated', barrier, learners: labelsOf(learners) };
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  return (
-    `because of ${cause}, only ${labelsText(capable)} can reach a quorum. But no client can reach ` +
-    (capable.length === 1 ? 'that proposer' : 'those proposers')
-  );
+  return { kind: 'clients-separated', barrier, proposers: labelsOf(capable) };
 }
 
-const labelsText = (nodes: readonly LabelledNode[]): string =>
-  nodes.length === 0 ? 'no acceptor' : formatList(nodes.map(({ label }) => label));
+export const labelsOf = (nodes: readonly { readonly label: string }[]): readonly string[] =>
+  nodes.map(({ label }) => label);

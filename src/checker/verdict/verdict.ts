@@ -5,6 +5,7 @@
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { type LogPropertyName, broadcastPropertySentences, logPropertySentences } from './log-property-names.js';
+import type { Obstacle } from './obstacle.js';
 import { consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 
 export type PropertyName =
@@ -68,7 +69,9 @@ export type Verdict = {
   readonly pending: number;
   /** The timestamp (`atMs`) of the oldest `pending` record; null if there is none. */
   readonly pendingSinceMs: number | null;
-  /** One sentence that explains why the cluster is not deciding. Null if nothing is blocking a decision. */
+  /** Why the cluster is not deciding. Null if nothing is blocking a decision. */
+  readonly obstacle: Obstacle | null;
+  /** `obstacle` in one sentence. */
   readonly stuck: string | null;
   /** The checked properties, in the order in which the output lists them. */
   readonly checked: readonly PropertyName[];

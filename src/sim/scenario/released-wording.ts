@@ -6,7 +6,6 @@
  * the output of the `obstacle` command (why nothing is decided). An old sentence matches a current one if both name the
  * same property, nodes, ballots and numbers.
  */
-import { obstacleWords } from '../../checker/blocked/obstacles.js';
 import { earlierRestartsText, missingCauseText } from '../../checker/verdict/violations.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -250,10 +249,13 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
   [/^(?:not everything is known|the check is incomplete): /, 'the check is incomplete, because '],
   [/(?:nobody leads|there is no leader) yet: /, 'there is no leader yet, because '],
-  ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
-  ['the node that assigns the roles is not elected yet', obstacleWords.noWinner],
+  [
+    'nobody leads yet, and START was not heard: the ring election goes on',
+    'Paxos cannot start until a node wins the election',
+  ],
+  ['the node that assigns the roles is not elected yet', 'Paxos cannot start until a node wins the election'],
   [': propose one with p', ': press p to propose one'],
-  [/^no client has a value(?=:)/, obstacleWords.noValue],
+  [/^no client has a value(?=:)/, 'no client has a value to submit'],
   [/^nothing stands in the way of decisions$/, 'nothing prevents the cluster from deciding'],
   [/^there is no client$/, 'there is no client to submit a value'],
   [' has reported here yet', ' has reported to this dashboard yet'],

@@ -186,6 +186,7 @@ const emptyVerdict: Verdict = {
   isOnlyUnwatched: false,
   pending: 0,
   pendingSinceMs: null,
+  obstacle: null,
   stuck: null,
   checked: ['agreement'],
   notChecked: [],

@@ -1,5 +1,5 @@
 /** The header: the name of the run, its decisions, the verdict about safety, and a status sentence. */
-import { isObstacle } from '../../checker/blocked/obstacles.js';
+import { isObstacle, lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../state/facts.js';
@@ -135,9 +135,9 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
 
 /** Says briefly that nothing can be decided, and names the key that shows the whole reason. */
 function stuckSegments(facts: RunFacts): readonly Segment[] {
-  const { stuck } = facts.verdict;
-  if (stuck === null || isElecting(facts)) return [];
-  return [{ text: `${isObstacle(stuck, 'noQuorum') ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
+  const { obstacle } = facts.verdict;
+  if (obstacle === null || isElecting(facts)) return [];
+  return [{ text: `${lacksQuorum(obstacle) ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
 }
 
 function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
@@ -257,8 +257,7 @@ function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
   // The checker may hear of a new leader late. The election counts as unfinished until then. Otherwise the header would
   // briefly warn that there is no leader.
-  const hasLeader =
-    cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
+  const hasLeader = cluster.leader !== null && !isObstacle(verdict.obstacle, 'no-leader', 'no-winner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
   return nodesOf(facts).every(
     ({ processState, lossRatio, mustAbstain }) =>
@@ -315,7 +314,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `${viewedEventText(facts)}${activity} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.
-  const isUselessAdvice = state.guide !== null && isObstacle(verdict.stuck, 'noValue');
+  const isUselessAdvice = state.guide !== null && isObstacle(verdict.obstacle, 'no-value');
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }

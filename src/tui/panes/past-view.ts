@@ -88,7 +88,7 @@ export class PastView {
       // While a violation is open, use the verdict for the whole run. The verdict at a past event lacks the later
       // violations, so "violation 2" could change its meaning from event to event.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
-        ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
+        ? { verdict: { ...judge.verdict(), obstacle: moment.verdict.obstacle, stuck: moment.verdict.stuck } }
         : {}),
       viewedEvent,
       decisionReasons,

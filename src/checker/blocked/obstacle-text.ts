@@ -1,0 +1,155 @@
+/** Puts an obstacle into words. */
+import { getOrAdd } from '../../paxos/update.js';
+import { faultsSentence } from '../../views/sentences/process-sentences.js';
+import { shortOperation } from '../../views/words/log-words.js';
+import {
+  formatList,
+  formatQuantity,
+  memberChangeBlockedText,
+  memberChangeIncompleteText,
+} from '../../views/words/words.js';
+import type { Barrier, CutOff, Obstacle, Reach, Unavailability, UnavailableNode } from '../verdict/obstacle.js';
+
+type ObstacleOf<Kind extends Obstacle['kind']> = Extract<Obstacle, { kind: Kind }>;
+
+/** Returns a sentence without a full stop. */
+export const obstacleText = (obstacle: Obstacle): string =>
+  (textByKind[obstacle.kind] as (obstacle: Obstacle) => string)(obstacle);
+
+const allLostText = 'all messages are lost (loss 100 %)';
+
+const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<Kind>) => string } = {
+  stall: ({ waiting, awaited, forMs }) =>
+    `${formatList(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for ` +
+    `${awaited === 'answer' ? 'an answer' : 'a decision'}, and nothing has happened for ${Math.round(forMs / 1000)} s; ` +
+    'no known fault explains this wait, so this version of Paxos may have a bug',
+  'all-lost': () => allLostText,
+  held: ({ count, from, to }) =>
+    count === 1
+      ? `1 message is held back until you release it; it is from ${from} to ${to}`
+      : `${count} messages are held back until you release them; the first is from ${from} to ${to}`,
+  'network-faults': ({ faults, labels }) => faultsSentence(faults, (node) => labels[node] ?? `n${node}`),
+  'lying-disk': ({ node }) => `the cluster may be stuck because ${node} lost data that its disk had reported as saved`,
+  duel: ({ slot, rivals, ballots }) =>
+    `${slot === null ? '' : `slot ${slot} is stuck, because `}${formatList(rivals)} keep interrupting each other ` +
+    `with higher ballots (${formatQuantity(ballots, 'ballot')} so far)`,
+
+  'too-few-acceptors': ({ unavailable, able, total, needed }) => {
+    const left = able === 0 ? 'No acceptor' : `Only ${able} of ${formatQuantity(total, 'acceptor')}`;
+    return `${unavailableText(unavailable)}. ${left} can vote, but a quorum needs ${needed}`;
+  },
+  'no-proposer': ({ unavailable }) => `no proposer can propose: ${unavailableText(unavailable)}`,
+  'no-learner': ({ chosen, unavailable }) =>
+    `${chosen === null ? '' : `${chosen} is chosen, but `}no learner can learn the decision: ` +
+    unavailableText(unavailable),
+  'proposers-separated': ({ barrier, reach, total, needed }) =>
+    `${becauseOf(barrier)}, no proposer can reach a quorum (${needed} of ${formatQuantity(total, 'acceptor')}): ` +
+    reachTexts(reach, 'no acceptor').join(', '),
+  'learners-separated': ({ barrier, learners }) =>
+    `${becauseOf(barrier)}, no learner${learners.length === 0 ? '' : ` (${formatList(learners)})`} can receive a ` +
+    'quorum of votes',
+  'clients-separated': ({ barrier, proposers }) =>
+    `${becauseOf(barrier)}, only ${formatList(proposers)} can reach a quorum. But no client can reach ` +
+    (proposers.length === 1 ? 'that proposer' : 'those proposers'),
+  'no-winner': () => 'Paxos cannot start until a node wins the election',
+  'no-client': () => 'there is no client to submit a value',
+  'no-value': ({ unavailable }) =>
+    'no client has a value to submit' +
+    (unavailable.length === 0 ? ': press p to propose one' : `, because ${unavailableText(unavailable)}`),
+  'chosen-unlearned': ({ chosen, cause }) =>
+    `no running node has learned the chosen value ${chosen} yet, and ${obstacleText(cause)}`,
+  'decision-lost': ({ chosen }) => `some nodes cannot learn the chosen value ${chosen}, because ${allLostText}`,
+  'decision-undelivered': ({ chosen, unavailable }) =>
+    `some nodes cannot learn the chosen value ${chosen}, because ${unavailableText(unavailable)}`,
+  'decision-separated': ({ chosen, nodes }) =>
+    `${formatList(nodes)} cannot hear from any node that has learned the chosen value ${chosen}`,
+
+  'no-replica-reports': () => 'no replica has reported to this dashboard yet',
+  'members-unknown': () => 'no replica knows yet which replicas belong to the cluster',
+  bootstrap: ({ node, awaited, cutOff }) =>
+    `the cluster cannot start until ${node} hears from ${formatList(awaited)}` +
+    (cutOff === null ? '' : `, but ${separates(cutOff.barrier)} ${node} from ${formatList(cutOff.nodes)}`),
+  'too-few-members': (obstacle) => `slot ${obstacle.slot} is stuck, because ${tooFewMembersText(obstacle)}`,
+  'members-separated': ({ barrier, slot, reach, total, needed }) =>
+    `${becauseOf(barrier)}, no member can gather a quorum for slot ${slot}. ` +
+    `A quorum needs ${needed} of the ${total} members, but ${reachTexts(reach, 'nobody').join('; ')}`,
+  'leader-separated': ({ barrier, from, nodes }) =>
+    `${separates(barrier)} ${formatList(nodes)} from the leader ${from}`,
+  'no-leader': () => 'there is no leader yet, because no ballot has a quorum of promises',
+  'change-delayed': ({ change, silent, cutOff }) =>
+    `the leader ${memberChangeBlockedText(shortOperation(change), silent)}${leaderCutOffText(cutOff)}`,
+  'change-incomplete': ({ leaving, lacking, cutOff }) =>
+    `the leader ${memberChangeIncompleteText(leaving, lacking)}${leaderCutOffText(cutOff)}`,
+
+  'no-node-reports': () => 'no node has reported to this dashboard yet (nodes that do not run paxos-tui never report)',
+  'too-few-broadcast-acceptors': ({ unavailable, able, total, needed }) =>
+    `${unavailable.length === 0 ? '' : `${unavailableText(unavailable)}: `}${able} of at most ` +
+    `${formatQuantity(total, 'acceptor')} ${able === 1 ? 'is' : 'are'} ${availableWord(unavailable)}, ` +
+    `and a quorum needs ${needed}`,
+  'no-broadcast-proposer': ({ unavailable }) =>
+    `no proposer is ${availableWord(unavailable)}: ${unavailableText(unavailable)}`,
+  'broadcast-proposers-separated': ({ barrier, reach, needed }) =>
+    `${becauseOf(barrier)}, no proposer can reach a quorum of ${needed} acceptors: ` +
+    reachTexts(reach, 'no acceptor').join(', '),
+  'learner-lacks-decision': ({ barrier, learner, slot }) =>
+    `${becauseOf(barrier)}, ${learner} cannot learn slot ${slot}: it reaches no acceptor that knows the decision`,
+  'learner-lacks-configuration': ({ barrier, learner, reaches, needed }) =>
+    `${becauseOf(barrier)}, ${learner} cannot learn slot 0: it must first get the configuration from ${needed} ` +
+    `acceptors, but reaches only ${formatList(reaches)}`,
+};
+
+const unavailabilityWords: { readonly [Why in Unavailability]: string } = {
+  down: 'down',
+  paused: 'paused',
+  'cut-off': 'cut off (loss 100 %)',
+  'not-started': 'not started yet',
+  'not-reporting': 'not reporting',
+  abstains: 'unable to take part (disk lost)',
+  'wrong-disk': 'unable to vote (disk lost)',
+};
+
+/** Example: "r1 and r3 are down, r4 is paused". */
+function unavailableText(nodes: readonly UnavailableNode[]): string {
+  const byReason = new Map<Unavailability, string[]>();
+  for (const { label, why } of nodes) getOrAdd(byReason, why, () => []).push(label);
+  return [...byReason]
+    .map(([why, labels]) => `${formatList(labels)} ${labels.length === 1 ? 'is' : 'are'} ${unavailabilityWords[why]}`)
+    .join(', ');
+}
+
+const isSomeSilent = (nodes: readonly UnavailableNode[]): boolean => nodes.some(({ why }) => why === 'not-reporting');
+
+/** If a node does not report to the dashboard, we cannot know whether it is available. */
+const availableWord = (nodes: readonly UnavailableNode[]): string => (isSomeSilent(nodes) ? 'reporting' : 'available');
+
+const becauseOf = (barrier: Barrier): string => `because of ${barrierWords(barrier)}`;
+
+const barrierWords = (barrier: Barrier): string => (barrier === 'partition' ? 'the partition' : 'cut links');
+
+const separates = (barrier: Barrier): string =>
+  barrier === 'partition' ? 'the partition separates' : 'cut links separate';
+
+const reachTexts = (reach: readonly Reach[], none: string): readonly string[] =>
+  reach.map(({ label, reaches }) => `${label} reaches ${reaches.length === 0 ? none : formatList(reaches)}`);
+
+const leaderCutOffText = (cutOff: CutOff | null): string =>
+  cutOff === null
+    ? ''
+    : `. Because of ${barrierWords(cutOff.barrier)}, the leader ${cutOff.from} cannot reach ${formatList(cutOff.nodes)}`;
+
+function tooFewMembersText({ unavailable, able, total, needed, answer }: ObstacleOf<'too-few-members'>): string {
+  const share = `${able} of ${formatQuantity(total, 'member')}`;
+  if (isSomeSilent(unavailable))
+    return `${unavailableText(unavailable)}: ${share} ${able === 1 ? 'is' : 'are'} reporting, but a quorum needs ${needed}`;
+  const left = `That leaves ${share}, but a quorum needs ${formatQuantity(needed, answer)}`;
+  return `${unavailableText(unavailable)}. ${left}${lostDiskAdvice(unavailable, needed - able)}`;
+}
+
+/** Says how to regain a quorum that lacks `missing` members. Returns '' if no disk is lost. */
+function lostDiskAdvice(unavailable: readonly UnavailableNode[], missing: number): string {
+  const whole = unavailable.filter(({ why }) => why !== 'wrong-disk').map(({ label }) => label);
+  if (whole.length === unavailable.length) return '';
+  if (whole.length < missing) return '. Too many disks are lost, so no quorum can ever form again. Start a new cluster';
+  const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
+  return `. To continue, bring back ${who}`;
+}
