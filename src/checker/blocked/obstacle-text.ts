@@ -21,7 +21,8 @@ const allLostText = 'all messages are lost (loss 100 %)';
 const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<Kind>) => string } = {
   stall: ({ waiting, awaited, forMs }) =>
     `${formatList(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for ` +
-    `${awaited === 'answer' ? 'an answer' : 'a decision'}, and nothing has happened for ${Math.round(forMs / 1000)} s; ` +
+    (awaited === 'answer' ? 'an answer' : 'a decision') +
+    `, and nothing has happened for ${Math.round(forMs / 1000)} s; ` +
     'no known fault explains this wait, so this version of Paxos may have a bug',
   'all-lost': () => allLostText,
   held: ({ count, from, to }) =>
@@ -135,12 +136,13 @@ const reachTexts = (reach: readonly Reach[], none: string): readonly string[] =>
 const leaderCutOffText = (cutOff: CutOff | null): string =>
   cutOff === null
     ? ''
-    : `. Because of ${barrierWords(cutOff.barrier)}, the leader ${cutOff.from} cannot reach ${formatList(cutOff.nodes)}`;
+    : `. Because of ${barrierWords(cutOff.barrier)}, ` +
+      `the leader ${cutOff.from} cannot reach ${formatList(cutOff.nodes)}`;
 
 function tooFewMembersText({ unavailable, able, total, needed, answer }: ObstacleOf<'too-few-members'>): string {
   const share = `${able} of ${formatQuantity(total, 'member')}`;
-  if (isSomeSilent(unavailable))
-    return `${unavailableText(unavailable)}: ${share} ${able === 1 ? 'is' : 'are'} reporting, but a quorum needs ${needed}`;
+  const heard = `${share} ${able === 1 ? 'is' : 'are'} reporting`;
+  if (isSomeSilent(unavailable)) return `${unavailableText(unavailable)}: ${heard}, but a quorum needs ${needed}`;
   const left = `That leaves ${share}, but a quorum needs ${formatQuantity(needed, answer)}`;
   return `${unavailableText(unavailable)}. ${left}${lostDiskAdvice(unavailable, needed - able)}`;
 }
