@@ -3,6 +3,7 @@
  * Replicas listen on the ports in the configuration file. A replica learns the address of a client from the client's
  * datagrams.
  */
+import { randomBytes } from 'node:crypto';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +24,6 @@ import { type ReceivedDatagram, openUdpSocket, type UdpSocket } from '../node/ne
 import { createStandaloneWorker, type StandaloneOptions } from './standalone-worker.js';
 import type { Worker } from '../node/worker.js';
 import { errorReason } from '../schema/system/system-reason.js';
-import { randomBytes } from '../node/process/files.js';
 import { openHostSocket, type RemoteDashboards } from '../hosts/hosts.js';
 
 /** The UDP port of each replica, in the order of the replicas' ids. */

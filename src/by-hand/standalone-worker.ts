@@ -2,7 +2,7 @@
  * The worker of a node that was started by hand. This worker has no supervisor, and a dashboard may connect to it at
  * any time.
  */
-import { randomBytes } from '../node/process/files.js';
+import { randomBytes } from 'node:crypto';
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';

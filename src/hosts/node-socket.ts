@@ -1,5 +1,5 @@
 /** Opens the socket of a node in a cluster on several hosts, and checks that a replica runs on the right host. */
-import { randomBytes } from '../node/process/files.js';
+import { randomBytes } from 'node:crypto';
 import { workerExitCodes, WorkerFailure } from '../node/process/exit-codes.js';
 import { localAddresses } from '../schema/system/local-addresses.js';
 import { type HostAddresses, type HostPort, isLocalAddress, resolveHosts } from './host-addresses.js';

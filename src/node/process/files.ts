@@ -1,8 +1,5 @@
-/**
- * Functions for folders, files, random bytes and stderr. They load less code than the usual functions of Node.js, so
- * that a worker starts quickly.
- */
-import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
+/** Folders, files and stderr, as a node needs them. */
+import { mkdirSync, writeSync } from 'node:fs';
 
 /**
  * Creates a folder, and fails if its parent is missing. That is deliberate: the run's folder may be deleted while this
@@ -25,24 +22,9 @@ export function writeAll(file: number, bytes: Buffer, position: number): number 
   return written;
 }
 
-/** Returns random bytes from the system. Node's crypto module would do the same, but takes long to load. */
-export function randomBytes(count: number): Buffer {
-  const bytes = Buffer.alloc(count);
-  const source = openSync('/dev/urandom', 'r');
-  try {
-    readSync(source, bytes);
-  } finally {
-    closeSync(source);
-  }
-  return bytes;
-}
-
 const stderrFileDescriptor = 2;
 
-/**
- * Writes a line to stderr synchronously, so that it is not lost if the process exits next. We avoid `process.stderr`,
- * which has to load Node's stream module and may write asynchronously.
- */
+/** Writes a line at once, so that it is not lost if the process exits next. `process.stderr` may write later. */
 export function writeStderr(sentence: string): void {
   try {
     writeSync(stderrFileDescriptor, `${sentence}\n`);

@@ -6,6 +6,7 @@
  * - If the batch was synced, the disk is corrupt, and we refuse it.
  * - If it is the last batch and was not synced, a crash tore the write, and we cut the batch off.
  */
+import { crc32 } from 'node:zlib';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import { decodeDiskRecord, diskRecordTypeOf, encodeDiskRecord } from '../../schema/wire/disk-records.js';
@@ -276,26 +277,4 @@ export function decodeSyncMarker(bytes: Buffer): SyncMarker | null {
     firstChecksum: bytes.readUInt32LE(12),
     batchCount: bytes.readUInt32LE(16),
   };
-}
-
-/**
- * `crc32` uses our own lookup table for inputs up to this length, and `node:zlib` for longer ones. zlib is faster but
- * slow to load: in single-decree Paxos, loading zlib would cost more than all the checksums together.
- */
-const tableCrcBytesMax = 512;
-/** Lookup table for computing CRC-32 four bits at a time. The polynomial is 0xedb88320. */
-const crcTable = Int32Array.from({ length: 16 }, (_, half) => {
-  let sum = half;
-  for (let bit = 0; bit < 4; bit++) sum = (sum >>> 1) ^ (sum & 1 ? 0xedb88320 : 0);
-  return sum;
-});
-
-export function crc32(bytes: Uint8Array): number {
-  if (bytes.length > tableCrcBytesMax) return process.getBuiltinModule('node:zlib').crc32(bytes);
-  let sum = -1;
-  for (const byte of bytes) {
-    sum = (sum >>> 4) ^ (crcTable[(sum ^ byte) & 15] as number);
-    sum = (sum >>> 4) ^ (crcTable[(sum ^ (byte >>> 4)) & 15] as number);
-  }
-  return ~sum >>> 0;
 }

@@ -5,6 +5,7 @@
  * A separate file, the sync marker, records how many batches were synced. Recovery uses the count to tell corruption
  * from a crash: a crash can leave a batch half-written, but only if the batch was not yet synced.
  */
+import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   constants,
@@ -31,7 +32,7 @@ import {
   type DiskLogTail,
   readDisk,
 } from './disk-file.js';
-import { randomBytes, makeFolder, writeAll } from '../process/files.js';
+import { makeFolder, writeAll } from '../process/files.js';
 import { type DiskRefusal, workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import type { Storage, SyncStats } from './storage.js';
 import { machineClockMs } from '../../schema/system/machine-clock.js';

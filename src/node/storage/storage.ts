@@ -1,6 +1,6 @@
 /** Storage for the records that a node persists: a disk, or memory, which is lost when the process exits. */
+import { randomBytes } from 'node:crypto';
 import { type PersistRecord, diskWriteOf } from '../../paxos/effect.js';
-import { randomBytes } from '../process/files.js';
 
 export type SyncStats = { readonly records: number; readonly durationUs: number };
 
