@@ -1,11 +1,12 @@
 /**
- * Measures two start-up times. The first is from a headless command to the decision; its baseline is a Node process
- * that starts one empty Node process per worker of the preset. The second is the time to the first screen; its baseline
- * is starting Node alone in a terminal. Measurements and baselines alternate, so other load affects both equally.
+ * Measures two start-up times, each in turns with its peer, so that other load affects both equally.
+ * - The first screen, beside that of a program of one Ink line that loads its packages from node_modules.
+ * - `run2 --headless`, beside another build: `npm run bench -- start OTHER/dist/main.js`. The aim holds for the build
+ *   of commit c0f12b2b. Without the argument, the peer only starts as many empty processes.
  */
-import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { median, print } from './figures.js';
 
 // This variable makes Node read certificates, which doubles Node's start-up time. Our workers do not inherit it.
@@ -13,73 +14,56 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 
 const root = process.argv[2] ?? '.';
 const rounds = 11;
-const presets = [
-  { name: 'run', workers: 4, aim: 1.4 },
-  { name: 'run2', workers: 19, aim: 1.45 },
-  { name: 'run3', workers: 9, aim: null },
-];
+const main = join(root, 'dist', 'main.js');
+const otherMain = process.argv[3];
 
-/** Runs Node. Returns the milliseconds until its output matches `mark`, or until it exits if `mark` is null. */
-function time(args: readonly string[], mark: RegExp | null): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const startedAt = performance.now();
-    let reachedAt: number | null = null;
-    let output = '';
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'ignore'] });
-    child.stdout.on('data', (chunk) => {
-      output += chunk;
-      if (mark?.test(output) && reachedAt === null) reachedAt = performance.now();
-    });
-    child.on('close', (code) => {
-      const at = mark === null ? performance.now() : reachedAt;
-      if (code !== 0 || at === null) reject(new Error(`${args.join(' ')}: exit code ${code}`));
-      else resolve(at - startedAt);
-    });
-  });
+/** Runs Node. Returns the milliseconds until it exits. */
+async function time(args: readonly string[]): Promise<number> {
+  const startedAt = performance.now();
+  await execa(process.execPath, args);
+  return performance.now() - startedAt;
 }
 
-const bareProgram = (workers: number): string =>
-  `const { spawn } = require('node:child_process');
-   for (let i = 0; i < ${workers}; i++) spawn(process.execPath, ['-e', '0'], { stdio: 'ignore' });`;
-
-for (const { name, workers, aim } of presets) {
-  const ours: number[] = [];
-  const bare: number[] = [];
+/** Prints the medians of two measurements that were taken in turns, and their ratio. */
+async function compare(what: string, peer: string, aim: string, pair: readonly (() => Promise<number>)[]) {
+  const times = pair.map((): number[] => []);
   for (let round = 0; round < rounds; round++) {
-    ours.push(await time([join(root, 'dist', 'main.js'), name, '--headless'], /outcome is as expected/));
-    bare.push(await time(['-e', bareProgram(workers)], null));
+    for (const [index, measure] of pair.entries()) times[index]?.push(await measure());
   }
-  const ratio = (median(ours) / median(bare)).toFixed(2);
+  const [ours = 0, theirs = 0] = times.map((each) => median(each));
   print(
-    `${name}: decided after ${median(ours).toFixed(0)} ms; ${workers} bare processes ${median(bare).toFixed(0)} ms; ` +
-      `ratio ${ratio}${aim === null ? '' : ` (aim ${aim})`}; medians of ${rounds}`,
+    `${what}: ${ours.toFixed(0)} ms; ${peer}: ${theirs.toFixed(0)} ms; ` +
+      `ratio ${(ours / theirs).toFixed(2)} (${aim}); medians of ${rounds}`,
   );
 }
 
-/** Like `time`, but in a terminal of 120x36. */
-function timeInTerminal(args: readonly string[], mark: string | null): Promise<number> {
+/** Runs Node in a terminal of 120x36. Returns the milliseconds until `mark` is shown. */
+function timeInTerminal(args: readonly string[], mark: string): Promise<number> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const startedAt = performance.now();
-    const child = pty.spawn(process.execPath, [...args], { cols: 120, rows: 36 });
+    const child = pty.spawn(process.execPath, [...args], { cols: 120, rows: 36, cwd: root });
     let output = '';
     let shownAt: number | null = null;
     child.onData((data) => {
       output += data;
-      if (mark === null || shownAt !== null || !output.includes(mark)) return;
+      if (shownAt !== null || !output.includes(mark)) return;
       shownAt = performance.now();
       child.write('q');
     });
-    child.onExit(() => resolve((shownAt ?? performance.now()) - startedAt));
+    child.onExit(() => (shownAt === null ? reject(new Error(`never shown: ${mark}`)) : resolve(shownAt - startedAt)));
   });
 }
 
-const [screens, starts]: [number[], number[]] = [[], []];
-for (let round = 0; round < rounds; round++) {
-  screens.push(await timeInTerminal([join(root, 'dist', 'main.js')], 'run2'));
-  starts.push(await timeInTerminal(['-e', '0'], null));
-}
-print(
-  `first screen after ${median(screens).toFixed(0)} ms; a bare start of Node ${median(starts).toFixed(0)} ms; ` +
-    `ratio ${(median(screens) / median(starts)).toFixed(2)} (aim 4); medians of ${rounds}`,
-);
+const inkProgram = `import { render, Text } from 'ink'; import { createElement } from 'react';
+  render(createElement(Text, null, 'run2'));`;
+await compare('first screen', 'one line of Ink', 'aim: under 1', [
+  () => timeInTerminal([main], 'run2'),
+  () => timeInTerminal(['--input-type=module', '-e', inkProgram], 'run2'),
+]);
+
+const run2 = (file: string) => () => time([file, 'run2', '--headless']);
+const bareProgram = `for (let i = 0; i < 19; i++) require('node:child_process').spawn(process.execPath, ['-e', '0']);`;
+if (otherMain === undefined) {
+  await compare('run2 --headless', '19 empty processes', 'no aim', [run2(main), () => time(['-e', bareProgram])]);
+} else await compare('run2 --headless', otherMain, 'aim: at most 1.7', [run2(main), run2(otherMain)]);

@@ -2,6 +2,7 @@
  * Controls one worker, the process that runs a node. Tracks whether the worker is connected and whether it has exited.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import module from 'node:module';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
 import type { HubToWorker, PeerAddress, WorkerOptions } from '../../schema/control.js';
@@ -138,10 +139,14 @@ export class WorkerProcess {
  */
 function startWorker(workerPath: string): ChildProcess {
   // Keeps the worker from loading extra CA certificates. A worker connects only to this machine, so it needs none.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  const env = { NODE_COMPILE_CACHE: compileCacheFolder(), ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   // If the start fails, the process has no id, and the caller reports that.
   return spawn(process.execPath, [workerPath], { env, stdio: ['pipe', 'ignore', 'pipe'] }).on('error', () => {});
 }
+
+/** Node.js 22.8 and later cache compiled code, if asked to. The workers share the cache of this process. */
+const compileCacheFolder = (): string | undefined =>
+  (module as { getCompileCacheDir?: () => string | undefined }).getCompileCacheDir?.();
 
 /**
  * Reads the remaining frames from a worker that has exited, and closes the connection once it is idle. We use no fixed
