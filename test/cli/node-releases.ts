@@ -1,4 +1,4 @@
-/** Installs other releases of Node.js from the npm registry. `.ci/run` names two in PAXOS_TUI_NODE_RELEASES. */
+/** Installs other releases of Node.js from the npm registry. PAXOS_TUI_NODE_RELEASES can name some. */
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 

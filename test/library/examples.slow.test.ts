@@ -1,6 +1,6 @@
 /**
  * The examples of docs/library.md, and the same examples in TypeScript. They run in an empty folder with the package's
- * tarball installed. `.ci/run` lists more Node.js releases to test in PAXOS_TUI_NODE_RELEASES.
+ * tarball installed. PAXOS_TUI_NODE_RELEASES can list more Node.js releases to test.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
