@@ -111,6 +111,7 @@ function changesClusterState(record: TraceRecord): boolean {
     case 'process':
     case 'faults':
     case 'pace':
+    case 'clock':
       return true;
     case 'step':
       return stepChangesClusterState(record);

@@ -14,6 +14,7 @@ import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
+import { createHandClock } from './hand-clock.js';
 
 const seed = 6;
 const a3 = nodeId(3);
@@ -27,41 +28,6 @@ async function presetNamed(name: string): Promise<Preset> {
   const loaded = await loadPreset(name, { presetsFolder: 'presets', overrides: [] });
   if (!loaded.ok) expect.fail(loaded.reason);
   return loaded.preset;
-}
-
-/** A fake wall clock that only the test advances. */
-function createHandClock() {
-  let nowMs = 0;
-  let alarms: { readonly atMs: number; readonly call: () => void }[] = [];
-  return {
-    nowMs: () => nowMs,
-    after(ms: number, call: () => void) {
-      const alarm = { atMs: nowMs + ms, call };
-      alarms.push(alarm);
-      return () => {
-        alarms = alarms.filter((each) => each !== alarm);
-      };
-    },
-    /** Advances the time, and calls the due callbacks in order. */
-    pass(ms: number) {
-      const untilMs = nowMs + ms;
-      for (;;) {
-        const next = alarms.filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs)[0];
-        if (next === undefined) break;
-        alarms = alarms.filter((each) => each !== next);
-        nowMs = Math.max(nowMs, next.atMs);
-        next.call();
-      }
-      nowMs = untilMs;
-    },
-    get waits() {
-      return alarms.length;
-    },
-    /** Advances the time without calling any callback, as if the process had been suspended. */
-    skip(ms: number) {
-      nowMs += ms;
-    },
-  };
 }
 
 function open(preset: Preset, pace: PaceName = 'full', isRunning = true) {

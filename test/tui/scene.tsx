@@ -89,6 +89,7 @@ export function factsOf(feed: RecordFeed, change: Partial<RunFacts> = {}): RunFa
     events: feed.timeline,
     viewedEvent: null,
     pace: feed.cluster.pace,
+    clockSpeed: 1,
     clockState: null,
     decisionReasons: null,
     chosenProposal: null,

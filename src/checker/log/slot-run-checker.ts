@@ -305,6 +305,7 @@ const recordGapMaxMs = 500;
 export class FaultFreeTime {
   #isNetworkWhole: boolean;
   #stretch: number;
+  #clockSpeed = 1;
   /** Nodes that are not running, or are paused. */
   readonly #unavailableNodes = new Set<NodeId>();
   #lastAtMs = 0;
@@ -327,13 +328,17 @@ export class FaultFreeTime {
     return operationWaitMaxMs * this.#stretch;
   }
 
-  /** Processes a record. Returns the milliseconds since the previous one. */
+  /** Processes a record. Returns the milliseconds since the previous one, on the clock that drives the timers. */
   fold(record: TraceRecord): number {
-    const passedMs = Math.min(Math.max(0, record.atMs - this.#lastAtMs), recordGapMaxMs * this.#stretch);
+    const passedMs = Math.min(
+      Math.max(0, record.atMs - this.#lastAtMs) * this.#clockSpeed,
+      recordGapMaxMs * this.#stretch,
+    );
     this.#lastAtMs = Math.max(this.#lastAtMs, record.atMs);
     if (record.kind === 'process') this.#process(record);
     else if (record.kind === 'faults') this.#isNetworkWhole = hasNoNetworkFaults(record.settings);
     else if (record.kind === 'pace') this.#stretch = paces[record.pace].timeScale;
+    else if (record.kind === 'clock') this.#clockSpeed = record.speed;
     return passedMs;
   }
 

@@ -76,6 +76,7 @@ export function createTargetOpener(
       guardPath: installation.guardPath,
       programVersion: installation.version,
       pace: preset.pace,
+      skipsSilence: true,
       isKernelLossWanted: options.netem === 'kernel',
     });
     if (!started.ok) return started;

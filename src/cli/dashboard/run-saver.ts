@@ -244,14 +244,19 @@ function createPresetClock(records: readonly TraceRecord[], preset: Preset): Pre
     record.kind === 'pace' ? [{ atMs: record.atMs, pace: record.pace }] : [],
   );
   const paceAt = (atMs: number): PaceName => changes.findLast((change) => change.atMs <= atMs)?.pace ?? preset.pace;
+  const speeds = records.filter((record) => record.kind === 'clock');
+  const speedAt = (atMs: number): number => speeds.findLast((change) => change.atMs <= atMs)?.speed ?? 1;
   return {
     paceAt,
     toPresetMs(atMs) {
-      const turns = changes.map((change) => change.atMs).filter((each) => each > readyMs && each < atMs);
+      const turns = [...changes, ...speeds]
+        .map((change) => change.atMs)
+        .sort((a, b) => a - b)
+        .filter((each) => each > readyMs && each < atMs);
       const marks = [readyMs, ...turns, atMs];
       return marks.reduce((passed, mark, index) => {
         const since = marks[index - 1];
-        return since === undefined ? 0 : passed + (mark - since) / paces[paceAt(since)].timeScale;
+        return since === undefined ? 0 : passed + ((mark - since) * speedAt(since)) / paces[paceAt(since)].timeScale;
       }, 0);
     },
   };

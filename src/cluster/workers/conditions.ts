@@ -9,6 +9,8 @@ import type { Journal } from '../run/journal.js';
 export class RuntimeSettings {
   faultSettings: FaultSettings;
   decree: Decree = firstDecree;
+  /** Above 1 while the run fast-forwards through a silence. */
+  clockSpeed = 1;
 
   constructor(
     preset: Preset,
@@ -26,6 +28,11 @@ export class RuntimeSettings {
   setPace(pace: PaceName): void {
     this.pace = pace;
     this.journal.add({ kind: 'pace', pace });
+  }
+
+  setClockSpeed(speed: number): void {
+    this.clockSpeed = speed;
+    this.journal.add({ kind: 'clock', speed });
   }
 
   setFaults(rules: FaultSettings['rules'], groups: FaultSettings['groups']): void {

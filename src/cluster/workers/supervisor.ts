@@ -133,6 +133,8 @@ export class Supervisor {
       });
     worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
+    // A worker that has lost its link may have missed a change of speed. A new one begins in slow motion.
+    if (isBack) worker.send({ type: 'clock', speed: this.options.runtimeSettings.clockSpeed });
     // Include inactive faults: a fault may have been switched off while the worker was disconnected.
     for (const fault of Object.values(workerSlot.persistentFaults)) worker.send(fault);
     if (worker.requestedEnd === 'stop') worker.send({ type: 'stop' });

@@ -24,6 +24,7 @@ import {
 import type { PeerAddress } from '../../schema/control.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
 import type { NodeObservation } from '../../schema/trace-level.js';
+import { isBackgroundMessage } from '../../faults/fast-forward.js';
 import type { Scheduler } from '../process/scheduler.js';
 
 // The socket.
@@ -301,6 +302,8 @@ export function createDatagramReceiver(options: {
     }
     const named = deliveryFaultOf(delaysMs, scheduler.pace);
     if (named !== null) runner.observe({ kind: 'fate', message: key, ...named });
+    // The message ends a silence, and the supervisor's order to slow down may come too late for it.
+    if (delaysMs.length > 0 && !isBackgroundMessage(copy.type)) scheduler.setSpeed(1);
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
       else

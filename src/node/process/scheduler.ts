@@ -27,6 +27,8 @@ export type Scheduler = {
    * whose delay becomes 0 is delivered at once.
    */
   setPace(pace: Pace): void;
+  /** Lets all waits pass `speed` times as fast as the pace says. Their order stays the same. */
+  setSpeed(speed: number): void;
   readonly pace: Pace;
   /** Cancels all timers, and drops all datagrams that are waiting for delivery. */
   close(): void;
@@ -60,10 +62,11 @@ export function createScheduler(options: {
   const { clock, drain } = options;
   const waits = createWaitQueue();
   let pace = options.pace;
+  let speed = 1;
   let isDraining = false;
 
   const add = (kind: ScheduledWait['kind'], durationMs: ScheduledWait['durationMs'], onDue: () => void): void => {
-    waits.add({ kind, durationMs, onDue, dueAtMs: clock.nowMs() + durationMs(pace), wasPostponed: false });
+    waits.add({ kind, durationMs, onDue, dueAtMs: clock.nowMs() + durationMs(pace) / speed, wasPostponed: false });
     setAlarm();
   };
 
@@ -99,7 +102,7 @@ export function createScheduler(options: {
     const nowMs = clock.nowMs();
     for (const wait of waits.takeDue(nowMs)) {
       const givesWay = wait.kind === 'timer' && !wait.wasPostponed;
-      waits.add(givesWay ? { ...wait, dueAtMs: nowMs + pace.baseDelayMaxMs, wasPostponed: true } : wait);
+      waits.add(givesWay ? { ...wait, dueAtMs: nowMs + pace.baseDelayMaxMs / speed, wasPostponed: true } : wait);
     }
   };
 
@@ -118,6 +121,16 @@ export function createScheduler(options: {
         waits.add({ ...wait, dueAtMs: nowMs + remainingWaitMs(wait, nowMs, pace, next) });
       }
       pace = next;
+      setAlarm();
+    },
+    setSpeed(next) {
+      if (next === speed) return;
+      const nowMs = clock.nowMs();
+      for (const wait of waits.takeAll()) {
+        const leftMs = wait.dueAtMs - nowMs;
+        waits.add(leftMs <= 0 ? wait : { ...wait, dueAtMs: nowMs + (leftMs * speed) / next });
+      }
+      speed = next;
       setAlarm();
     },
     get pace() {

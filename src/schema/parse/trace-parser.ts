@@ -285,6 +285,11 @@ export const traceRecordSchema = v.variant('kind', [
   }),
   v.object({ kind: v.literal('faults'), ...supervisorHeaderFields, settings }),
   v.object({ kind: v.literal('pace'), ...supervisorHeaderFields, pace }),
+  v.object({
+    kind: v.literal('clock'),
+    ...supervisorHeaderFields,
+    speed: v.pipe(v.number(), v.minValue(1), v.maxValue(1000)),
+  }),
   v.object({ kind: v.literal('decree'), ...supervisorHeaderFields, decree }),
   v.object({
     kind: v.literal('note'),

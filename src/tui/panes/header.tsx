@@ -61,6 +61,7 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
   return [
     { text: name, look: looks.bold },
     ...sessionKindSegments(facts),
+    ...fastForwardSegments(facts, 'only timers: clock '),
     ...viewedEventSegments(state, facts),
     ...(facts.branchComparison === null
       ? []
@@ -121,6 +122,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...readProgressSegments(facts),
     ...viewedEventSegments(state, facts),
     name,
+    ...fastForwardSegments(facts, ''),
     ...stuckSegments(facts),
     ...faultSegments(facts, true),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
@@ -139,6 +141,9 @@ function stuckSegments(facts: RunFacts): readonly Segment[] {
   if (obstacle === null || isElecting(facts)) return [];
   return [{ text: `${lacksQuorum(obstacle) ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
 }
+
+const fastForwardSegments = ({ clockSpeed, endReason }: RunFacts, reason: string): readonly Segment[] =>
+  clockSpeed > 1 && endReason === null ? [{ text: `>> ${reason}${clockSpeed}x`, look: looks.warnChip }] : [];
 
 function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
   if (kind === 'recorded') return [{ text: 'replay', look: looks.accent }];

@@ -100,6 +100,8 @@ export type RunFacts = {
   readonly viewedEvent: ViewedEvent | null;
   /** The speed setting, from 'slow' to 'full'. For a simulation, this is `SessionClock.pace`. */
   readonly pace: PaceName;
+  /** Above 1 while the clock runs that many times as fast as the pace says, because only timers are awaited. */
+  readonly clockSpeed: number;
   /** Whether the clock of a simulation runs; null for other sessions. */
   readonly clockState: 'running' | 'stopped' | null;
   /** The data for the page that explains why a value was decided; null while that page is closed. */

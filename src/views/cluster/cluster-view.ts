@@ -64,6 +64,7 @@ class ClusterFold implements UpdatableClusterView {
   nodes = new Map<NodeId, MutableNode>();
   leader: NodeId | null = null;
   pace: PaceName = 'full';
+  clockSpeed = 1;
   faultSettings: FaultSettings | null = null;
   lossRatio = 0;
   chosenProposal: Proposal | null = null;
@@ -125,6 +126,9 @@ class ClusterFold implements UpdatableClusterView {
         break;
       case 'pace':
         this.#changePace(record.pace, record.atMs);
+        break;
+      case 'clock':
+        this.#changeClockSpeed(record.speed, record.atMs);
         break;
       case 'decree':
         this.#openDecree(record.decree);
@@ -212,6 +216,11 @@ class ClusterFold implements UpdatableClusterView {
     this.pace = pace;
   }
 
+  #changeClockSpeed(speed: number, atMs: number): void {
+    for (const node of this.nodes.values()) node.waits = stretchWaits(node.waits, atMs, this.clockSpeed / speed);
+    this.clockSpeed = speed;
+  }
+
   #setLogLeader(leader: NodeId | null): void {
     if (leader === this.leader) return;
     this.leader = leader;
@@ -297,7 +306,7 @@ function protocolFoldsOf(preset: Preset): ProtocolFolds {
   });
 }
 
-const canLearnDecision = (node: NodeView): boolean =>
+export const canLearnDecision = (node: NodeView): boolean =>
   isAlive(node) && (node.roles.includes('learner') || node.roles.includes('client'));
 
 // Updates a node's row when its process starts, exits or otherwise changes state.

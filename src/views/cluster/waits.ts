@@ -125,7 +125,7 @@ const shownWaitMinMs = 500;
 
 /**
  * A node's pending timer, shown as a countdown. Timeouts are randomized, so `leftMs` is the time until the latest
- * moment at which the timer can fire.
+ * moment at which the timer can fire. While the run fast-forwards, `leftMs` runs down faster; it does not jump.
  */
 export type CurrentWait = Wait & { readonly leftMs: number };
 
@@ -138,7 +138,7 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
   const { timeScale } = paces[cluster.pace];
   return node.waits
     .filter(({ timer, maxMs }) => maxMs * timeScale >= shownWaitMinMs && isRelevant(timer, node, cluster))
-    .map((wait) => ({ ...wait, leftMs: wait.setAtMs + wait.maxMs * timeScale - elapsedMs }))
+    .map((wait) => ({ ...wait, leftMs: wait.maxMs * timeScale - (elapsedMs - wait.setAtMs) * cluster.clockSpeed }))
     .filter(({ leftMs }) => leftMs > 0)
     .sort((a, b) => a.leftMs - b.leftMs);
 }

@@ -121,6 +121,8 @@ export type ClusterView = {
   readonly nodes: ReadonlyMap<NodeId, NodeView>;
   readonly leader: NodeId | null;
   readonly pace: PaceName;
+  /** Above 1 while a live run fast-forwards through a silence: timers and messages go that many times as fast. */
+  readonly clockSpeed: number;
   readonly faultSettings: FaultSettings | null;
   /** The loss ratio of the fault rules that affect all links, from 0 to 1. */
   readonly lossRatio: number;

@@ -194,3 +194,15 @@ describe('a late timer', () => {
     expect(stage.heard).toEqual(['69 timer']);
   });
 });
+
+test('a faster clock shortens what is left of every wait, and keeps their order', () => {
+  const stage = new Stage(paces.normal);
+  stage.timer('timeout', 100);
+  stage.hop('heartbeat');
+  stage.scheduler.setSpeed(8);
+  stage.runUntil(100);
+  stage.timer('tick', 20);
+  stage.scheduler.setSpeed(1);
+  stage.runUntil(10_000);
+  expect(stage.heard).toEqual(['50 heartbeat', '500 tick', '1300 timeout']);
+});

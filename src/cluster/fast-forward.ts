@@ -1,0 +1,44 @@
+/** Speeds up the clock of a live cluster during each silence, and slows it down when the silence ends. */
+import { fastForwardSpeeds } from '../faults/fast-forward.js';
+import type { PaceName } from '../faults/pace.js';
+import type { TraceRecord } from '../schema/trace.js';
+import { Silence } from '../views/cluster/silence.js';
+
+export class FastForward {
+  readonly #silence = new Silence();
+  #pace: PaceName = 'full';
+  #speed = 1;
+  #timer: NodeJS.Timeout | null = null;
+  #isStopped = false;
+
+  /** `nowMs` reads the clock of the trace records. */
+  constructor(
+    private readonly nowMs: () => number,
+    private readonly setSpeed: (speed: number) => void,
+  ) {}
+
+  fold(records: readonly TraceRecord[]): void {
+    for (const record of records) {
+      if (record.kind === 'pace') this.#pace = record.pace;
+      this.#silence.fold(record);
+    }
+    this.#update();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#update();
+  }
+
+  #update(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    const silentSpeed = fastForwardSpeeds[this.#pace];
+    const fromMs = this.#isStopped || silentSpeed === 1 ? null : this.#silence.fromMs;
+    const waitMs = fromMs === null ? null : fromMs - this.nowMs();
+    this.#timer = waitMs !== null && waitMs > 0 ? setTimeout(() => this.#update(), Math.ceil(waitMs)) : null;
+    const speed = waitMs !== null && waitMs <= 0 ? silentSpeed : 1;
+    if (speed === this.#speed) return;
+    this.#speed = speed;
+    this.setSpeed(speed);
+  }
+}

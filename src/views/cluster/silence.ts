@@ -1,0 +1,191 @@
+/**
+ * Finds the silences of a run: somebody waits for a timer, and no message worth watching is on its way. Live runs and
+ * simulations fast-forward through them. A cluster that has nothing to do is idle, not silent.
+ */
+import { isBackgroundMessage } from '../../faults/fast-forward.js';
+import { type Pace, paces } from '../../faults/pace.js';
+import type { FaultRule } from '../../faults/settings.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { selectByPaxosProtocol } from '../../paxos/configuration.js';
+import type { Effect, Timer } from '../../paxos/effect.js';
+import { logTimerWaits } from '../../paxos/log/timing.js';
+import type { Preset } from '../../schema/preset.js';
+import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+
+/** What a running node waits for. */
+type Waiter = {
+  /** The latest timer of each type that would move the node on. */
+  readonly timers: Map<Timer['type'], Timer>;
+  unansweredOperations: number;
+  /** Whether the node has restarted, and has neither sent anything nor run into a timeout since. */
+  isRejoining: boolean;
+};
+
+/** Time for a node to react to a message, in milliseconds at full speed. */
+const reactionMs = 5;
+/** A leader counts as missing if nobody has received its last three heartbeats. In milliseconds at full speed. */
+const leaderMissingAfterMs = 3 * logTimerWaits.heartbeat.maxMs;
+
+export class Silence {
+  #pace: Pace = paces.full;
+  #rules: readonly FaultRule[] = [];
+  /** At lower trace levels the messages are unknown, so a silence cannot be told from traffic. */
+  #seesMessages = false;
+  #hasHeartbeats = false;
+  #isLoneReplica = false;
+  #quietFromMs = 0;
+  #leader: { readonly node: NodeId; readonly heardAtMs: number } | null = null;
+  #latestSubmittedDecree = -1;
+  readonly #waiters = new Map<NodeId, Waiter>();
+  readonly #starting = new Set<NodeId>();
+  readonly #paused = new Set<NodeId>();
+
+  /** The time at which the silence begins or began, unless another record comes first. Null if none is in sight. */
+  get fromMs(): number | null {
+    // A user who holds messages back is stepping through them, and would be flooded with resends.
+    if (!this.#seesMessages || this.#starting.size > 0 || this.#rules.some(({ isHeld }) => isHeld)) return null;
+    const running = [...this.#waiters].filter(([node]) => !this.#paused.has(node));
+    if (running.some(([, waiter]) => this.#isWaiting(waiter))) return this.#quietFromMs;
+    if (!this.#hasHeartbeats || running.length === 0) return null;
+    const leader = this.#leader;
+    if (leader === null || !running.some(([node]) => node === leader.node)) return this.#quietFromMs;
+    return Math.max(this.#quietFromMs, leader.heardAtMs + leaderMissingAfterMs * this.#pace.timeScale);
+  }
+
+  fold(record: TraceRecord): void {
+    switch (record.kind) {
+      case 'run':
+        this.#foldPreset(record.preset);
+        break;
+      case 'step':
+        this.#foldStep(record);
+        break;
+      case 'process':
+        this.#foldProcess(record);
+        break;
+      case 'faults':
+        this.#holdFor(1, record.atMs);
+        this.#rules = record.settings.rules;
+        break;
+      case 'pace':
+        this.#pace = paces[record.pace];
+        // Messages in flight, heartbeats too, now take as long as the new pace says.
+        if (this.#leader !== null) this.#leader = { ...this.#leader, heardAtMs: record.atMs };
+        this.#holdFor(1, record.atMs);
+        break;
+      case 'end':
+        this.#seesMessages = false;
+        break;
+    }
+  }
+
+  #isWaiting({ timers, unansweredOperations, isRejoining }: Waiter): boolean {
+    if (isRejoining || unansweredOperations > 0) return true;
+    // Learners ask for a decision also if nobody has a value. Then the cluster waits for the user.
+    return [...timers.values()].some(
+      (timer) => timer.type !== 'learn-query' || timer.decree <= this.#latestSubmittedDecree,
+    );
+  }
+
+  #foldPreset({ pace, rules, trace = 'steps', configuration }: Preset): void {
+    this.#pace = paces[pace];
+    this.#rules = rules;
+    this.#seesMessages = trace === 'steps';
+    this.#hasHeartbeats = selectByPaxosProtocol(configuration, {
+      decrees: () => false,
+      log: () => true,
+      broadcast: () => true,
+    });
+  }
+
+  #foldProcess({ subject, event, atMs }: ProcessRecord): void {
+    this.#holdFor(1, atMs);
+    if (event.type === 'spawned') this.#starting.add(subject);
+    if (event.type === 'paused') this.#paused.add(subject);
+    if (event.type === 'resumed' || event.type === 'exited') this.#paused.delete(subject);
+    if (event.type === 'paused' || event.type === 'exited') this.#starting.delete(subject);
+    if (event.type === 'exited') this.#waiters.delete(subject);
+  }
+
+  #foldStep({ node, input, effects, atMs }: StepRecord): void {
+    if (input.type === 'boot') {
+      this.#starting.delete(node);
+      this.#waiters.set(node, { timers: new Map(), unansweredOperations: 0, isRejoining: input.incarnation > 1 });
+    }
+    const waiter = this.#waiters.get(node);
+    if (waiter === undefined) return;
+    if (input.type === 'timer') {
+      waiter.isRejoining = false;
+      const { timer } = input;
+      if (JSON.stringify(waiter.timers.get(timer.type)) === JSON.stringify(timer)) waiter.timers.delete(timer.type);
+    } else if (input.type !== 'message' || !isBackgroundMessage(input.message.type)) {
+      this.#holdFor(0, atMs);
+    } else if (input.message.type === 'heartbeat' && (input.from !== node || this.#isLoneReplica)) {
+      this.#leader = { node: input.from, heardAtMs: atMs };
+    }
+    for (const effect of effects) {
+      if (effect.type === 'send') {
+        waiter.isRejoining = false;
+        if (!isBackgroundMessage(effect.message.type)) this.#holdFor(1, atMs);
+        else if (effect.message.type === 'heartbeat') {
+          this.#isLoneReplica = effect.group === undefined && effect.to.every((to) => to === node);
+          // A heartbeat out of turn announces a new leader or confirms a read, and its answers are awaited.
+          if (input.type !== 'timer') this.#holdFor(2, atMs);
+        }
+      } else if (effect.type === 'submit') {
+        this.#latestSubmittedDecree = Math.max(this.#latestSubmittedDecree, effect.decree);
+      } else {
+        foldEffect(waiter, effect);
+      }
+    }
+  }
+
+  /** Rules out a silence for as long as a chain of `hops` messages may take from `atMs` on. */
+  #holdFor(hops: number, atMs: number): void {
+    const { baseDelayMaxMs, timeScale } = this.#pace;
+    const hopMs = this.#rules.reduce((sum, { delayMaxMs }) => sum + delayMaxMs * timeScale, baseDelayMaxMs);
+    this.#quietFromMs = Math.max(this.#quietFromMs, atMs + hops * hopMs + reactionMs * timeScale);
+  }
+}
+
+function foldEffect(waiter: Waiter, effect: Effect): void {
+  const { timers } = waiter;
+  switch (effect.type) {
+    case 'set-timer':
+      if (isAwaited(effect.timer)) timers.set(effect.timer.type, effect.timer);
+      break;
+    case 'started':
+      timers.delete('election-silence');
+      timers.delete('start-query');
+      break;
+    case 'chosen':
+    case 'decide':
+      for (const [type, timer] of timers) if ('decree' in timer && timer.decree === effect.decree) timers.delete(type);
+      break;
+    case 'invoke':
+      waiter.unansweredOperations++;
+      break;
+    case 'respond':
+      waiter.unansweredOperations--;
+      break;
+  }
+}
+
+/** Whether a node that sets this timer lacks something. Periodic timers and the pauses of a workload do not count. */
+function isAwaited(timer: Timer): boolean {
+  switch (timer.type) {
+    case 'election-silence':
+    case 'start-query':
+    case 'request-retry':
+    case 'learn-query':
+    case 'back-off':
+    case 'join-resend':
+      return true;
+    case 'phase-resend':
+      return timer.repeating !== 'decision';
+    case 'submit-resend':
+      return timer.attempt > 0;
+    default:
+      return false;
+  }
+}
