@@ -10,6 +10,7 @@ import {
   clientDownText,
   problemOfLoad,
   problemOfProposal,
+  problemOfSoleValue,
   toClientInput,
   applyNetworkRequest,
   type NetworkRequest,
@@ -30,7 +31,7 @@ export type RequestReceivers = {
 };
 
 type RequestOf<Type extends SessionRequest['type']> = Extract<SessionRequest, { type: Type }>;
-type SharedRequest = RequestOf<'pace' | 'propose' | 'load' | 'held'> | NetworkRequest;
+type SharedRequest = RequestOf<'pace' | 'propose' | 'next-decree' | 'load' | 'held'> | NetworkRequest;
 
 export class SharedRequests {
   readonly #nodes: RequestReceivers;
@@ -55,6 +56,8 @@ export class SharedRequests {
         return requestAccepted;
       case 'propose':
         return this.#propose(request);
+      case 'next-decree':
+        return this.#nextDecree(request);
       case 'load':
         return this.#load(request);
       case 'held':
@@ -74,6 +77,24 @@ export class SharedRequests {
     if (receiver === undefined) return this.#rejectWithoutClient(client);
     const marked = requestId === undefined ? {} : { requestId };
     this.#nodes.send(receiver, { type: 'propose', decree: this.#runtimeSettings.decree, value, proposer, ...marked });
+    return requestAccepted;
+  }
+
+  #nextDecree({ only }: RequestOf<'next-decree'>): SessionAnswer {
+    const { configuration } = this.#nodes;
+    if (only === undefined) this.#runtimeSettings.openNextDecree(null);
+    else {
+      const problem = problemOfSoleValue(configuration, only);
+      if (problem !== null) return requestRejected(problem);
+      const [client] = this.#reachableClients(null);
+      if (client === undefined) return this.#rejectWithoutClient(null);
+      this.#runtimeSettings.openNextDecree({ ...only, client });
+    }
+    for (const client of configuration.clients) {
+      const plan = this.#runtimeSettings.plannedValueOf(client);
+      if (plan !== null) this.#nodes.send(client, plan);
+    }
+    this.#nodes.sendToAll({ type: 'open-decree', decree: this.#runtimeSettings.decree });
     return requestAccepted;
   }
 

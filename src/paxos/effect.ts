@@ -108,10 +108,22 @@ export type Input =
    * decree, the client proposes that value.
    */
   | { readonly type: 'open-decree'; readonly decree: Decree }
+  | PlanValueInput
   /** Sets the workload that a client of a replicated log generates. Null stops the workload. */
   | { readonly type: 'load'; readonly workload: Workload | null }
   /** A placeholder in the trace for a step with no known cause, such as a user-written program printing a line. */
   | { readonly type: 'act' };
+
+/**
+ * Tells a client what to submit when `decree` opens, in place of the value of its preset. If `value` is null, the
+ * client submits nothing, and only learns the decision.
+ */
+export type PlanValueInput = {
+  readonly type: 'plan-value';
+  readonly decree: Decree;
+  readonly value: string | null;
+  readonly proposer: NodeId | null;
+};
 
 export type Effect =
   /**

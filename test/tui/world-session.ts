@@ -2,12 +2,12 @@
  * A session over a simulated cluster whose clock the test controls. It has the records of the real protocol, without
  * processes.
  */
-import { decreeNumber } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { paces } from '../../src/faults/pace.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { Session, SessionAnswer, SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { answerRequest } from '../../src/sim/simulated-session.js';
 import { createWorld } from '../../src/sim/world/world.js';
 
 export type WorldSession = Session & {
@@ -29,11 +29,8 @@ export function createWorldSession(preset: Preset, mayControl = true): WorldSess
     requests.push(request);
     if (!mayControl) return { ok: false, reason: 'Only the control token may change this run.' };
     if (request.type === 'pace') return { ok: false, reason: 'A simulated run has one pace.' };
-    if (request.type === 'next-decree') world.openDecree(decreeNumber(world.nodes.currentDecree + 1));
-    else if (request.type === 'propose') {
-      const client = request.client ?? preset.configuration.clients[0];
-      if (client !== undefined) world.propose(client, request.value, request.proposer);
-    } else if (request.type === 'faults') world.setFaults(request.rules, request.groups);
+    if (request.type === 'next-decree' || request.type === 'propose') return answerRequest(world, preset, request);
+    if (request.type === 'faults') world.setFaults(request.rules, request.groups);
     else if (request.type === 'held') {
       const isThere = world.release(request.node, request.message, request.how);
       if (!isThere) return { ok: false, reason: 'No such message is held there.' };

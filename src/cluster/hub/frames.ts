@@ -42,7 +42,10 @@ const sessionRequestSchema = v.variant('type', [
     requestId: v.exactOptional(v.string()),
   }),
   v.object({ type: v.literal('load'), client: v.nullable(nodeIdSchema), workload: v.nullable(workload) }),
-  v.object({ type: v.literal('next-decree') }),
+  v.object({
+    type: v.literal('next-decree'),
+    only: v.exactOptional(v.object({ value: v.string(), proposer: v.nullable(nodeIdSchema) })),
+  }),
 ]);
 
 const viewerFrameSchema = v.object({

@@ -1,5 +1,7 @@
 /** The cluster-wide settings that can change during a run. A worker that starts later receives the current values. */
-import { type Decree, decreeNumber } from '../../paxos/ballot.js';
+import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
+import type { PlanValueInput } from '../../paxos/effect.js';
+import { planValueInput, type SoleValue } from '../../paxos/single/sole-value.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { firstDecree, type Preset } from '../../schema/preset.js';
@@ -11,9 +13,10 @@ export class RuntimeSettings {
   decree: Decree = firstDecree;
   /** Above 1 while the run fast-forwards through a silence. */
   clockSpeed = 1;
+  #soleValue: SoleValue | null = null;
 
   constructor(
-    preset: Preset,
+    private readonly preset: Preset,
     public pace: PaceName,
     private readonly journal: Journal,
   ) {
@@ -39,9 +42,15 @@ export class RuntimeSettings {
     this.#setFaultSettings({ ...this.faultSettings, rules, groups });
   }
 
-  openNextDecree(): void {
+  openNextDecree(sole: Omit<SoleValue, 'decree'> | null): void {
     this.decree = decreeNumber(this.decree + 1);
+    this.#soleValue = sole === null ? null : { ...sole, decree: this.decree };
     this.journal.add({ kind: 'decree', decree: this.decree });
+  }
+
+  /** Returns the frame that the node must get before it opens the current decree, if there is one. */
+  plannedValueOf(node: NodeId): PlanValueInput | null {
+    return planValueInput(this.#soleValue, node, this.preset.configuration.clients);
   }
 
   #setFaultSettings(settings: FaultSettings): void {

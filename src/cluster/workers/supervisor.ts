@@ -260,8 +260,11 @@ export class Supervisor {
    */
   #sendPeers(): void {
     const peers = peerAddressesOf(this.workerSlots);
-    const { decree } = this.options.runtimeSettings;
-    for (const workerSlot of this.workerSlots.values()) {
+    const { runtimeSettings } = this.options;
+    const { decree } = runtimeSettings;
+    for (const [node, workerSlot] of this.workerSlots) {
+      const plan = runtimeSettings.plannedValueOf(node);
+      if (plan !== null) workerSlot.worker?.send(plan);
       workerSlot.worker?.send({ type: 'peers', peers, decree, seated: hasVotingDisk(workerSlot) });
     }
   }

@@ -129,6 +129,7 @@ function step(node: LogNode, input: Input): Effect[] {
       break;
     case 'propose':
     case 'open-decree':
+    case 'plan-value':
     case 'load':
       break; // Only clients handle these inputs.
   }

@@ -4,7 +4,7 @@
  */
 import type { ClientTask } from '../machine-options.js';
 import type { Decree, NodeId, Proposal } from '../ballot.js';
-import { type Effect, send, setTimer, type Timer } from '../effect.js';
+import { type Effect, type PlanValueInput, send, setTimer, type Timer } from '../effect.js';
 import type { SingleDecreeMessage } from '../message.js';
 import { singleDecreeTimerWaits, requestSendsMax } from './timing.js';
 
@@ -22,10 +22,12 @@ export type Client = {
    */
   readonly requests: Map<Decree, Request>;
   readonly decisions: Map<Decree, Proposal>;
+  /** Replaces the value of `task` in one decree. */
+  plan: PlanValueInput | null;
 };
 
 export function createClient({ task, proposers, learners }: Pick<Client, 'task' | 'proposers' | 'learners'>): Client {
-  return { task, proposers, learners, session: 0, sequence: 0, requests: new Map(), decisions: new Map() };
+  return { task, proposers, learners, session: 0, sequence: 0, requests: new Map(), decisions: new Map(), plan: null };
 }
 
 /**
@@ -35,15 +37,18 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
  * @param asks Whether the client polls for the decision. False if this node has a learner, which does the polling.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
-  const { value } = client.task;
+  const { value, proposer } = plannedRequest(client, decree);
   const queryTimer = asks ? setClientQueryTimer(client, decree) : [];
   if (value === null || client.decisions.has(decree)) return queryTimer;
   const submission: Effect[] =
     afterMs === 0
-      ? submitValue(client, decree, value, null)
+      ? submitValue(client, decree, value, proposer)
       : [{ type: 'set-timer', timer: { type: 'request-due', decree }, minMs: afterMs, maxMs: afterMs }];
   return [...submission, ...queryTimer];
 }
+
+const plannedRequest = ({ plan, task }: Client, decree: Decree): Pick<PlanValueInput, 'value' | 'proposer'> =>
+  plan?.decree === decree ? plan : { value: task.value, proposer: null };
 
 /** Sets the timer that asks for a missing decision. */
 export function setClientQueryTimer(client: Client, decree: Decree): Effect[] {
@@ -91,8 +96,8 @@ export function handleClientTimer(
 ): Effect[] {
   const { decree } = timer;
   if (timer.type === 'request-due') {
-    const { value } = client.task;
-    return value === null || client.decisions.has(decree) ? [] : submitValue(client, decree, value, null);
+    const { value, proposer } = plannedRequest(client, decree);
+    return value === null || client.decisions.has(decree) ? [] : submitValue(client, decree, value, proposer);
   }
   if (timer.type === 'learn-query') {
     if (client.decisions.has(decree)) return [];

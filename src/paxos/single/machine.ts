@@ -103,6 +103,9 @@ function step(node: SingleDecreeNode, input: Input): Effect[] {
       return handleTimer(node, input.timer);
     case 'propose':
       return node.client === null ? [] : submitValue(node.client, input.decree, input.value, input.proposer);
+    case 'plan-value':
+      if (node.client !== null) node.client.plan = input;
+      return [];
     case 'open-decree': {
       if (input.decree <= node.decree) return []; // This decree is already open.
       node.decree = input.decree;

@@ -132,6 +132,7 @@ const input = v.variant('type', [
     requestId: v.exactOptional(text),
   }),
   v.object({ type: v.literal('open-decree'), decree }),
+  v.object({ type: v.literal('plan-value'), decree, value: v.nullable(text), proposer: v.nullable(node) }),
   v.object({ type: v.literal('load'), workload: v.nullable(workload) }),
   v.object({ type: v.literal('act') }),
 ]);

@@ -219,6 +219,8 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
     }
     case 'open-decree':
       return `opens decree ${input.decree}`;
+    case 'plan-value':
+      return `plans ${input.value ?? 'no value'} for decree ${input.decree}`;
     case 'load':
       return input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests';
     case 'act':

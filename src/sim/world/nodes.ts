@@ -2,6 +2,7 @@
  * The nodes of a simulated world: processes that start, exit, pause and restart, and their disks. This file does what
  * the supervisor does for real processes. The `SimulatedEnvironment` controls the clock, event order and randomness.
  */
+import { planValueInput, type SoleValue } from '../../paxos/single/sole-value.js';
 import { nodeIdLimit, type Decree, type NodeId } from '../../paxos/ballot.js';
 import { allNodes, layoutDigest, type Protocol, protocolOf, messagesCarryDiskIds } from '../../paxos/configuration.js';
 import type { Input, Timer } from '../../paxos/effect.js';
@@ -110,6 +111,8 @@ export type SimulatedNodes = {
   /** The second processes of nodes that were started twice. */
   readonly secondProcesses: SimulatedNode[];
   currentDecree: Decree;
+  /** Set if the current decree was opened for one value. */
+  soleValue: SoleValue | null;
 };
 
 /**
@@ -162,6 +165,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
     byProcessKey: new Map(seats),
     secondProcesses: [],
     currentDecree: firstDecree,
+    soleValue: null,
   };
 }
 
@@ -329,11 +333,19 @@ export function submitInput(nodes: SimulatedNodes, node: NodeId, input: Input): 
   runOrDefer(simulatedNodeOf(nodes, node), (process) => process.handleInput(input));
 }
 
-export function openDecree(nodes: SimulatedNodes, decree: Decree): void {
+export function openDecree(nodes: SimulatedNodes, decree: Decree, soleValue: SoleValue | null = null): void {
   nodes.currentDecree = decree;
+  nodes.soleValue = soleValue;
   nodes.trace.writeSupervisorRecord({ kind: 'decree', decree });
-  for (const node of nodes.byProcessKey.keys()) submitInput(nodes, node, { type: 'open-decree', decree });
+  for (const node of nodes.byProcessKey.keys()) {
+    const plan = plannedValueOf(nodes, node);
+    if (plan !== null) submitInput(nodes, node, plan);
+    submitInput(nodes, node, { type: 'open-decree', decree });
+  }
 }
+
+const plannedValueOf = ({ soleValue, options }: SimulatedNodes, node: NodeId): Input | null =>
+  planValueInput(soleValue, node, options.preset.configuration.clients);
 
 function createSimulatedNode(processKey: NodeId, seed: number, wire: WireFormat): SimulatedNode {
   return {
@@ -401,7 +413,7 @@ function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void 
       }),
     crash: (crash) => crashAsPlanned(nodes, simulatedNode, crash),
   });
-  simulatedNode.process.boot(currentDecree);
+  simulatedNode.process.boot(currentDecree, plannedValueOf(nodes, simulatedNode.node));
 }
 
 /**

@@ -96,7 +96,7 @@ type ProcessOptions = {
 
 export type SimulatedProcess = {
   /** Starts the node. `decree` is the Paxos instance that the cluster is currently working on. */
-  boot(decree: Decree): void;
+  boot(decree: Decree, plannedValue: Input | null): void;
   handleInput(input: Input): void;
   /** Receives a datagram from the socket. `fate` is null unless a fault affects the delivery. */
   receive(datagram: Datagram, fate: DeliveryFault | null): void;
@@ -156,11 +156,12 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
   const { canVote, session, isStandalone } = options;
   let { plannedCrashes } = options;
   return {
-    boot: (decree) => {
+    boot: (decree, plannedValue) => {
       const ofLog = sharedSettings.inputHasSenderDisk
         ? { disk: disk.id, ...(isStandalone ? { byHand: true as const } : {}) }
         : {};
       runner.handleInput({ type: 'boot', incarnation, canVote, session, recovered: readDisk(disk), ...ofLog }, null);
+      if (plannedValue !== null) runner.handleInput(plannedValue, null);
       if (decree > firstDecree) runner.handleInput({ type: 'open-decree', decree }, null);
     },
     handleInput: (input) => runner.handleInput(input, null),

@@ -31,6 +31,12 @@ import { type KeySection, mayControl } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
 import { askForScenarioFile, maySavePlay } from './play-keys.js';
 import { parsePlayInput, playCommandCompletions } from './play-input.js';
+import {
+  isDecreeSettled,
+  lateProposalHint,
+  lateProposalPrompt,
+  parseCurrentDecreeProposal,
+} from '../protocols/decree-proposal.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import { formatRatio, parseRatio } from '../../views/faults/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
@@ -188,9 +194,14 @@ const lossForm = (
 /** The text prompts of the run screen and the home screen. The playground has its own prompts. */
 export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   propose: {
-    prompt: (_state, facts) => protocolScreenOf(facts).inputPrompt,
+    prompt: (_state, facts) => protocolScreenOf(facts).inputPrompt(facts),
     hint: (text, state, facts) => protocolScreenOf(facts).inputHint(text, state, facts),
     parse: (text, state, facts) => protocolScreenOf(facts).parseProposalInput(text, state, facts),
+  },
+  'propose-late': {
+    prompt: (_state, facts) => lateProposalPrompt(facts),
+    hint: lateProposalHint,
+    parse: parseCurrentDecreeProposal,
   },
   filter: {
     prompt: () => 'Filter:',
@@ -282,6 +293,11 @@ function completeInput(state: State, facts: RunFacts): Transition {
   // In the home screen's search, Tab closes the input line but keeps the search results. The user can then select a
   // result with the usual keys.
   if (overlay.purpose === 'home-filter') return transitionTo({ ...state, overlay: null });
+  // A value has no completions. After a decision, Tab switches between the next decree and the decided one.
+  if (overlay.purpose === 'propose-late')
+    return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose' } });
+  if (overlay.purpose === 'propose' && facts.playState === null && isDecreeSettled(facts))
+    return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose-late' } });
   const characters = [...overlay.text];
   const before = characters.slice(0, overlay.cursor).join('');
   const completed = completedText(before, overlay.purpose, state, facts);

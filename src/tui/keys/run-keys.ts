@@ -82,7 +82,7 @@ const controlKeys: KeySection = {
     {
       keys: 'p',
       hint: 'propose',
-      label: 'propose a value: type it, and a client sends it to the cluster',
+      label: 'propose a value, and follow it to its decision. After a decision, your value opens the next decree',
       effect: ask('propose'),
       whyUnavailable: mayPropose,
     },

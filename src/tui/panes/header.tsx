@@ -1,10 +1,11 @@
 /** The header: the name of the run, its decisions, the verdict about safety, and a status sentence. */
 import { isObstacle, lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
+import { typedOutcome } from '../../views/cluster/typed-outcome.js';
 import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../state/facts.js';
 import type { State } from '../state/state.js';
-import { type Glyphs, looks } from '../terminal/look.js';
+import { type Glyphs, looks, outcomeSegment } from '../terminal/look.js';
 import { Backdrop, Paragraph, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
@@ -323,11 +324,11 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }
-  if (verdict.isOnlyUnwatched) {
+  if (verdict.isOnlyUnwatched && typedOutcome(facts) === null) {
     const text = 'No violation seen, but earlier events are unknown. Press i for details';
     return { text, look: looks.dim, isUrgent: false };
   }
-  if (verdict.state === 'unknown' && verdict.unknown[0] !== undefined) {
+  if (verdict.state === 'unknown' && !verdict.isOnlyUnwatched && verdict.unknown[0] !== undefined) {
     return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.state === 'holds' && isVerdictLate(facts)) {
@@ -338,6 +339,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const { nodeLabel, text } = facts.viewedEvent;
     return { text: `${nodeLabel} ${text}`.trimStart(), look: looks.accent, isUrgent: false };
   }
+  const typed = typedOutcome(facts);
+  if (typed !== null) return { ...outcomeSegment(typed), isUrgent: true };
   const text = cluster.preset === null ? 'Starting the run...' : (cluster.preset.teaches ?? '');
   return { text: fitWholeClauses(text, state.columns - 1), look: looks.dim, isUrgent: false };
 }

@@ -88,7 +88,7 @@ export const broadcastScreen: ProtocolScreen = {
   outcomeSegments: (facts, isShort) => broadcastOutcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
-  inputPrompt: 'Submit:',
+  inputPrompt: () => 'Submit:',
   inputHint,
   parseProposalInput: parseSubmittedValue,
   parseProposeCommand: parseSubmittedValue,

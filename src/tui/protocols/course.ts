@@ -31,7 +31,7 @@ export const courseScreen: ProtocolScreen = {
   statisticsRows: courseCheckRows,
   messageColumnWidths: { label: 4, ballot: 0 },
   routineMessagesText: null,
-  inputPrompt: 'Submit:',
+  inputPrompt: () => 'Submit:',
   inputHint: () => 'Type any line of text. A new client will start and submit this line.',
   parseProposalInput: parseSubmittedValue,
   parseProposeCommand: parseSubmittedValue,

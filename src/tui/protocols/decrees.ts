@@ -10,11 +10,10 @@ import {
   decreeCells,
   clientRequestCell,
 } from '../../views/cluster/node-cells.js';
-import { requestRejected } from '../../schema/session.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { currentWaits } from '../../views/cluster/waits.js';
-import { type RunFacts, nodesOf } from '../state/facts.js';
-import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state/state.js';
+import type { RunFacts } from '../state/facts.js';
+import { pageRow } from '../state/state.js';
 import { outcomeSegment, looks } from '../terminal/look.js';
 import {
   worstFaultText,
@@ -29,7 +28,8 @@ import {
   lostMessagesLook,
   faultsColumn,
 } from '../parts/column.js';
-import { lostVoteWarning, type NodePageRows, type ProtocolScreen, proposeValue } from './protocol-screen.js';
+import { lostVoteWarning, type NodePageRows, type ProtocolScreen } from './protocol-screen.js';
+import { parseCurrentDecreeProposal, parseProposalInput, proposalHint, proposalPrompt } from './decree-proposal.js';
 import { logScreen } from './log.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 
@@ -75,10 +75,10 @@ export const decreesScreen: ProtocolScreen = {
   statisticsRows: () => [],
   messageColumnWidths: logScreen.messageColumnWidths,
   routineMessagesText: 'acks',
-  inputPrompt: 'Propose:',
-  inputHint,
-  parseProposalInput: parseProposal,
-  parseProposeCommand: parseProposal,
+  inputPrompt: proposalPrompt,
+  inputHint: proposalHint,
+  parseProposalInput,
+  parseProposeCommand: parseCurrentDecreeProposal,
   extraCommandVerbs: () => [],
   nextWordCompletions: () => [],
   unavailableReasons: {
@@ -167,31 +167,6 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ),
     ],
   };
-}
-
-/** Parses a proposal: "99" or "99 p1", a value and optionally its proposer. */
-function parseProposal(text: string, _state: State, facts: RunFacts): ParsedCommand {
-  const trimmed = text.trim();
-  if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
-  if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
-    return requestRejected(`The value is missing. Type the value first, then the proposer, as in "99 ${trimmed}".`);
-  }
-  const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
-  if (match === null) return parsedCommands(proposeValue(facts, trimmed, null));
-  const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
-  const proposer = proposers.find((node) => String(node.node) === match[2]);
-  if (proposer === undefined)
-    return requestRejected(
-      `p${match[2]} is not a proposer. The proposers are ${proposers.map((node) => node.label).join(', ')}.`,
-    );
-  return parsedCommands(proposeValue(facts, match[1] ?? '', proposer.node));
-}
-
-/** The text below the prompt. */
-function inputHint(_text: string, _state: State, facts: RunFacts): string {
-  const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
-  const labels = proposers.map((node) => node.label);
-  return `Type a value, such as 99. To pick the proposer (${labels.join(', ')}), type "99 ${labels[0] ?? ''}".`;
 }
 
 type Role = NodeView['roles'][number];

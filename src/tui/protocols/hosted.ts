@@ -66,7 +66,7 @@ export const hostedScreen: ProtocolScreen = {
   statisticsRows,
   messageColumnWidths: { label: 7, ballot: 0 },
   routineMessagesText: null,
-  inputPrompt: 'Ask:',
+  inputPrompt: () => 'Ask:',
   inputHint,
   parseProposalInput: parseHostedRequest,
   parseProposeCommand: parseHostedRequest,

@@ -119,7 +119,7 @@ export const logScreen: ProtocolScreen = {
   statisticsRows: trafficRows,
   messageColumnWidths: { label: 4, ballot: 6 },
   routineMessagesText: 'heartbeats',
-  inputPrompt: 'Propose:',
+  inputPrompt: () => 'Propose:',
   inputHint,
   parseProposalInput,
   parseProposeCommand,

@@ -2,6 +2,7 @@
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import type { DecisionUnit } from '../../paxos/configuration.js';
+import { typedRequestId } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
@@ -42,7 +43,7 @@ export type ProtocolScreen = {
   readonly routineMessagesText: string | null;
 
   /** The prompt of the input line that the `p` key opens. The next two methods give its hint and parse its text. */
-  readonly inputPrompt: string;
+  inputPrompt(facts: RunFacts): string;
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
@@ -89,29 +90,11 @@ export const lostVoteWarning = 'The node will forget everything, including any p
 
 // Commands that several protocols share.
 
-/**
- * Proposes a value in the current decree. If that decree is already decided, the footer says that the proposal came too
- * late.
- */
-export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | null): ScreenCommand {
-  const proposed = `Proposed "${value}"${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
-  const winner = facts.cluster.chosenProposal;
-  return {
-    type: 'request',
-    request: { type: 'propose', value, proposer, client: null },
-    doneText:
-      winner === null
-        ? `${proposed}.`
-        : `${proposed}, but "${winner.value}" is already chosen. Press d to start a new instance of Paxos, ` +
-          'then propose again.',
-  };
-}
-
 /** Submits an operation to a replicated log, through `client`, or through any client if `client` is null. */
 export const submitOperation = (facts: RunFacts, operation: string, client: NodeId | null): ScreenCommand => ({
   type: 'request',
-  request: { type: 'propose', value: operation, proposer: null, client },
-  doneText: `Submitted "${operation}"${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`,
+  request: { type: 'propose', value: operation, proposer: null, client, requestId: typedRequestId },
+  doneText: `Submitted "${operation}"${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.${unfollowedNote(facts)}`,
 });
 
 /**
@@ -120,9 +103,15 @@ export const submitOperation = (facts: RunFacts, operation: string, client: Node
  */
 export const submitValue = (facts: RunFacts, line: string, client: NodeId | null): ScreenCommand => ({
   type: 'request',
-  request: { type: 'propose', value: bytesOfText(line), proposer: null, client },
-  doneText: `Submitted ${line}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`,
+  request: { type: 'propose', value: bytesOfText(line), proposer: null, client, requestId: typedRequestId },
+  doneText: `Submitted ${line}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.${unfollowedNote(facts)}`,
 });
+
+/** Below the trace level `steps`, the trace does not say what becomes of one command. */
+const unfollowedNote = ({ cluster }: RunFacts): string =>
+  (cluster.preset?.trace ?? 'steps') === 'steps'
+    ? ''
+    : ' To see its slot and answer, start the run with --set trace=steps.';
 
 /** The selected node if it is a running client, else null. */
 export function selectedRunningClient(state: State, facts: RunFacts): NodeId | null {

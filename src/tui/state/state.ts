@@ -19,6 +19,8 @@ export type LivePane = 'eventLog' | 'messages' | 'diagram' | 'slots';
 
 export type InputPurpose =
   | 'propose'
+  /** Proposes a value for the current decree, although it is decided. */
+  | 'propose-late'
   | 'filter'
   | 'search'
   | 'node-loss'

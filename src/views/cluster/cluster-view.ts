@@ -41,6 +41,9 @@ import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import { formatExit, stateAfterExit } from '../sentences/process-sentences.js';
 import { faultsAfterExit, withNodeFault } from '../faults/node-fault-kinds.js';
 import { stretchWaits, waitsAfterStep } from './waits.js';
+import { typedCommandAfterStep } from './typed-command.js';
+import { TypedValueFold } from './typed-value.js';
+import type { TypedCommand, TypedValue } from '../trace/typed-request.js';
 import { forkInto } from '../trace/fork.js';
 import { readEffect, type StepEvent } from '../trace/step-events.js';
 
@@ -72,6 +75,8 @@ class ClusterFold implements UpdatableClusterView {
   logView: LogClusterFold | null = null;
   learnedValues: LearnedValuesFold | null = null;
   endReason: string | null = null;
+  typedCommand: TypedCommand | null = null;
+  private typedValues = new TypedValueFold();
   private election = -1;
   /** The nodes that the supervisor has begun to shut down, each with the method: stop or kill. */
   private readonly announcedEnds = new Map<NodeId, 'stop' | 'kill'>();
@@ -80,6 +85,10 @@ class ClusterFold implements UpdatableClusterView {
     const fork = forkInto(new ClusterFold(), this);
     for (const [id, node] of this.nodes) fork.nodes.set(id, { ...node });
     return fork;
+  }
+
+  get typedValue(): TypedValue | null {
+    return this.typedValues.typed;
   }
 
   get upNodesCount(): number {
@@ -168,7 +177,7 @@ class ClusterFold implements UpdatableClusterView {
     const node = this.nodes.get(record.node);
     if (node === undefined) return;
     const { input, effects, cause } = record;
-    if (input.type === 'open-decree') this.#openDecree(input.decree);
+    if (input.type === 'open-decree' || input.type === 'plan-value') this.#openDecree(input.decree);
     if (cause !== null && cause.from !== record.node) node.receivedMessages++;
     const foldHosted = hostedStepFoldByProtocol[this.protocol];
     if (foldHosted !== undefined) {
@@ -179,8 +188,10 @@ class ClusterFold implements UpdatableClusterView {
     const leader = this.logView?.foldStep(node, record);
     if (leader !== undefined) {
       this.#setLogLeader(leader);
+      this.typedCommand = typedCommandAfterStep(this.typedCommand, record);
       return;
     }
+    this.typedValues.foldStep(record, this.decree, this.chosenProposal);
     applyInput(node, record, this.decree);
     for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
@@ -259,6 +270,7 @@ class ClusterFold implements UpdatableClusterView {
     if (decree <= this.decree) return;
     this.decree = decree;
     this.chosenProposal = null;
+    this.typedValues.openDecree();
     for (const node of this.nodes.values()) resetDecreeState(node);
   }
 

@@ -149,8 +149,14 @@ function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): 
   return acceptedProposal === null ? '' : formatProposalIn(facts, acceptedProposal);
 }
 
-const requestedValueOf = ({ node }: NodeView, { cluster }: ShownRun): string | null =>
-  cluster.preset?.clients.find((client) => client.node === node)?.value ?? null;
+/** The value that a client wants in the current decree: what it has submitted, or else what it is going to submit. */
+function requestedValueOf(
+  { node, submittedValue, isPresetValueWithheld }: NodeView,
+  { cluster }: ShownRun,
+): string | null {
+  if (submittedValue !== null || isPresetValueWithheld) return submittedValue;
+  return cluster.preset?.clients.find((client) => client.node === node)?.value ?? null;
+}
 
 function requestText(node: NodeView, facts: ShownRun): string {
   const value = requestedValueOf(node, facts);

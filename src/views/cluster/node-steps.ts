@@ -30,6 +30,8 @@ export const createNodeView = (node: NodeId, label: string, roles: readonly Role
   promisedBallot: null,
   acceptedProposal: null,
   decidedProposal: null,
+  submittedValue: null,
+  isPresetValueWithheld: false,
   sentMessages: 0,
   receivedMessages: 0,
   lostMessages: 0,
@@ -50,12 +52,15 @@ export function resetDecreeState(node: MutableNode): void {
   node.promisedBallot = null;
   node.acceptedProposal = null;
   node.decidedProposal = null;
+  node.submittedValue = null;
+  node.isPresetValueWithheld = false;
 }
 
 export function applyInput(node: MutableNode, { input, effects }: StepRecord, decree: Decree): void {
   if (input.type === 'message' && input.message.type === 'role') {
     if (!effects.some((effect) => effect.type === 'ignored')) node.hasAssignedRole = true;
   }
+  if (input.type === 'plan-value' && input.decree === decree) node.isPresetValueWithheld = true;
   if (input.type === 'boot') node.passedToken = null;
   for (const effect of effects)
     if (effect.type === 'send' && effect.message.type === 'token') node.passedToken = effect.message.candidate;
@@ -75,6 +80,9 @@ export function applyEvent(node: MutableNode, event: StepEvent, decree: Decree):
   if (event.type === 'started') node.hasAssignedRole = true;
   if (!('decree' in event) || event.decree !== decree) return;
   switch (event.type) {
+    case 'submit':
+      node.submittedValue = event.value;
+      break;
     case 'began-round':
       node.ballot = { round: event.round, node: node.node };
       node.ballotPhase = 'preparing';

@@ -159,6 +159,7 @@ function explainStep(step: StepToExplain): string[] {
         record.effects.find((effect) => effect.type === 'submit')?.proposer ?? null,
       );
     case 'open-decree':
+    case 'plan-value':
     case 'load':
     case 'act':
       return [];

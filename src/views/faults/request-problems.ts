@@ -151,6 +151,15 @@ export function problemOfProposal(
   );
 }
 
+/** Checks the value for which a decree is to be opened. */
+export function problemOfSoleValue(
+  configuration: ClusterLayout,
+  only: Pick<ProposeRequest, 'value' | 'proposer'>,
+): string | null {
+  if (paxosProtocolOf(configuration) !== 'decrees') return 'this cluster has slots, so no decree can be opened in it';
+  return problemOfProposal(configuration, { type: 'propose', ...only, client: null });
+}
+
 export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;

@@ -15,7 +15,7 @@ import { findSentMessage, hasEffect } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
 import { logEffectWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
-import { formatList, formatNodes, proposalWords, restartText, valueWords } from '../words/words.js';
+import { formatList, formatNodes, plannedValueText, proposalWords, restartText, valueWords } from '../words/words.js';
 import { type DiskEvent, hasEvent, readDisk } from '../trace/step-events.js';
 
 type NodeLabel = (node: NodeId) => string;
@@ -70,6 +70,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       return null;
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
+    case 'plan-value':
+      return debug(plannedValueText(input));
     case 'load':
       return info(
         input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests',

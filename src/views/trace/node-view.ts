@@ -9,6 +9,7 @@ import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeFaults } from '../../schema/node-faults.js';
 import type { Preset } from '../../schema/preset.js';
+import type { TypedCommand, TypedValue } from './typed-request.js';
 import type { LearnedValuesView } from './learned.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
@@ -51,6 +52,10 @@ export type NodeView = {
   readonly promisedBallot: Ballot | null;
   readonly acceptedProposal: Proposal | null;
   readonly decidedProposal: Proposal | null;
+  /** The value that a client has last submitted in the current decree. */
+  readonly submittedValue: string | null;
+  /** Whether a client was told to leave the value of its preset out of the current decree. */
+  readonly isPresetValueWithheld: boolean;
   /**
    * Number of messages sent. A message to three nodes counts as 3. A node's messages to itself count neither here nor
    * in `receivedMessages`.
@@ -141,6 +146,10 @@ export type ClusterView = {
   readonly logView: LogClusterView | null;
   /** The learned values of an atomic broadcast; null for other clusters. */
   readonly learnedValues: LearnedValuesView | null;
+  /** The newest value that was typed into a dashboard for the current decree. */
+  readonly typedValue: TypedValue | null;
+  /** The newest command that was typed into a dashboard, in a replicated log or an atomic broadcast. */
+  readonly typedCommand: TypedCommand | null;
   /** The reason why the run has ended; null while it continues. */
   readonly endReason: string | null;
 };

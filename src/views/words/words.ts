@@ -1,5 +1,6 @@
 /** Formats proposals, lists, nodes and numbers for all texts that users read. */
 import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
+import type { PlanValueInput } from '../../paxos/effect.js';
 import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 
 /** Formats ballot and value, as in "1.p0 = 55". */
@@ -16,6 +17,9 @@ export const quotedUnlessNumber = (value: string): string =>
 /** Formats a proposal for use in a sentence, as in "55 in ballot 1.p0". */
 export const proposalWords = ({ ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${valueWords(value)} in ballot ${ballotText(ballot)}`;
+
+export const plannedValueText = ({ decree, value }: PlanValueInput): string =>
+  `is told to submit ${value === null ? 'nothing' : valueWords(value)} in decree ${decree}`;
 
 /** Formats a list, as in "a3", "a3 and a4" or "a3, a4 and a5". */
 export function formatList(words: readonly string[]): string {

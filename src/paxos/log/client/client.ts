@@ -105,6 +105,7 @@ export function stepLogClient(client: LogClient, input: Input): Effect[] {
       if (input.timer.type !== 'operation-retry') return [];
       return resendUnanswered(client.connection, client.session, client.outstanding, input.timer.attempt);
     case 'open-decree':
+    case 'plan-value':
     case 'act':
       return [];
     default:

@@ -1,0 +1,161 @@
+/** The key `p` from the prompt to the decision, in simulated runs. */
+import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/paxos/ballot.js';
+import type { SessionRequest } from '../../src/schema/session.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { headerSentence } from '../../src/tui/panes/header.js';
+import { nodeNamed, nodesOf } from '../../src/tui/state/facts.js';
+import { clientRequestCell } from '../../src/views/cluster/node-cells.js';
+import { factsOf, feedOf, footerRows, presetNamed, press, stateAt } from './scene.js';
+import { createWorldSession } from './world-session.js';
+
+async function openRun(preset: string, atMs: number) {
+  const session = createWorldSession(await presetNamed(preset));
+  const records: TraceRecord[] = [];
+  session.subscribe((batch) => records.push(...batch));
+  let nowMs = 0;
+  const facts = () => factsOf(feedOf(records));
+  const run = {
+    records,
+    facts,
+    wait(ms: number): void {
+      nowMs += ms;
+      session.advanceTo(nowMs);
+    },
+    request: async (request: SessionRequest) => expect(await session.request(request)).toEqual({ ok: true }),
+    /** Presses the keys, types the text, and presses Enter. */
+    async enter(keys: readonly string[], text: string): Promise<void> {
+      const typed = [...text].map((key) => (key === ' ' ? 'space' : key));
+      const { commands } = press(stateAt(80, 24), facts(), ...keys, ...typed, 'enter');
+      expect(commands).toHaveLength(1);
+      for (const command of commands) if (command.type === 'request') await run.request(command.request);
+    },
+    sentence: () => headerSentence(stateAt(80, 24), facts()).text,
+    node: (label: string) => nodeNamed(facts(), label)?.node ?? nodeId(-1),
+    submitted: (decree: number) =>
+      records
+        .flatMap((record) => (record.kind === 'step' ? record.effects : []))
+        .flatMap((effect) => (effect.type === 'submit' && effect.decree === decree ? [effect.value] : [])),
+  };
+  run.wait(atMs);
+  return run;
+}
+
+describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
+  test('a typed value opens the next decree alone, and every learner and client learns it', async () => {
+    const run = await openRun(preset, 15_000);
+    await run.enter(['p'], '99');
+    expect(run.facts().cluster.typedValue).toMatchObject({ decree: 1, value: '99', outcome: null });
+    run.wait(15_000);
+    const facts = run.facts();
+    expect(run.submitted(1)).toEqual(['99']);
+    expect(facts.cluster.typedValue?.outcome).toMatchObject({ winner: { value: '99' }, lostReason: null });
+    expect(facts.cluster.decidedNodesCount).toBe(facts.cluster.decisionReceiversCount);
+    expect(nodesOf(facts).flatMap((node) => clientRequestCell[1](node, facts) || [])).toEqual(['wants "99" to be chosen']);
+    expect(run.sentence()).toMatch(/^99 is decided in decree 1, by ballot 1\.p\d\.$/);
+    expect(facts.verdict.state).toBe('holds');
+  });
+
+  test('the value wins although its request is lost and all clients restart', async () => {
+    const run = await openRun(preset, 15_000);
+    const clients = run.facts().cluster.preset?.configuration.clients ?? [];
+    await run.request({ type: 'loss', node: null, ratio: 1 });
+    await run.enter(['p'], '99');
+    run.wait(1_000);
+    for (const node of clients) await run.request({ type: 'restart', node, wipe: false });
+    await run.request({ type: 'loss', node: null, ratio: 0 });
+    run.wait(60_000);
+    expect(run.submitted(1)).toEqual(['99', '99']);
+    expect(run.facts().cluster.chosenProposal?.value).toBe('99');
+  });
+
+  test('d brings back the values of the preset', async () => {
+    const run = await openRun(preset, 15_000);
+    await run.enter(['p'], '99');
+    await run.request({ type: 'next-decree' });
+    run.wait(1_000);
+    expect(run.submitted(2)).toEqual(run.facts().cluster.preset?.clients.flatMap(({ value }) => value ?? []));
+    expect(run.facts().cluster.typedValue).toBeNull();
+  });
+});
+
+test.each([
+  { keys: ['p', 'tab'], text: '99' },
+  { keys: [':'], text: 'propose 99' },
+])('$keys sends the value to the decided decree, where it loses', async ({ keys, text }) => {
+  const run = await openRun('run', 15_000);
+  await run.enter(keys, text);
+  run.wait(5_000);
+  expect(run.facts().cluster.typedValue).toMatchObject({ decree: 0, outcome: { lostReason: { kind: 'late' } } });
+  expect(run.sentence()).toBe('99 lost decree 0 to 210: it was already decided, and that never changes.');
+});
+
+test('the prompt names its decree, and Tab switches between the next and the decided one', async () => {
+  const promptAfter = async (atMs: number, ...keys: string[]) => {
+    const facts = (await openRun('run', atMs)).facts();
+    return footerRows(press(stateAt(80, 24), facts, ...keys).state, facts)[0];
+  };
+  expect(await promptAfter(1_000, 'p', 'tab')).toContain('Propose for decree 0:');
+  expect(await promptAfter(15_000, 'p')).toContain('Propose for decree 1:');
+  expect(await promptAfter(15_000, 'p', 'tab')).toContain('Propose for decree 0:');
+  expect(await promptAfter(15_000, 'p', 'tab', 'tab')).toContain('Propose for decree 1:');
+});
+
+describe('a value that loses an open decree', () => {
+  test('to the first value of its proposer', async () => {
+    const run = await openRun('run2', 15_000);
+    await run.enter(['p'], '1 p0');
+    run.wait(700);
+    await run.enter(['p'], '2 p0');
+    run.wait(10_000);
+    expect(run.facts().cluster.typedValue?.outcome?.lostReason).toEqual({ kind: 'kept-first', proposer: 0 });
+  });
+
+  test('to a higher ballot', async () => {
+    const run = await openRun('run2', 15_000);
+    await run.enter(['p'], '1 p2');
+    await run.enter(['p'], '2 p0');
+    run.wait(10_000);
+    expect(run.facts().cluster.typedValue?.outcome).toMatchObject({ winner: { value: '1' }, lostReason: { kind: 'outrun' } });
+  });
+
+  test('to a vote that its proposer must adopt', async () => {
+    const run = await openRun('run2', 15_000);
+    await run.enter(['p'], '1 p0');
+    while (!nodesOf(run.facts()).some(({ ballotPhase }) => ballotPhase === 'accepting')) run.wait(100);
+    // Only a3 hears the accept. Then its proposer dies, and a3 is needed for the next quorum.
+    for (const label of ['p0', 'a4', 'a5']) await run.request({ type: 'kill', node: run.node(label) });
+    run.wait(1_500);
+    await run.request({ type: 'restart', node: run.node('a4'), wipe: false });
+    await run.enter(['p'], '2 p1');
+    run.wait(30_000);
+    expect(run.facts().cluster.typedValue?.outcome?.lostReason).toEqual({ kind: 'adopted', proposer: 1, from: { round: 1, node: 0 } });
+  });
+});
+
+test('in a log, an operation is followed to its slot and its answer, and a read takes no slot', async () => {
+  const run = await openRun('replicas', 10_000);
+  await run.enter(['p'], 'put colour red');
+  run.wait(5_000);
+  const { slots, cluster } = run.facts();
+  const slot = cluster.typedCommand?.slot ?? -1;
+  expect(slots.slotAt(slot)?.decision?.value).toContain('put colour red');
+  expect(run.sentence()).toBe(`"put colour red" is decided in slot ${slot}. The answer is "ok".`);
+  await run.enter(['p'], 'get colour');
+  run.wait(5_000);
+  expect(run.facts().cluster.typedCommand).toMatchObject({ slot: null, isRead: true, answer: expect.stringContaining('red') });
+});
+
+test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in the order', async (value) => {
+  const run = await openRun('multicast', 5_000);
+  await run.enter(['p'], value);
+  run.wait(10_000);
+  const learner = nodesOf(run.facts()).find(({ roles }) => roles.includes('learner'))?.node;
+  const printed = run.records
+    .flatMap((record) => (record.kind === 'step' && record.node === learner ? record.effects : []))
+    .flatMap((effect) => (effect.type === 'chat-log' ? effect.lines : []));
+  const place = printed.indexOf(Buffer.from(value).toString('latin1')) + 1;
+  expect(place).toBeGreaterThan(0);
+  expect(run.facts().cluster.typedCommand?.place).toBe(place);
+  expect(run.sentence()).toContain(`"${value}" is decided`);
+});
