@@ -22,7 +22,11 @@ async function openRun(preset: string, atMs: number) {
       nowMs += ms;
       session.advanceTo(nowMs);
     },
-    request: async (request: SessionRequest) => expect(await session.request(request)).toEqual({ ok: true }),
+    async request(request: SessionRequest): Promise<void> {
+      expect(await session.request(request)).toEqual({ ok: true });
+      // The clock of a world stands at its last event.
+      nowMs = records.at(-1)?.atMs ?? 0;
+    },
     /** Presses the keys, types the text, and presses Enter. */
     async enter(keys: readonly string[], text: string): Promise<void> {
       const typed = [...text].map((key) => (key === ' ' ? 'space' : key));
@@ -51,7 +55,9 @@ describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
     expect(run.submitted(1)).toEqual(['99']);
     expect(facts.cluster.typedValue?.outcome).toMatchObject({ winner: { value: '99' }, lostReason: null });
     expect(facts.cluster.decidedNodesCount).toBe(facts.cluster.decisionReceiversCount);
-    expect(nodesOf(facts).flatMap((node) => clientRequestCell[1](node, facts) || [])).toEqual(['wants "99" to be chosen']);
+    expect(nodesOf(facts).flatMap((node) => clientRequestCell[1](node, facts) || [])).toEqual([
+      'wants "99" to be chosen',
+    ]);
     expect(run.sentence()).toMatch(/^99 is decided in decree 1, by ballot 1\.p\d\.$/);
     expect(facts.verdict.state).toBe('holds');
   });
@@ -116,7 +122,10 @@ describe('a value that loses an open decree', () => {
     await run.enter(['p'], '1 p2');
     await run.enter(['p'], '2 p0');
     run.wait(10_000);
-    expect(run.facts().cluster.typedValue?.outcome).toMatchObject({ winner: { value: '1' }, lostReason: { kind: 'outrun' } });
+    expect(run.facts().cluster.typedValue?.outcome).toMatchObject({
+      winner: { value: '1' },
+      lostReason: { kind: 'outrun' },
+    });
   });
 
   test('to a vote that its proposer must adopt', async () => {
@@ -129,7 +138,11 @@ describe('a value that loses an open decree', () => {
     await run.request({ type: 'restart', node: run.node('a4'), wipe: false });
     await run.enter(['p'], '2 p1');
     run.wait(30_000);
-    expect(run.facts().cluster.typedValue?.outcome?.lostReason).toEqual({ kind: 'adopted', proposer: 1, from: { round: 1, node: 0 } });
+    expect(run.facts().cluster.typedValue?.outcome?.lostReason).toEqual({
+      kind: 'adopted',
+      proposer: 1,
+      from: { round: 1, node: 0 },
+    });
   });
 });
 
@@ -143,7 +156,11 @@ test('in a log, an operation is followed to its slot and its answer, and a read 
   expect(run.sentence()).toBe(`"put colour red" is decided in slot ${slot}. The answer is "ok".`);
   await run.enter(['p'], 'get colour');
   run.wait(5_000);
-  expect(run.facts().cluster.typedCommand).toMatchObject({ slot: null, isRead: true, answer: expect.stringContaining('red') });
+  expect(run.facts().cluster.typedCommand).toMatchObject({
+    slot: null,
+    isRead: true,
+    answer: expect.stringContaining('red'),
+  });
 });
 
 test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in the order', async (value) => {

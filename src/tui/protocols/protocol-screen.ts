@@ -98,12 +98,18 @@ export const submitOperation = (facts: RunFacts, operation: string, client: Node
 });
 
 /**
- * Submits a line to an atomic broadcast, as bytes. The line goes through `client`, or through any client if `client` is
- * null.
+ * Submits a line to an atomic broadcast, through `client`, or through any client if `client` is null. A session of our
+ * own nodes converts the text to bytes itself. A session of students' programs takes bytes.
  */
 export const submitValue = (facts: RunFacts, line: string, client: NodeId | null): ScreenCommand => ({
   type: 'request',
-  request: { type: 'propose', value: bytesOfText(line), proposer: null, client, requestId: typedRequestId },
+  request: {
+    type: 'propose',
+    value: facts.cluster.protocol === 'course' ? bytesOfText(line) : line,
+    proposer: null,
+    client,
+    requestId: typedRequestId,
+  },
   doneText: `Submitted ${line}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.${unfollowedNote(facts)}`,
 });
 
