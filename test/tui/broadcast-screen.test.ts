@@ -172,10 +172,10 @@ describe('y', () => {
 });
 
 describe('p', () => {
-  test('submits any line, at the selected client or the first, as its bytes', () => {
-    const request = { type: 'propose', proposer: null, client: null };
+  test('submits any line, at the selected client or the first', () => {
+    const request = { type: 'propose', proposer: null, client: null, requestId: 'typed' };
     expect(submitted('put x')).toEqual({ ...request, value: 'put x' });
-    expect(submitted('grüße')).toEqual({ ...request, value: 'gr\u00c3\u00bc\u00c3\u009fe' });
+    expect(submitted('grüße')).toEqual({ ...request, value: 'grüße' });
     expect(submitted('9', stateAt(100, 30, { selected: c1 }))).toEqual({ ...request, value: '9', client: c1 });
   });
 

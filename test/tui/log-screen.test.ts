@@ -167,7 +167,13 @@ describe('the slot view', () => {
 });
 
 describe('an operation', () => {
-  const asked = (value: string, client: number | null = null) => ({ type: 'propose', value, proposer: null, client });
+  const asked = (value: string, client: number | null = null) => ({
+    type: 'propose',
+    value,
+    proposer: null,
+    client,
+    requestId: 'typed',
+  });
 
   test.each(['put x 1', 'get x', 'delete "a b"', 'cas x (none) 1', 'append x more'])('%s is accepted', (text) => {
     expect(proposed(text)).toEqual(asked(text));

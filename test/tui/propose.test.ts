@@ -65,11 +65,11 @@ describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
   test('the value wins although its request is lost and all clients restart', async () => {
     const run = await openRun(preset, 15_000);
     const clients = run.facts().cluster.preset?.configuration.clients ?? [];
-    await run.request({ type: 'loss', node: null, ratio: 1 });
+    await run.request({ type: 'loss', node: null, lossRatio: 1 });
     await run.enter(['p'], '99');
     run.wait(1_000);
     for (const node of clients) await run.request({ type: 'restart', node, wipe: false });
-    await run.request({ type: 'loss', node: null, ratio: 0 });
+    await run.request({ type: 'loss', node: null, lossRatio: 0 });
     run.wait(60_000);
     expect(run.submitted(1)).toEqual(['99', '99']);
     expect(run.facts().cluster.chosenProposal?.value).toBe('99');

@@ -161,9 +161,9 @@ describe('the input line', () => {
   });
 
   test('a proposal is a value with an optional proposer', () => {
-    const proposal = { type: 'propose', value: '99', proposer: null, client: null };
-    expect(requests(['p', '9', '9', 'enter'])).toEqual([proposal]);
-    expect(requests(['p', '9', '9', 'space', 'p', '1', 'enter'])).toEqual([{ ...proposal, proposer: 1 }]);
+    const proposal = (proposer: number | null) => ({ type: 'next-decree', only: { value: '99', proposer } });
+    expect(requests(['p', '9', '9', 'enter'])).toEqual([proposal(null)]);
+    expect(requests(['p', '9', '9', 'space', 'p', '1', 'enter'])).toEqual([proposal(1)]);
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
@@ -172,12 +172,10 @@ describe('the input line', () => {
   });
 
   test('the notice says so if a proposal comes after the decision', () => {
-    const noticeIn = (known: RunFacts) => press(run, known, 'p', '9', '9', 'enter').commands[0];
+    const noticeIn = (known: RunFacts) => press(run, known, 'p', 'tab', '9', '9', 'enter').commands[0];
     const winner = facts.cluster.chosenProposal?.value;
     expect(noticeIn(facts)).toMatchObject({
-      doneText:
-        `Proposed "99", but "${winner}" is already chosen. ` +
-        'Press d to start a new instance of Paxos, then propose again.',
+      doneText: `Proposed "99", but "${winner}" is already chosen. To have your value decided, press p.`,
     });
     const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
     expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed "99".' });
@@ -219,7 +217,9 @@ describe('the command line', () => {
     expect(typed('loss 20%')).toEqual([{ type: 'loss', node: null, lossRatio: 0.2 }]);
     expect(typed('loss l7 0.5')).toEqual([{ type: 'loss', node: 7, lossRatio: 0.5 }]);
     expect(typed('pace full')).toEqual([{ type: 'pace', pace: 'full' }]);
-    expect(typed('propose 99 p1')).toEqual([{ type: 'propose', value: '99', proposer: 1, client: null }]);
+    expect(typed('propose 99 p1')).toEqual([
+      { type: 'propose', value: '99', proposer: 1, client: null, requestId: 'typed' },
+    ]);
     expect(typed('next decree')).toEqual([{ type: 'next-decree' }]);
     expect(typed('wipe a4')).toEqual([{ type: 'restart', node: 4, wipe: true }]);
     expect(typed('save')).toEqual(['save']);

@@ -26,7 +26,8 @@ export function proposalHint(_text: string, _state: State, facts: RunFacts): str
   const pick = labels.length > 1 ? ` "99 ${labels.at(-1)}" picks the proposer.` : '';
   if (!isDecreeSettled(facts)) return `Type a value, such as 99. It competes with the clients' other values.${pick}`;
   const { decree } = facts.cluster;
-  return `${settledText(facts)}, so your value opens decree ${decree + 1}, alone. Tab tries it in decree ${decree} instead.${pick}`;
+  const next = `${settledText(facts)}, so your value opens decree ${decree + 1}, alone.`;
+  return `${next} Tab tries it in decree ${decree} instead.${pick}`;
 }
 
 export const lateProposalPrompt = ({ cluster }: RunFacts): string => `Propose for decree ${cluster.decree}:`;

@@ -94,7 +94,7 @@ export const lostVoteWarning = 'The node will forget everything, including any p
 export const submitOperation = (facts: RunFacts, operation: string, client: NodeId | null): ScreenCommand => ({
   type: 'request',
   request: { type: 'propose', value: operation, proposer: null, client, requestId: typedRequestId },
-  doneText: `Submitted "${operation}"${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.${unfollowedNote(facts)}`,
+  doneText: submittedText(facts, `"${operation}"`, client),
 });
 
 /**
@@ -110,14 +110,15 @@ export const submitValue = (facts: RunFacts, line: string, client: NodeId | null
     client,
     requestId: typedRequestId,
   },
-  doneText: `Submitted ${line}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.${unfollowedNote(facts)}`,
+  doneText: submittedText(facts, line, client),
 });
 
-/** Below the trace level `steps`, the trace does not say what becomes of one command. */
-const unfollowedNote = ({ cluster }: RunFacts): string =>
-  (cluster.preset?.trace ?? 'steps') === 'steps'
-    ? ''
-    : ' To see its slot and answer, start the run with --set trace=steps.';
+function submittedText(facts: RunFacts, what: string, client: NodeId | null): string {
+  const submitted = `Submitted ${what}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`;
+  // Below the trace level `steps`, the trace does not say what becomes of one command.
+  const isFollowed = (facts.cluster.preset?.trace ?? 'steps') === 'steps';
+  return isFollowed ? submitted : `${submitted} To follow it to its slot, start the run with --set trace=steps.`;
+}
 
 /** The selected node if it is a running client, else null. */
 export function selectedRunningClient(state: State, facts: RunFacts): NodeId | null {
