@@ -21,7 +21,9 @@ import type { MessageKey } from '../paxos/node-runner.js';
 import type { Workload } from '../paxos/settings/workload.js';
 
 /** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
-export type ExpectationResult = { readonly state: ExpectationState['state'] | 'unknown'; readonly text: string };
+export type ExpectationResult = Omit<ExpectationState, 'state'> & {
+  readonly state: ExpectationState['state'] | 'unknown';
+};
 
 export type ExpectationFold = {
   fold(record: TraceRecord): void;
@@ -80,13 +82,13 @@ export const noReasonFoundText = 'paxos-tui found no further cause. If the clust
  */
 export function undecidedReason(
   preset: Preset | null,
-  { state }: ExpectationResult,
+  { state, cause }: ExpectationResult,
   stuck: string | null,
 ): string | null {
   const isAwaited = preset?.expect.outcome !== 'undecided';
   if (state === 'held' && isAwaited) return null;
 
-  return stuck ?? (state === 'failed' && isAwaited ? noReasonFoundText : null);
+  return stuck ?? (state === 'failed' && isAwaited && cause === undefined ? noReasonFoundText : null);
 }
 
 /**

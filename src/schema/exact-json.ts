@@ -11,6 +11,7 @@ const longIntegerMark = '\\u0001';
  */
 const stringOrLongInteger = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 const markedLongInteger = /"\\u0001(-?\d+)"/g;
+const parsedLongInteger = /^\u0001-?\d+$/;
 
 /** Parses JSON. Throws if the text is invalid. */
 export function parseExactJson(text: string): unknown {
@@ -27,3 +28,12 @@ export function stringifyExactJson(value: unknown): string | undefined {
   const text = JSON.stringify(value);
   return text?.includes(longIntegerMark) ? text.replaceAll(markedLongInteger, '$1') : text;
 }
+
+/** Returns the whole number that a value from `parseExactJson` stands for, or null if it is no whole number. */
+export function exactIntegerOf(value: unknown): bigint | null {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : null;
+  return typeof value === 'string' && parsedLongInteger.test(value) ? BigInt(value.slice(1)) : null;
+}
+
+/** The reverse of `exactIntegerOf`: returns a value that `stringifyExactJson` writes as this number. */
+export const exactJsonInteger = (integer: bigint): unknown => parseExactJson(String(integer));

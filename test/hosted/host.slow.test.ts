@@ -87,10 +87,10 @@ test.concurrent('a refused topology and an ignored option are named once', async
   expect(stderr).toContain('--key-count is ignored: it applies only if the workload (-w) is kafka or txn-*');
 });
 
-test.concurrent('a run without requests passes', async () => {
+test.concurrent('a run without requests has an unknown verdict', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--rate', '0');
   expect(stdout).toContain('the outcome is as expected: no request was sent');
-  expect(code).toBe(0);
+  expect(code).toBe(4);
 });
 
 test.concurrent('the JUnit report gives the reason for an error or a failure', async () => {

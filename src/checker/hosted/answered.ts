@@ -11,11 +11,15 @@ import { formatExit } from '../../views/sentences/process-sentences.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
-import { parseBody } from './operation.js';
+import { shortenedText } from '../verdict/violations.js';
+import { canonicalJson, parseBody } from './operation.js';
 import { askedProgram } from '../../views/trace/step.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
 type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';
+
+/** We count this many different errors, since a program may put a counter in the text of each. */
+const countedErrorsMax = 100;
 
 export class HostedAnswerTracker {
   #requestCount = 0;
@@ -23,6 +27,8 @@ export class HostedAnswerTracker {
   readonly #pendingRequests = new Map<string, PendingRequest>();
   /** Outcome of the last request to each node after all faults had ended. */
   readonly #finalOutcomes = new Map<NodeId, RequestOutcome>();
+  /** How often the programs sent each error, such as "error 11: not a leader". */
+  readonly #errorCounts = new Map<string, number>();
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
 
@@ -53,33 +59,51 @@ export class HostedAnswerTracker {
       // that no message arrived.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
+      if (outcome === 'refused') this.#countError(effect.result);
       const asked = this.#pendingRequests.get(id);
       this.#pendingRequests.delete(id);
       if (asked?.isFinal === true && asked.node !== null) this.#finalOutcomes.set(asked.node, outcome);
     }
   }
 
+  #countError(result: string): void {
+    const { code, text } = parseBody(result);
+    const why = typeof text === 'string' ? `: ${shortenedText(text)}` : '';
+    const error = `error ${shortenedText(canonicalJson(code))}${why}`;
+    const count = this.#errorCounts.get(error) ?? 0;
+    if (count > 0 || this.#errorCounts.size < countedErrorsMax) this.#errorCounts.set(error, count + 1);
+  }
+
+  /** Quotes the most frequent error, as in ` (85 x error 11: not a leader)`. */
+  #commonErrorText(): string {
+    const [error, count] = [...this.#errorCounts].sort(([, one], [, other]) => other - one)[0] ?? [];
+    return error === undefined ? '' : ` (${count} x ${error})`;
+  }
+
   state(_view: ClusterView, { configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
     if (configuration.guests?.workload === 'protocol')
       return decidedNodesState(this.#decidedNodes.size, configuration.guests.nodes.length);
     const { fulfilled, refused, silent, absent } = this.#outcomeCounts;
-    const others = [
-      refused === 0 ? '' : `, ${refused} got an error`,
-      absent === 0 ? '' : `, ${absent} went to a node that was down`,
-      silent === 0 ? '' : `, ${silent} got no answer`,
-    ].join('');
-    const text = `${answeredShareText(fulfilled, this.#requestCount)}${others}`;
+    const textWith = (quote: string): string =>
+      [
+        answeredShareText(fulfilled, this.#requestCount),
+        refused === 0 ? '' : `, ${refused} got an error${quote}`,
+        absent === 0 ? '' : `, ${absent} went to a node that was down`,
+        silent === 0 ? '' : `, ${silent} got no answer`,
+      ].join('');
+    const text = textWith(this.#commonErrorText());
     const label = (node: NodeId): string => labelOf(configuration, node);
     if (this.#crash !== null) {
       const { node, exitText } = this.#crash;
-      return { state: 'failed', text: `${label(node)} ended by itself (${exitText}); ${text}` };
+      return { state: 'failed', cause: 'crash', text: `${label(node)} ended by itself (${exitText}); ${text}` };
     }
     if (elapsedMs < withinMs && fulfilled === 0) return { state: 'open', text };
-    if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', text };
+    const cause = refused > 0 && silent + absent === 0 ? ({ cause: 'refusals' } as const) : {};
+    if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', ...cause, text };
     const problem = this.#problemOfEnd(label) ?? this.#problemOfShare(configuration.guests?.availability);
     return problem === null
-      ? { state: 'held', text: refused === 0 ? text : `${text} (some errors are allowed)` }
-      : { state: 'failed', text: `${problem}. In the whole run, ${text}` };
+      ? { state: 'held', text: refused === 0 ? text : `${textWith('')} (some errors are allowed)` }
+      : { state: 'failed', ...cause, text: `${problem}. In the whole run, ${text}` };
   }
 
   #problemOfShare(availability = 0): string | null {

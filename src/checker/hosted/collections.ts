@@ -3,18 +3,17 @@
  * may return old data. Once the faults have ended, each final read must return all acknowledged data.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { formatQuantity } from '../../views/words/words.js';
+import { exactIntegerOf } from '../../schema/exact-json.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type Violations, evidence, shortenedText } from '../verdict/violations.js';
-import { canonicalJson, errorCodeOf, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { RequestedValues } from './refusals.js';
 
 type FinalReadProblem = {
   readonly read: HostedOperation;
   readonly text: string;
   readonly acknowledgedOperation: HostedOperation | null;
 };
-
-/** The error code that the client records if a request times out. */
-const timeoutErrorCode = 0;
 
 abstract class FinalReadChecker implements WorkloadChecker {
   /** The last successful final read of each node. A final read fetches a node's data at the end of the run. */
@@ -23,19 +22,19 @@ abstract class FinalReadChecker implements WorkloadChecker {
   readonly #failed = new Map<NodeId, HostedOperation>();
   /** Nodes that returned a value which no client had added. The checker reports each of these nodes only once. */
   readonly #inventors = new Set<NodeId>();
-  #hasAcknowledged = false;
-  #hasFinalRead = false;
+  /** Whether any read has differed from the data that a node starts with. */
+  protected hasShownData = false;
 
   constructor(
     readonly violations: Violations,
     private readonly property: 'nothing-lost' | 'right-sum',
+    private readonly nodes: readonly NodeId[],
   ) {}
 
   abstract recordCall(operation: HostedOperation): void;
 
   recordAnswer(operation: HostedOperation): void {
-    this.#hasAcknowledged ||= outcomeOf(operation) === 'done' && operation.request.type !== 'read';
-    this.#hasFinalRead ||= operation.isFinal;
+    if (operation.isFinal && outcomeOf(operation) !== 'done') this.#failed.set(operation.node, operation);
     this.recordOutcome(operation);
   }
 
@@ -45,19 +44,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
   protected abstract findReadProblems(): readonly FinalReadProblem[];
 
   finish(): void {
-    if (!this.#hasFinalRead) {
-      if (this.#hasAcknowledged)
-        this.violations.addUnknownReason(
-          'the run was stopped before clients could read back what each node had stored',
-        );
-      return;
-    }
     const label = (node: NodeId): string => this.violations.label(node);
     for (const { read, acknowledgedOperation: other, text } of this.findReadProblems()) {
-      if (errorCodeOf(read) === timeoutErrorCode) {
-        this.violations.addUnknownReason(text); // A timeout is no proof of data loss: the node may just be slow.
-        continue;
-      }
       const last = evidence(
         read.completion?.origin ?? read.callOrigin,
         `at the end of the run, a client's read of ${label(read.node)} did not return the expected data`,
@@ -81,26 +69,18 @@ abstract class FinalReadChecker implements WorkloadChecker {
     if (read.isFinal) this.finalReads.set(read.node, read);
   }
 
-  protected recordFailedRead(read: HostedOperation): void {
-    if (read.isFinal) this.#failed.set(read.node, read);
-  }
-
-  /** Returns the nodes without a successful final read. */
-  protected missingFinalReads(): readonly FinalReadProblem[] {
-    return [...this.#failed].flatMap(([node, read]) => {
-      if (this.finalReads.has(node)) return [];
-      const why =
-        typeof read.completion?.answer.text === 'string' ? `: ${shortenedText(read.completion.answer.text)}` : '';
-      return [
-        {
-          read,
-          text:
-            `the checker cannot tell whether ${this.violations.label(node)} kept its data. ` +
-            `A client's attempt to read it at the end of the run failed${why}`,
-          acknowledgedOperation: null,
-        },
-      ];
-    });
+  /** A node without a successful final read is not proven to have lost data: it may just be slow. */
+  untestedReason(): string | null {
+    const unread = this.nodes.filter((node) => !this.finalReads.has(node));
+    if (unread.length === 0) return this.hasShownData ? null : 'no read showed any data, so no write was checked';
+    const [failed] = unread.flatMap((node) => this.#failed.get(node) ?? []);
+    if (failed === undefined) return 'the run was stopped before clients could read back what each node had stored';
+    const who = formatList(unread.map((node) => this.violations.label(node)));
+    const text = failed.completion?.answer.text;
+    return (
+      `the checker cannot tell whether ${who} kept ${unread.length === 1 ? 'its' : 'their'} data. ` +
+      `A client's attempt to read it at the end of the run failed${typeof text === 'string' ? `: ${shortenedText(text)}` : ''}`
+    );
   }
 
   protected reportInventedValue(read: HostedOperation, what: string): void {
@@ -122,44 +102,50 @@ abstract class FinalReadChecker implements WorkloadChecker {
  * - `read` is the field in an answer that holds all elements.
  */
 export class ElementSetChecker extends FinalReadChecker {
-  readonly #asked = new Set<string>();
+  readonly #asked = new RequestedValues(this.violations, 'nothing-invented', 'returned');
   readonly #acknowledged = new Map<string, HostedOperation>();
 
   constructor(
     violations: Violations,
+    nodes: readonly NodeId[],
     private readonly elementFieldNames: { readonly added: string; readonly read: string },
   ) {
-    super(violations, 'nothing-lost');
+    super(violations, 'nothing-lost', nodes);
   }
 
   recordCall({ request }: HostedOperation): void {
     const added = request[this.elementFieldNames.added];
-    if (added !== undefined) this.#asked.add(canonicalJson(added));
+    if (added !== undefined) this.#asked.submit(canonicalJson(added));
   }
 
   protected recordOutcome(operation: HostedOperation): void {
-    const { request, completion } = operation;
-    if (completion === null) return;
-    if (outcomeOf(operation) !== 'done') {
-      this.recordFailedRead(operation);
+    const outcome = outcomeOf(operation);
+    const added = operation.request[this.elementFieldNames.added];
+    if (added !== undefined && outcome === 'failed') this.#asked.refuse(canonicalJson(added), operation);
+    if (outcome !== 'done') return;
+    if (added !== undefined) this.#acknowledged.set(canonicalJson(added), operation);
+    if (operation.request.type === 'read') this.#recordRead(operation);
+  }
+
+  #recordRead(read: HostedOperation): void {
+    const counts = new Map<string, number>();
+    for (const element of this.#elementsOf(read)) {
+      const count = (counts.get(element) ?? 0) + 1;
+      counts.set(element, count);
+      const isKnown = this.#asked.see(element, read);
+      if (isKnown && (count === 1 || count <= this.#asked.countOf(element))) continue;
+      const why = isKnown ? ' more often than clients had sent it' : ', which no client had sent in this run';
+      this.reportInventedValue(read, `returned the value ${shortenedText(element)}${why}`);
       return;
     }
-    const added = request[this.elementFieldNames.added];
-    if (added !== undefined) this.#acknowledged.set(canonicalJson(added), operation);
-    if (request.type !== 'read') return;
-    const stranger = this.#elementsOf(operation).find((element) => !this.#asked.has(element));
-    if (stranger === undefined) this.recordFinalRead(operation);
-    else
-      this.reportInventedValue(
-        operation,
-        `returned the value ${shortenedText(stranger)}, which no client had sent in this run`,
-      );
+    this.hasShownData ||= counts.size > 0;
+    this.recordFinalRead(read);
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
-    const lacking = [...this.finalReads.values()].flatMap((read) => {
+    return [...this.finalReads.values()].flatMap((read) => {
       const held = new Set(this.#elementsOf(read));
-      const lost = [...this.#acknowledged].filter(([element]) => !held.has(element));
+      const lost = [...this.#acknowledged].filter(([element, add]) => !held.has(element) && precedes(add, read));
       const [first] = lost;
       if (first === undefined) return [];
       const [element, other] = first;
@@ -172,7 +158,6 @@ export class ElementSetChecker extends FinalReadChecker {
         `${example}, although ${who} had confirmed storing it`;
       return [{ read, acknowledgedOperation: other, text }];
     });
-    return [...lacking, ...this.missingFinalReads()];
   }
 
   #elementsOf({ completion }: HostedOperation): readonly string[] {
@@ -188,16 +173,15 @@ export class ElementSetChecker extends FinalReadChecker {
 const possibleSumsMax = 20_000;
 
 export class CounterChecker extends FinalReadChecker {
-  constructor(violations: Violations) {
-    super(violations, 'right-sum');
+  constructor(violations: Violations, nodes: readonly NodeId[]) {
+    super(violations, 'right-sum', nodes);
   }
 
-  #acknowledged = 0;
-  #last: HostedOperation | null = null;
-  readonly #open = new Map<HostedOperation, number>();
+  /** The delta of each addition that was not refused. */
+  readonly #additions = new Map<HostedOperation, number>();
   /**
    * `#lowest` is the sum of all negative deltas that clients requested, and `#highest` is the sum of all positive ones.
-   * Unacknowledged requests count, too. The counter must always lie between these two bounds.
+   * Only refused requests do not count. The counter must always lie between these two bounds.
    */
   #lowest = 0;
   #highest = 0;
@@ -205,62 +189,69 @@ export class CounterChecker extends FinalReadChecker {
   recordCall(operation: HostedOperation): void {
     const { type, delta } = operation.request;
     if (type === 'read' || typeof delta !== 'number') return;
-    this.#open.set(operation, delta);
+    this.#additions.set(operation, delta);
     if (delta < 0) this.#lowest += delta;
     else this.#highest += delta;
   }
 
   protected recordOutcome(operation: HostedOperation): void {
-    const { completion } = operation;
     const outcome = outcomeOf(operation);
-    if (completion === null) return;
-    if (outcome !== 'done') this.recordFailedRead(operation);
-    if (outcome === 'open') return;
-    const delta = this.#open.get(operation);
+    const delta = this.#additions.get(operation);
     if (delta !== undefined) {
-      this.#open.delete(operation);
-      if (outcome !== 'done') return;
-      this.#acknowledged += delta;
-      this.#last = operation;
+      if (outcome !== 'failed') return;
+      this.#additions.delete(operation);
+      if (delta < 0) this.#lowest -= delta;
+      else this.#highest -= delta;
       return;
     }
     const value = counterValueOf(operation);
     if (outcome !== 'done' || value === null) return;
+    this.hasShownData ||= value !== 0;
     if (value >= this.#lowest && value <= this.#highest) this.recordFinalRead(operation);
     else
       this.reportInventedValue(
         operation,
-        `returned the counter value ${value}, but no combination of the clients' add requests gives that value`,
+        `returned the counter value ${canonicalJson(operation.completion?.answer.value)}, ` +
+          "but no combination of the clients' add requests gives that value",
       );
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
-    const sums = this.#possibleSums();
-    const wrong = [...this.finalReads.values()].flatMap((read) => {
+    return [...this.finalReads.values()].flatMap((read) => {
+      const open: number[] = [];
+      let [acknowledged, last]: [number, HostedOperation | null] = [0, null];
+      for (const [addition, delta] of this.#additions) {
+        if (outcomeOf(addition) === 'done' && precedes(addition, read))
+          [acknowledged, last] = [acknowledged + delta, addition];
+        else open.push(delta);
+      }
       const value = counterValueOf(read);
-      if (value === null || sums.has(value)) return [];
-      const open =
-        this.#open.size === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
+      if (value === null || isSumOfSome(open, value - acknowledged)) return [];
+      const excuse =
+        open.length === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
-      const sum = `the successful add requests sum to ${this.#acknowledged}`;
-      const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
-      return [{ read, text, acknowledgedOperation: this.#last }];
+      const sum = `the successful add requests sum to ${acknowledged}`;
+      const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${excuse}`;
+      return [{ read, text, acknowledgedOperation: last }];
     });
-    return [...wrong, ...this.missingFinalReads()];
-  }
-
-  /** Returns the possible sums. An addition without an answer may have taken effect or not. */
-  #possibleSums(): { has(value: number): boolean } {
-    let sums = new Set([this.#acknowledged]);
-    for (const delta of this.#open.values()) {
-      sums = new Set([...sums, ...[...sums].map((sum) => sum + delta)]);
-      if (sums.size > possibleSumsMax) return { has: (value) => value >= this.#lowest && value <= this.#highest };
-    }
-    return sums;
   }
 }
 
+/** Whether some of the deltas add up to `sum`. */
+function isSumOfSome(deltas: readonly number[], sum: number): boolean {
+  const sums = new Set([0]);
+  for (const delta of deltas) {
+    if (sums.has(sum) || sums.size > possibleSumsMax) return true;
+    for (const each of [...sums]) sums.add(each + delta);
+  }
+  return sums.has(sum);
+}
+
+/** Whether `one` was answered before `other` began. Only then must `other` show its effect. */
+const precedes = (one: HostedOperation, other: HostedOperation): boolean =>
+  one.completion !== null && one.completion.index < other.callIndex;
+
 function counterValueOf({ completion }: HostedOperation): number | null {
-  const value = completion?.answer.value;
-  return typeof value === 'number' ? value : null;
+  const value = exactIntegerOf(completion?.answer.value);
+  return value === null ? null : Number(value);
 }

@@ -11,6 +11,7 @@ import {
   canonicalJson,
   type HostedOperation,
   malformedAnswerText,
+  outcomeOf,
   parseBody,
   type WorkloadChecker,
 } from './operation.js';
@@ -18,6 +19,7 @@ import { ConsensusChecker, EchoChecker, UniqueIdChecker, ProtocolChecker } from 
 import { CounterChecker, ElementSetChecker } from './collections.js';
 import { KafkaChecker } from './kafka.js';
 import { type HostedPropertyName, checkedProperties } from '../verdict/verdict.js';
+import { SecondAnswers } from './refusals.js';
 import { RegisterChecker } from './register-checker.js';
 import { TransactionChecker } from './transactions.js';
 import { askedProgram } from '../../views/trace/step.js';
@@ -27,10 +29,11 @@ const createWorkloadChecker: {
 } = {
   echo: (violations) => new EchoChecker(violations),
   'unique-ids': (violations) => new UniqueIdChecker(violations),
-  broadcast: (violations) => new ElementSetChecker(violations, { added: 'message', read: 'messages' }),
-  'g-set': (violations) => new ElementSetChecker(violations, { added: 'element', read: 'value' }),
-  'g-counter': (violations) => new CounterChecker(violations),
-  'pn-counter': (violations) => new CounterChecker(violations),
+  broadcast: (violations, { nodes }) =>
+    new ElementSetChecker(violations, nodes, { added: 'message', read: 'messages' }),
+  'g-set': (violations, { nodes }) => new ElementSetChecker(violations, nodes, { added: 'element', read: 'value' }),
+  'g-counter': (violations, { nodes }) => new CounterChecker(violations, nodes),
+  'pn-counter': (violations, { nodes }) => new CounterChecker(violations, nodes),
   'lin-kv': (violations) => new RegisterChecker(violations),
   kafka: (violations) => new KafkaChecker(violations),
   'txn-list-append': (violations, settings) => new TransactionChecker(violations, settings, true),
@@ -43,10 +46,11 @@ const judgeIntervalMs = 250;
 
 export class HostedRunChecker {
   readonly checked: readonly HostedPropertyName[];
-  readonly notChecked: readonly HostedPropertyName[] = [];
+  readonly notChecked: readonly HostedPropertyName[];
   readonly pendingRecords = 0;
   readonly pendingSinceMs = null;
   readonly #checker: WorkloadChecker;
+  readonly #secondAnswers: SecondAnswers;
   readonly #pendingOperations = new Map<string, HostedOperation>();
   /** Nodes that gave a malformed answer. Each of them is reported once. */
   readonly #nodesWithMalformedAnswer = new Set<NodeId>();
@@ -55,12 +59,18 @@ export class HostedRunChecker {
   readonly #nextSequence = new Map<NodeId, number>();
   #eventCount = 0;
   #judgedAtMs = 0;
+  #hasUnjudgedAnswer = false;
+  #hasSuccess = false;
+  #isFinished = false;
 
   constructor(
     readonly violations: Violations,
     private readonly settings: HostedSettings,
   ) {
-    this.checked = checkedProperties(settings);
+    // A register shows only its last value. So it hides the order of writes, which is all that this model demands.
+    this.notChecked = settings.workload === 'txn-rw-register' ? ['read-uncommitted'] : [];
+    this.checked = checkedProperties(settings).filter((name) => !this.notChecked.includes(name));
+    this.#secondAnswers = new SecondAnswers(violations);
     this.#checker = createWorkloadChecker[settings.workload](violations, settings);
   }
 
@@ -75,10 +85,24 @@ export class HostedRunChecker {
   fold(record: TraceRecord): void {
     if (record.node !== null) this.#checkSequence(record.node, record.sequence);
     if (record.kind === 'step') this.#step(record);
-    if (record.kind === 'end') this.#checker.finish?.();
-    if (record.atMs - this.#judgedAtMs < judgeIntervalMs) return;
+    if (record.kind === 'end') this.finish();
+    if (!this.#hasUnjudgedAnswer || record.atMs - this.#judgedAtMs < judgeIntervalMs) return;
     this.#judgedAtMs = record.atMs;
+    this.#hasUnjudgedAnswer = false;
     this.#checker.judge?.();
+  }
+
+  /** Judges everything that is left. A run whose answers tested nothing gets the verdict 'unknown'. */
+  finish(): void {
+    if (this.#isFinished) return;
+    this.#isFinished = true;
+    this.#checker.finish?.();
+    const hasRequests = this.#checker.recordStep === undefined;
+    const untested =
+      hasRequests && !this.#hasSuccess
+        ? 'no request succeeded, so there was nothing to check'
+        : (this.#checker.untestedReason?.() ?? null);
+    if (untested !== null && this.violations.violationCount === 0) this.violations.addUnknownReason(untested);
   }
 
   /**
@@ -98,6 +122,7 @@ export class HostedRunChecker {
       this.#checker.recordStep(record);
       return;
     }
+    if (record.effects.length === 0) this.#secondAnswers.recordIgnored(record);
     for (const effect of record.effects) {
       if (effect.type === 'invoke') this.#call(record, effect);
       else if (effect.type === 'respond') this.#answer(record, effect);
@@ -128,6 +153,10 @@ export class HostedRunChecker {
     if (operation === undefined) return;
     this.#pendingOperations.delete(id);
     operation.completion = { origin: compactEvidence(record), index: this.#eventCount++, answer: parseBody(result) };
+    const outcome = outcomeOf(operation);
+    this.#hasUnjudgedAnswer = true;
+    this.#hasSuccess ||= outcome === 'done';
+    if (outcome === 'failed') this.#secondAnswers.recordRefusal(operation, record);
     const problem = malformedAnswerText(this.settings.workload, operation);
     if (problem === null) this.#checker.recordAnswer(operation);
     else if (!this.#nodesWithMalformedAnswer.has(operation.node)) {

@@ -3,34 +3,47 @@
  * the latest messages. So a message counts as lost only if a poll skips over it and returns a higher offset.
  */
 import type { NodeId } from '../../paxos/ballot.js';
+import { exactIntegerOf } from '../../schema/exact-json.js';
 import { shortenedText, evidence, type Violations } from '../verdict/violations.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { canonicalJson, firstPlace, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { reportRefusedEffect, RequestedValues } from './refusals.js';
 import type { HostedPropertyName } from '../verdict/verdict.js';
 import { getOrAdd } from '../../paxos/update.js';
 
-/** A message and its offset, taken from the answer to `operation`. */
-type SeenMessage = { readonly offset: number; readonly message: string; readonly operation: HostedOperation };
+/** A message and its offset, taken from the answer to `operation`. An offset may exceed 2^53, as a clock's does. */
+type SeenMessage = { readonly offset: bigint; readonly message: string; readonly operation: HostedOperation };
 
 /**
  * A range of offsets that a poll skipped, with both bounds excluded. For example, a poll that returns 4 and then 7 has
  * the gap `{ after: 4, before: 7 }`. For a gap at the start of a poll, the lower bound is the requested offset minus 1.
  */
-type Gap = { readonly after: number; readonly before: number; readonly poll: HostedOperation };
+type Gap = { readonly after: bigint; readonly before: bigint; readonly poll: HostedOperation };
+
+type OffsetAnswer = { readonly offset: bigint; readonly operation: HostedOperation };
 
 class KeyLog {
-  readonly sent = new Set<string>();
-  readonly messages = new Map<number, SeenMessage>();
+  readonly messages = new Map<bigint, SeenMessage>();
+  /** For each message, the offsets at which it was seen. */
+  readonly places = new Map<string, SeenMessage[]>();
   /** Acknowledged messages, sorted by offset. */
   readonly acknowledged: SeenMessage[] = [];
   /** The ranges of offsets that polls skipped, in ascending order. No range contains another. */
   readonly gaps: Gap[] = [];
   /** The highest offset that a poll returned. */
-  lastPolled = -1;
+  lastPolled = -1n;
   /** For each client, the offset that the client last committed or read back. */
-  readonly committed = new Map<NodeId, number>();
-  /** The highest offset that a client asked to commit. */
-  highestCommit = -1;
+  readonly committed = new Map<NodeId, bigint>();
+  /** The offsets of the commits that have no answer yet. */
+  readonly pendingCommits = new Map<HostedOperation, bigint>();
+  /** The highest offset of a commit that was answered, but not refused. */
+  highestAnsweredCommit = -1n;
+  /** The refused commit with the highest offset. */
+  refusedCommit: OffsetAnswer | null = null;
+  /** The answer that claimed the highest committed offset. */
+  highestClaim: OffsetAnswer | null = null;
+
+  constructor(readonly sent: RequestedValues) {}
 }
 
 export class KafkaChecker implements WorkloadChecker {
@@ -41,26 +54,26 @@ export class KafkaChecker implements WorkloadChecker {
 
   constructor(private readonly violations: Violations) {}
 
-  recordCall({ request }: HostedOperation): void {
-    if (request.type === 'send') this.#log(String(request.key)).sent.add(canonicalJson(request.msg));
+  recordCall(operation: HostedOperation): void {
+    const { request } = operation;
+    if (request.type === 'send') this.#log(String(request.key)).sent.submit(canonicalJson(request.msg));
     if (request.type !== 'commit_offsets') return;
-    for (const [key, offset] of offsetsOf(request.offsets)) {
-      const log = this.#log(key);
-      log.highestCommit = Math.max(log.highestCommit, offset);
-    }
+    for (const [key, offset] of offsetsOf(request.offsets)) this.#log(key).pendingCommits.set(operation, offset);
   }
 
   recordAnswer(operation: HostedOperation): void {
     const { request, completion } = operation;
-    if (completion === null || outcomeOf(operation) !== 'done') return;
+    const outcome = outcomeOf(operation);
+    if (request.type === 'commit_offsets') this.#recordCommit(operation);
+    if (request.type === 'send' && outcome === 'failed')
+      this.#log(String(request.key)).sent.refuse(canonicalJson(request.msg), operation);
+    if (completion === null || outcome !== 'done') return;
     const { answer } = completion;
     if (request.type === 'send') {
-      const seen = { offset: Number(answer.offset), message: canonicalJson(request.msg), operation };
+      const seen = { offset: offsetOf(answer.offset), message: canonicalJson(request.msg), operation };
       this.#recordAcknowledged(String(request.key), seen);
     } else if (request.type === 'poll') this.#recordPoll(operation, answer.msgs as PolledMessages);
-    else if (request.type === 'commit_offsets')
-      for (const [key, offset] of offsetsOf(request.offsets)) this.#log(key).committed.set(operation.client, offset);
-    else if (request.type === 'list_committed_offsets') this.#compareCommitted(operation, offsetsOf(answer.offsets));
+    else if (request.type === 'list_committed_offsets') this.#recordClaims(operation, offsetsOf(answer.offsets));
   }
 
   finish(): void {
@@ -81,8 +94,17 @@ export class KafkaChecker implements WorkloadChecker {
     ];
   }
 
+  untestedReason(): string | null {
+    const isRead = [...this.#logs.values()].some(({ lastPolled }) => lastPolled >= 0n);
+    return isRead ? null : 'no poll returned a message, so the checker cannot tell whether the logs hold anything';
+  }
+
   #log(key: string): KeyLog {
-    return getOrAdd(this.#logs, key, () => new KeyLog());
+    return getOrAdd(
+      this.#logs,
+      key,
+      () => new KeyLog(new RequestedValues(this.violations, 'nothing-invented', 'returned')),
+    );
   }
 
   #recordAcknowledged(key: string, seen: SeenMessage): void {
@@ -94,12 +116,16 @@ export class KafkaChecker implements WorkloadChecker {
     if (gap !== undefined && gap.before > seen.offset) this.#reportLost(key, seen, gap);
   }
 
-  /** Reports a violation if another message was seen at the same offset before. */
+  /** Reports a violation if another message was seen at the same offset, or the same message at another offset. */
   #recordMessage(key: string, seen: SeenMessage): void {
     const { messages } = this.#log(key);
     const first = messages.get(seen.offset);
-    if (first === undefined) messages.set(seen.offset, seen);
-    if (first === undefined || first.message === seen.message) return;
+    if (first === undefined) {
+      messages.set(seen.offset, seen);
+      this.#recordPlace(key, seen);
+      return;
+    }
+    if (first.message === seen.message) return;
     const [before, now] = [first, seen].map(({ message }) => shortenedText(message));
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const text =
@@ -108,13 +134,26 @@ export class KafkaChecker implements WorkloadChecker {
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
+  #recordPlace(key: string, seen: SeenMessage): void {
+    const { places, sent } = this.#log(key);
+    const known = getOrAdd(places, seen.message, () => []);
+    const [first] = known;
+    known.push(seen);
+    if (first === undefined || known.length <= sent.countOf(seen.message)) return;
+    const text =
+      `the value ${shortenedText(seen.message)} is in Kafka log "${key}" more often than clients had added it: ` +
+      `${this.#label(first.operation.node)} reported it at offset ${first.offset}, ` +
+      `and ${this.#label(seen.operation.node)} at offset ${seen.offset}`;
+    this.#report('nothing-invented', text, key, first.operation, seen.operation);
+  }
+
   #recordPoll(poll: HostedOperation, polled: PolledMessages): void {
     const asked = new Map(offsetsOf(poll.request.offsets));
     for (const [key, messages] of Object.entries(polled)) {
       const log = this.#log(key);
-      const from = asked.get(key) ?? 0;
-      const offsets = [from - 1, ...(messages ?? []).map(([offset]) => offset)];
-      const wrong = offsets.findIndex((offset, place) => place > 0 && offset <= (offsets[place - 1] ?? -1));
+      const from = asked.get(key) ?? 0n;
+      const offsets = [from - 1n, ...(messages ?? []).map(([offset]) => offsetOf(offset))];
+      const wrong = offsets.findIndex((offset, place) => place > 0 && offset <= (offsets[place - 1] ?? -1n));
       if (wrong > 0) {
         const who = this.#label(poll.node);
         const what =
@@ -125,13 +164,13 @@ export class KafkaChecker implements WorkloadChecker {
         this.#report('growing-offsets', text, key, poll, poll);
         continue;
       }
-      for (const [place, [offset, value]] of (messages ?? []).entries()) {
+      for (const [place, [, value]] of (messages ?? []).entries()) {
+        const [after = -1n, offset = -1n] = [offsets[place], offsets[place + 1]];
         const seen = { offset, message: canonicalJson(value), operation: poll };
-        if (!log.sent.has(seen.message)) this.#reportInvented(key, seen);
+        if (!log.sent.see(seen.message, poll)) this.#reportInvented(key, seen);
         this.#recordMessage(key, seen);
-        log.lastPolled = Math.max(log.lastPolled, offset);
-        const after = offsets[place] ?? -1;
-        if (offset > after + 1) this.#recordGap(key, { after, before: offset, poll });
+        log.lastPolled = higher(log.lastPolled, offset);
+        if (offset > after + 1n) this.#recordGap(key, { after, before: offset, poll });
       }
     }
   }
@@ -141,7 +180,7 @@ export class KafkaChecker implements WorkloadChecker {
     const lost = acknowledged[firstPlace(acknowledged, ({ offset }) => offset > gap.after)];
     if (lost !== undefined && lost.offset < gap.before) this.#reportLost(key, lost, gap);
     const place = firstPlace(gaps, ({ after }) => after > gap.after);
-    if ((gaps[place - 1]?.before ?? -1) >= gap.before) return;
+    if ((gaps[place - 1]?.before ?? -1n) >= gap.before) return;
     let from = place;
     while (gaps[from - 1]?.after === gap.after) from--;
     let until = place;
@@ -149,29 +188,63 @@ export class KafkaChecker implements WorkloadChecker {
     gaps.splice(from, until - from, gap);
   }
 
-  /**
-   * Checks the committed offsets that a program returned. An offset that is too high is a violation, since a client
-   * that resumed there would skip messages.
-   */
-  #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
+  #recordCommit(operation: HostedOperation): void {
+    const outcome = outcomeOf(operation);
+    for (const [key, offset] of offsetsOf(operation.request.offsets)) {
+      const log = this.#log(key);
+      log.pendingCommits.delete(operation);
+      if (outcome === 'done') log.committed.set(operation.client, offset);
+      if (outcome !== 'failed') log.highestAnsweredCommit = higher(log.highestAnsweredCommit, offset);
+      else {
+        if (offset > (log.refusedCommit?.offset ?? -1n)) log.refusedCommit = { offset, operation };
+        if (log.highestClaim !== null) this.#judgeClaim(key, log.highestClaim);
+      }
+    }
+  }
+
+  /** Records the committed offsets that a program returned. */
+  #recordClaims(operation: HostedOperation, found: readonly (readonly [string, bigint])[]): void {
     const offsets = new Map(found);
     for (const name of Array.isArray(operation.request.keys) ? operation.request.keys : []) {
       const key = String(name);
-      const { highestCommit, committed } = this.#log(key);
-      const offset = offsets.get(key) ?? -1;
-      // Suppose that a client commits offset 5, and then asks for the committed offset. The program may answer 5, or 6
-      // (the next offset to read). Before any commit, the program may answer 0.
-      if (offset > highestCommit + 1) {
-        const what = `${this.#label(operation.node)} claimed that ${committedOffsetText(key, String(offset))}`;
-        const highest = `no client had marked it beyond offset ${highestCommit}`;
-        const known = highestCommit < 0 ? 'no client had marked any of it as read' : highest;
-        this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
-      }
+      const log = this.#log(key);
+      const offset = offsets.get(key) ?? -1n;
+      if (offset > (log.highestClaim?.offset ?? -1n)) log.highestClaim = { offset, operation };
+      this.#judgeClaim(key, { offset, operation });
       // The client's committed offset may go backwards: the client then just reads some messages again. We count these
       // cases for a note in the verdict.
-      if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
-      committed.set(operation.client, offset);
+      if (offset < (log.committed.get(operation.client) ?? -1n)) this.#rewindCount++;
+      log.committed.set(operation.client, offset);
     }
+  }
+
+  /** A committed offset that is too high is a violation, since a client that resumed there would skip messages. */
+  #judgeClaim(key: string, { offset, operation }: OffsetAnswer): void {
+    const { pendingCommits, highestAnsweredCommit, refusedCommit } = this.#log(key);
+    const highestCommit = [...pendingCommits.values()].reduce(higher, highestAnsweredCommit);
+    // Suppose that a client commits offset 5, and then asks for the committed offset. The program may answer 5, or 6
+    // (the next offset to read). Before any commit, the program may answer 0.
+    if (offset <= highestCommit + 1n) return;
+    const claim = `claimed that ${committedOffsetText(key, String(offset))}`;
+    if (refusedCommit !== null && offset <= refusedCommit.offset + 1n) {
+      if (this.#isFirstReport('committed-offsets', operation.node))
+        reportRefusedEffect(this.violations, 'committed-offsets', refusedCommit.operation, operation, claim);
+      return;
+    }
+    const highest = `no client had marked it beyond offset ${highestCommit}`;
+    const known = highestCommit < 0n ? 'no client had marked any of it as read' : highest;
+    this.#report(
+      'committed-offsets',
+      `${this.#label(operation.node)} ${claim}. But ${known}`,
+      key,
+      operation,
+      operation,
+    );
+  }
+
+  #isFirstReport(property: HostedPropertyName, node: NodeId): boolean {
+    const { size } = this.#reported;
+    return this.#reported.add(`${property} ${node}`).size > size;
   }
 
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
@@ -190,17 +263,16 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   #report(property: HostedPropertyName, text: string, key: string, one: HostedOperation, other: HostedOperation): void {
-    const id = `${property} ${other.node}`;
-    if (this.#reported.has(id) || other.completion === null) return;
-    this.#reported.add(id);
+    if (other.completion === null || !this.#isFirstReport(property, other.node)) return;
     const sentence = `at ${(other.completion.origin.atMs / 1000).toFixed(3)} s, ${text}`;
     const asked = evidence(other.callOrigin, `${this.#label(other.client)} asks ${this.#label(other.node)}`);
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // `nothing-invented`: a poll returned a message that no client sent. We report this only if the trace is complete,
-    // because an incomplete trace may just lack the send.
-    if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
+    // These two rest on a request that no client made. We report them only if the trace is complete, because an
+    // incomplete trace may just lack the request.
+    if (property === 'nothing-invented' || property === 'committed-offsets')
+      this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }
 
@@ -212,7 +284,7 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(client), this.#label(node)];
     switch (request.type) {
       case 'send':
-        return `${where} confirms that it stored the value ${message} from ${who} at offset ${answer.offset}`;
+        return `${where} confirms that it stored the value ${message} from ${who} at offset ${offsetOf(answer.offset)}`;
       case 'poll':
         return (
           `${who} reads Kafka log "${key}", starting at offset ${part(request.offsets)}. ` +
@@ -233,7 +305,14 @@ export class KafkaChecker implements WorkloadChecker {
 const committedOffsetText = (key: string, offset: string): string =>
   `Kafka log "${key}" is marked as read up to offset ${offset}`;
 
-type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
+type PolledMessages = { readonly [key: string]: readonly (readonly [offset: unknown, message: unknown])[] | null };
 
-const offsetsOf = (offsets: unknown): readonly (readonly [key: string, offset: number])[] =>
-  Object.entries(offsets ?? {}).filter((entry): entry is [string, number] => typeof entry[1] === 'number');
+const offsetOf = (value: unknown): bigint => exactIntegerOf(value) ?? -1n;
+
+const offsetsOf = (offsets: unknown): readonly (readonly [key: string, offset: bigint])[] =>
+  Object.entries(offsets ?? {}).flatMap(([key, value]) => {
+    const offset = exactIntegerOf(value);
+    return offset === null ? [] : [[key, offset] as const];
+  });
+
+const higher = (one: bigint, other: bigint): bigint => (one > other ? one : other);

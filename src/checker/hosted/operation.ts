@@ -4,7 +4,7 @@
  */
 import type { StepRecord } from '../../schema/trace.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
+import { exactIntegerOf, parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 import { type EvidenceRecord, shortenedText } from '../verdict/violations.js';
 import type { HostedSettings, MessageBody } from '../../schema/hosted-settings.js';
 
@@ -34,6 +34,11 @@ export type WorkloadChecker = {
   judge?(): void;
   /** Finishes the checks at the end of the trace. */
   finish?(): void;
+  /**
+   * Says why the answers prove nothing, for example because no read showed a stored value. Returns null if they were a
+   * test of the properties. Called after `finish`.
+   */
+  untestedReason?(): string | null;
 };
 
 /**
@@ -123,19 +128,20 @@ type FieldForm = keyof typeof matchesForm;
 const isObjectOf = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && Object.values(value).every(isItem);
 
+const isInteger = (value: unknown): boolean => exactIntegerOf(value) !== null;
+
 const matchesForm = {
   anything: (value) => value !== undefined,
   'a list': Array.isArray,
-  'a whole number': Number.isSafeInteger,
+  'a whole number': isInteger,
   'a list of [offset, message] pairs for each key': (value) =>
     isObjectOf(
       value,
       (list) =>
         list === null || // Go encodes an empty list as null.
-        (Array.isArray(list) &&
-          list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
+        (Array.isArray(list) && list.every((each) => Array.isArray(each) && each.length === 2 && isInteger(each[0]))),
     ),
-  'an object that maps each key to an offset (a whole number)': (value) => isObjectOf(value, Number.isSafeInteger),
+  'an object that maps each key to an offset (a whole number)': (value) => isObjectOf(value, isInteger),
   'each requested operation with its result. If a read of key 1 finds the value 5, return ["r",1,5]': (
     value,
     { txn },

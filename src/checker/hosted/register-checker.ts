@@ -22,6 +22,7 @@ export class RegisterChecker implements WorkloadChecker {
   readonly #keys = new Map<string, RegisterHistory>();
   /** Operations without an answer. */
   readonly #pending = new Set<HostedOperation>();
+  #hasSeenValue = false;
 
   constructor(private readonly violations: Violations) {}
 
@@ -43,6 +44,10 @@ export class RegisterChecker implements WorkloadChecker {
     for (const [name, key] of this.#keys) this.#judgeKey(name, key);
   }
 
+  untestedReason(): string | null {
+    return this.#hasSeenValue ? null : 'no client ever found a value at a key, so no write was checked';
+  }
+
   /** Adds an operation to the history of its key, or updates it there when its answer has arrived. */
   #recordAccess(operation: HostedOperation): void {
     const name = canonicalJson(operation.request.key);
@@ -55,6 +60,7 @@ export class RegisterChecker implements WorkloadChecker {
     const access = accessOf(operation);
     if (access === null) key.accesses.delete(operation);
     else key.accesses.set(operation, access);
+    this.#hasSeenValue ||= access !== null && outcomeOf(operation) === 'done' && valueSeenBy(access) !== null;
     if (operation.completion !== null) key.uncheckedAnswerCount++;
     if (key.uncheckedAnswerCount >= newAnswersMax) this.#judgeKey(name, key);
   }
@@ -144,11 +150,11 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     return `two compare-and-sets both found ${found}. Only one may succeed, but ${one} and ${other}`;
   }
   const seen = valueSeenBy(culprit);
-  const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
+  const before = proof.filter(({ until }) => until < callIndex);
   // Look for a stale read. Example: 5 is written, then 6 is written, and then a client reads 5. The stale read of 5 is
   // `culprit`. The proof that 5 is outdated is `contrary`: the write of 6, or a read of 6.
-  const writtenAt =
-    proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
+  const writer = proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen);
+  const writtenAt = writer === undefined || writer.until === Number.POSITIVE_INFINITY ? -1 : writer.until;
   const contrary = before.findLast(
     (access) => valueAfter(access) !== null && valueAfter(access) !== seen && access.operation.callIndex > writtenAt,
   );
@@ -180,10 +186,16 @@ function describeAccess(access: Access, label: NodeLabel): string {
   const { operation, observedValue, failedCasExpected, writtenValue } = access;
   const who = label(operation.client);
   const since = `(request sent to ${label(operation.node)} at ${(operation.callOrigin.atMs / 1000).toFixed(3)} s)`;
-  if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
+  if (outcomeOf(operation) === 'open') {
+    const code = errorCodeOf(operation) ?? 0;
+    const end =
+      code === 0 ? 'never gets an answer' : `gets error ${canonicalJson(code)}, which leaves the outcome open`;
+    return `${who} ${describeAttempt(access)}, and ${end} ${since}`;
+  }
   if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
     return `${who}'s compare-and-set expects the old value ${valueText(failedCasExpected)}, and fails ${since}`;
+  if (operation.request.type === 'cas') return `${who}'s compare-and-set finds that the key does not exist ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 
@@ -236,6 +248,10 @@ const triedStatesMax = 100_000;
 const possibleResult = 'done';
 const impossibleResult = 'impossible';
 
+/** Many programs answer a read of a missing key with the value null, and Maelstrom accepts that. */
+const registerValueOf = (value: unknown): string =>
+  value === null || value === undefined ? noValue : canonicalJson(value);
+
 /**
  * Converts a request to an operation on the register. Returns null if the request had no effect and observed nothing.
  */
@@ -249,15 +265,17 @@ export function accessOf(operation: HostedOperation): Access | null {
     case 'read':
       if (error === 20) return { ...blank, observedValue: noValue };
       if (outcome !== 'done' || completion === null) return null;
-      return { ...blank, observedValue: canonicalJson(completion.answer.value ?? null) };
+      return { ...blank, observedValue: registerValueOf(completion.answer.value) };
     case 'write':
-      return outcome === 'failed' ? null : { ...blank, writtenValue: canonicalJson(request.value) };
+      return outcome === 'failed' ? null : { ...blank, writtenValue: registerValueOf(request.value) };
     case 'cas': {
-      const expected = canonicalJson(request.from);
-      if (error === 20 || error === 22) return { ...blank, failedCasExpected: expected };
+      const expected = registerValueOf(request.from);
+      if (error === 20) return { ...blank, observedValue: noValue };
+      // A program may or may not let null match a missing key, so that failure shows nothing.
+      if (error === 22) return expected === noValue ? null : { ...blank, failedCasExpected: expected };
       return outcome === 'failed'
         ? null
-        : { ...blank, observedValue: expected, writtenValue: canonicalJson(request.to) };
+        : { ...blank, observedValue: expected, writtenValue: registerValueOf(request.to) };
     }
     default:
       return null;
@@ -296,7 +314,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
   // To shorten the history, we must know which write each read saw. If a value was written twice, we cannot know, so we
   // keep the whole history.
-  if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
+  if (writerOf.has(noValue) || writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length)
+    return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));

@@ -11,6 +11,7 @@ import {
   type EvidenceRecord,
 } from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { RequestedValues } from './refusals.js';
 import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
 
@@ -76,11 +77,16 @@ export class UniqueIdChecker extends AnswerChecker {
 
 /** Compares the decided values that nodes report. All must be equal, and a client must have proposed the value. */
 export class ConsensusChecker extends AnswerChecker {
-  readonly #proposed = new Set<string>();
+  readonly #proposed = new RequestedValues(this.violations, 'validity', 'decided');
   #first: AnsweredOperation | null = null;
 
   override recordCall({ request }: HostedOperation): void {
-    this.#proposed.add(canonicalJson(request.value));
+    this.#proposed.submit(canonicalJson(request.value));
+  }
+
+  override recordAnswer(operation: HostedOperation): void {
+    if (outcomeOf(operation) === 'failed') this.#proposed.refuse(canonicalJson(operation.request.value), operation);
+    super.recordAnswer(operation);
   }
 
   protected reportWrongAnswer(operation: AnsweredOperation): boolean {
@@ -88,7 +94,7 @@ export class ConsensusChecker extends AnswerChecker {
     const decided = canonicalJson(completion.answer.value);
     const shown = shortenedText(decided);
     const answered = evidence(completion.origin, `${this.label(node)} answered ${shown} to ${this.label(client)}`);
-    if (!this.#proposed.has(decided)) {
+    if (!this.#proposed.see(decided, operation)) {
       const proposed = shortenedText(canonicalJson(request.value));
       this.violations.addNeverReportedEvent(
         'validity',

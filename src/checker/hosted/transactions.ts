@@ -19,6 +19,7 @@ import {
   type OperationOutcome,
   type WorkloadChecker,
 } from './operation.js';
+import { reportRefusedEffect } from './refusals.js';
 import { getOrAdd } from '../../paxos/update.js';
 
 type Step = {
@@ -116,6 +117,9 @@ export class TransactionChecker implements WorkloadChecker {
   readonly #pending = new Map<HostedOperation, Transaction>();
   readonly #reported = new Set<ConsistencyModel>();
   #nodesWithInventedValues = new Set<NodeId>();
+  /** The operation of each refused transaction. */
+  readonly #refusals = new Map<Transaction, HostedOperation>();
+  #hasSeenOthersWrite = false;
   #answerCount = 0;
   #judgedAnswerCount = 0;
 
@@ -160,6 +164,7 @@ export class TransactionChecker implements WorkloadChecker {
     this.#answerCount++;
     transaction.outcome = outcomeOf(operation);
     transaction.answerOrigin = completion.origin;
+    if (transaction.outcome === 'failed') this.#refusals.set(transaction, operation);
     if (transaction.outcome !== 'done') return;
     transaction.answeredAt = completion.index;
     transaction.steps = this.#readSteps(transaction, stepsOf(completion.answer.txn));
@@ -173,6 +178,10 @@ export class TransactionChecker implements WorkloadChecker {
   finish(): void {
     this.#judgeAll();
     if (!this.hasLists) this.violations.limits = this.#unorderedWritesText();
+  }
+
+  untestedReason(): string | null {
+    return this.#hasSeenOthersWrite ? null : "no transaction read another one's write, so no write was checked";
   }
 
   /** Returns a warning for the user if some writes could not be put in order. */
@@ -189,7 +198,8 @@ export class TransactionChecker implements WorkloadChecker {
     }
     const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} could not be fully checked`;
     const why =
-      'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
+      'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten. ' +
+      'So a dirty write (G0) is not checked; the workload txn-list-append shows it';
     return unordered === 0 ? [] : [`${what}. ${why}`];
   }
 
@@ -202,11 +212,13 @@ export class TransactionChecker implements WorkloadChecker {
   #readSteps(transaction: Transaction, steps: readonly MicroOperation[]): readonly Step[] {
     /** The values that this transaction has read and written so far, by key. */
     const own = new Map<KeyHistory, { values: readonly string[]; isWhole: boolean }>();
+    const written = new Set<string>();
     return steps.map(([kind, name, value]): Step => {
       const key = this.#key(name);
       const before = own.get(key) ?? { values: [], isWhole: false };
       if (kind !== 'r') {
         const text = canonicalJson(value);
+        written.add(versionId(key, text));
         const isWhole = this.hasLists ? before.isWhole : true;
         own.set(key, { values: this.hasLists ? [...before.values, text] : [text], isWhole });
         return { isWrite: true, key, value: text };
@@ -218,11 +230,17 @@ export class TransactionChecker implements WorkloadChecker {
       own.set(key, { values, isWhole: true });
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
-      const ownLaterWrite = values.find((each) => key.writers.get(each) === transaction && !expected.includes(each));
-      if (ownLaterWrite !== undefined && (this.hasLists || expected.length === 0)) {
-        const early = `T1 saw ${shortenedText(ownLaterWrite)} at key ${key.name}`;
-        const write = `before T1 itself ${this.hasLists ? 'appended' : 'wrote'} that value`;
-        return { ...step, contradiction: `transaction ${early} ${write}` };
+      const ownLaterWrite = values.find(
+        (each) => key.writers.get(each) === transaction && !written.has(versionId(key, each)),
+      );
+      // No model lets a read see a write that has not happened yet.
+      if (ownLaterWrite !== undefined && !key.isAmbiguous) {
+        const early = `read the value ${shortenedText(ownLaterWrite)} from key ${key.name}`;
+        this.#reportWrongRead(
+          transaction,
+          `${early} before its own transaction ${this.hasLists ? 'appended' : 'wrote'} that value`,
+        );
+        return step;
       }
       if (isExpected) return step;
       const list = before.isWhole
@@ -251,6 +269,8 @@ export class TransactionChecker implements WorkloadChecker {
       this.#reportWrongRead(reader, `${what}${hint}`);
       return;
     }
+    this.#hasSeenOthersWrite ||= values.some((value) => key.writers.get(value) !== reader);
+    if (this.#model === 'read-uncommitted' && !key.isAmbiguous) this.#judgeRefusedWrites(reader, key, values);
     if (!this.hasLists) return;
     if (new Set(values).size < values.length) {
       this.#reportWrongRead(reader, `read key ${key.name} and got a list with a duplicate: ${listText(values)}`);
@@ -267,6 +287,23 @@ export class TransactionChecker implements WorkloadChecker {
     for (const element of values.slice(shared)) {
       places.set(element, order.length);
       order.push({ element, reader });
+    }
+  }
+
+  /**
+   * `read-uncommitted` lets a reader see the writes of a running transaction. But once that transaction has been
+   * refused, its writes must be gone. The stronger models report any such read as an aborted read.
+   */
+  #judgeRefusedWrites(reader: Transaction, key: KeyHistory, values: readonly string[]): void {
+    for (const value of this.#refusals.size === 0 ? [] : values) {
+      const writer = key.writers.get(value);
+      const refusal = writer === undefined ? undefined : this.#refusals.get(writer);
+      if (refusal?.completion == null || refusal.completion.index > reader.calledAt) continue;
+      if (this.#nodesWithInventedValues.has(reader.node)) return;
+      this.#nodesWithInventedValues.add(reader.node);
+      const witness = { node: reader.node, callOrigin: reader.answerOrigin ?? reader.callOrigin };
+      const effect = `later returned its value ${shortenedText(value)} from key ${key.name}`;
+      reportRefusedEffect(this.violations, 'nothing-invented', refusal, witness, effect);
     }
   }
 

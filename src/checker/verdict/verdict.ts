@@ -86,6 +86,8 @@ export type Verdict = {
 
 export type ExpectationState = {
   readonly state: 'open' | 'held' | 'failed';
+  /** Set if a hosted run failed for a reason other than slowness: a program exited, or answered with errors. */
+  readonly cause?: 'crash' | 'refusals';
   /** One sentence about the result so far. */
   readonly text: string;
 };

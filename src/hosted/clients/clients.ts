@@ -126,9 +126,9 @@ export class HostedClient {
     const { request, isFinal, target, onAnswer } = next;
     const sequence = this.#operations++;
     const messageId = ++this.#messages;
-    const operation = JSON.stringify(isFinal ? { ...request, final: true } : request);
+    const operation = stringifyExactJson(isFinal ? { ...request, final: true } : request) ?? '';
     const body = { ...request, msg_id: messageId };
-    const text = JSON.stringify(body);
+    const text = stringifyExactJson(body) ?? '';
     const { participant } = this;
     const timeouts = this.#timeouts;
     this.#pending = {

@@ -1,5 +1,6 @@
 /** The workloads of hosted programs: the requests that their clients send during the run and at its end. */
 import type { Random } from '../../faults/random.js';
+import { exactIntegerOf, exactJsonInteger } from '../../schema/exact-json.js';
 import {
   defaultWorkloadSizes,
   type HostedWorkloadName,
@@ -107,7 +108,7 @@ function createRegisterWorkload(random: Random): HostedWorkload {
       return { type: 'cas', key, from: known.get(key), to: nextValue++ };
     },
     observeAnswer({ type, key, value, to }, answer) {
-      if (answer.type === 'error') return;
+      if (answer.type === 'error' || (type === 'read' && answer.value === null)) return;
       if (type === 'read') known.set(key, answer.value);
       else known.set(key, type === 'write' ? value : to);
     },
@@ -118,7 +119,7 @@ function createRegisterWorkload(random: Random): HostedWorkload {
  * The state of a consumer in the `kafka` workload. For each key, `positions` has the next offset to poll, and
  * `uncommitted` has the last offset that was polled but not yet committed.
  */
-type LogReader = { positions: Map<string, number>; readonly uncommitted: Map<string, number> };
+type LogReader = { positions: Map<string, unknown>; readonly uncommitted: Map<string, unknown> };
 
 function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedWorkload {
   const keys = Array.from({ length: keyCount }, (_, key) => String(key));
@@ -151,15 +152,15 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
       if (request.type === 'list_committed_offsets') {
         const committed = objectOf(answer.offsets);
         const taken = Array.isArray(request.keys) ? request.keys.map(String) : [];
-        reader.positions = new Map(taken.map((key) => [key, Number(committed[key] ?? 0)]));
+        reader.positions = new Map(taken.map((key) => [key, exactJsonInteger(exactIntegerOf(committed[key]) ?? 0n)]));
         reader.uncommitted.clear();
       }
       if (request.type !== 'poll') return;
       for (const [key, messages] of Object.entries(objectOf(answer.msgs))) {
-        const last = Array.isArray(messages) ? Number(messages.at(-1)?.[0]) : Number.NaN;
-        if (!Number.isSafeInteger(last)) continue;
-        reader.positions.set(key, last + 1);
-        reader.uncommitted.set(key, last);
+        const last = Array.isArray(messages) ? exactIntegerOf(messages.at(-1)?.[0]) : null;
+        if (last === null) continue;
+        reader.positions.set(key, exactJsonInteger(last + 1n));
+        reader.uncommitted.set(key, exactJsonInteger(last));
       }
     },
   };

@@ -1,6 +1,6 @@
 /** The check that hosted programs answer at all. It is separate, since a silent program violates no property. */
 import { expect, test } from 'vitest';
-import { createExpectation } from '../../../src/checker/expectation.js';
+import { createExpectation, undecidedReason } from '../../../src/checker/expectation.js';
 import { type Exchange, traceOf } from './exchanges.js';
 
 const echo = { type: 'echo', echo: 1 };
@@ -89,7 +89,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
     /^the last request to each node got an error, /,
   ],
 ])('the expectation fails if %s', (_name, exchanges, events, text) => {
-  expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });
+  expect(expectationOf(exchanges, events)).toMatchObject({ state: 'failed', text: expect.stringMatching(text) });
 });
 
 test.each([
@@ -107,4 +107,21 @@ test.each([
     [last, answer],
   ];
   expect(expectationOf(exchanges, [], availability)).toEqual({ state, text: expect.stringContaining(text) });
+});
+
+test.each<[string, readonly Exchange[], Events, string | undefined]>([
+  ['a crash', [[echo, answer]], [[1, { ...exit, expected: false }]], 'crash'],
+  ['refusals', [[echo, refusal]], [], 'refusals'],
+  ['silence', [[echo, silence, 'byHost']], [], undefined],
+])('after %s, more time is suggested only if it could help', (_name, exchanges, events, cause) => {
+  const outcome = expectationOf(exchanges, events);
+  expect(outcome.cause).toBe(cause);
+  expect(undecidedReason(null, outcome, null) === null).toBe(cause !== undefined);
+});
+
+test('a failed run quotes the most frequent error', () => {
+  const notLeader: Exchange = [echo, { ...refusal, text: 'not a leader' }];
+  expect(expectationOf([[echo, refusal], notLeader, notLeader]).text).toBe(
+    '0 of 3 requests succeeded, 3 got an error (2 x error 11: not a leader)',
+  );
 });

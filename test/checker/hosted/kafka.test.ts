@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { seededRandom } from '../../../src/faults/random.js';
+import { exactJsonInteger } from '../../../src/schema/exact-json.js';
 import { type Exchange, traceOf } from './exchanges.js';
 
 function violationsOf(exchanges: readonly Exchange[]): readonly string[] {
@@ -10,11 +11,11 @@ function violationsOf(exchanges: readonly Exchange[]): readonly string[] {
   return judge.verdict().violations.map(({ property, text }) => `${property}: ${text.replace(/ \(at .*/, '')}`);
 }
 
-const send = (msg: number, offset: number): Exchange => [
+const send = (msg: number, offset: unknown): Exchange => [
   { type: 'send', key: 'k', msg },
   { type: 'send_ok', offset },
 ];
-const poll = (from: number, msgs: readonly (readonly [number, number])[] | null): Exchange => [
+const poll = (from: number, msgs: readonly (readonly [unknown, number])[] | null): Exchange => [
   { type: 'poll', offsets: { k: from } },
   { type: 'poll_ok', msgs: { k: msgs } },
 ];
@@ -171,4 +172,44 @@ test('finds a skipped message exactly if comparing each message with each poll f
     expect(violationsOf(exchanges).some((text) => text.startsWith('nothing-skipped'))).toBe(isLost);
   }
   expect(lossCount).toBeGreaterThan(200);
+});
+
+test('offsets beyond 2^53 are compared exactly', () => {
+  const [first, second, third] = [1n, 2n, 3n].map((step) => exactJsonInteger(1_700_000_000_000_000_000n + step));
+  const sends = [send(1, first), send(2, second), send(3, third)];
+  expect(
+    violationsOf([
+      ...sends,
+      poll(0, [
+        [first, 1],
+        [second, 2],
+      ]),
+    ]),
+  ).toEqual([]);
+  expect(
+    violationsOf([
+      ...sends,
+      poll(0, [
+        [first, 1],
+        [third, 3],
+      ]),
+    ]),
+  ).toEqual([
+    expect.stringMatching(/^nothing-skipped: .* over offset 1700000000000000002 to offset 1700000000000000003/),
+  ]);
+});
+
+test('a refused commit has no effect', () => {
+  const refused: Exchange = [commit(9)[0], { type: 'error', code: 11 }];
+  expect(violationsOf([commit(4), refused, committed(4)])).toEqual([]);
+  expect(violationsOf([commit(4), refused, committed(9)])).toEqual([
+    expect.stringMatching(/^committed-offsets: n2 refused /),
+  ]);
+});
+
+test('a value that clients sent twice may have two offsets, but not three', () => {
+  expect(violationsOf([send(1, 0), send(1, 1)])).toEqual([]);
+  expect(violationsOf([send(1, 0), send(1, 1), poll(2, [[2, 1]])])).toEqual([
+    expect.stringMatching(/^nothing-invented/),
+  ]);
 });

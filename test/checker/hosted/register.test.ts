@@ -22,12 +22,13 @@ const label = (node: NodeId): string => `c${node}`;
 /**
  * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
  * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
- * is one that fails. An operation without an end position was never answered.
+ * is one that fails. "1m4>5" fails because the key is missing, "1e4" is a write that gets error 13, and "1n-" reads
+ * null. An operation without an end position was never answered.
  */
 function historyOf(text: string): readonly Access[] {
   return text.split(' ').flatMap((word) => {
     const [, client, verb, value = '', , to, from, until] =
-      /^(\d)([wrcx])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
+      /^(\d)([wrcxmen])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
     const place = Number(from);
     const requests: { readonly [verb: string]: MessageBody } = {
       w: { type: 'write', value: Number(value) },
@@ -39,12 +40,15 @@ function historyOf(text: string): readonly Access[] {
       r: value === '-' ? { type: 'error', code: 20 } : { type: 'read_ok', value: Number(value) },
       c: { type: 'cas_ok' },
       x: { type: 'error', code: 22 },
+      m: { type: 'error', code: 20 },
+      e: { type: 'error', code: 13 },
+      n: { type: 'read_ok', value: null },
     };
     const origin = { node: Number(client) as NodeId, incarnation: 1, sequence: place, atMs: place };
     const operation: HostedOperation = {
       client: Number(client) as NodeId,
       node: 0 as NodeId,
-      request: requests[verb === 'x' ? 'c' : (verb ?? '')] ?? {},
+      request: requests[{ x: 'c', m: 'c', e: 'w', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
       isFinal: false,
       callOrigin: origin,
       callIndex: place,
@@ -60,6 +64,8 @@ describe('linearizable histories', () => {
     ['reads concurrent with a write see the old or the new value', '1w4@1-5 2r-@2-3 3r4@4-6'],
     ['a write that was never answered, and read later', '1w4@1- 2r-@2-3 2r4@4-5'],
     ['a write that was never answered, and never seen', '1w3@1-2 1w4@3- 2r3@5-6 2r3@7-8'],
+    ['a missing key is read as null', '1n-@1-2 1w4@3-4 2r4@5-6'],
+    ['a compare-and-set finds no key before the first write', '1m4>5@1-2 1w4@3-4'],
     ['a compare-and-set', '1w4@1-2 2c4>5@3-4 3r5@5-6'],
     ['a compare-and-set that failed because a concurrent one came first', '1w4@1-2 2c4>5@3-6 3x4>6@4-7'],
   ])('%s', (_name, text) => {
@@ -80,6 +86,24 @@ describe('other histories are reported with their shortest counterexample', () =
       '1w3@1-2 3r3@3-4 2r-@5-6',
       'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
       2,
+    ],
+    [
+      'null is read after a write',
+      '1w3@1-2 2n-@5-6',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
+      2,
+    ],
+    [
+      'a compare-and-set finds no key after a write',
+      '1w3@1-2 2m4>5@5-6',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
+      2,
+    ],
+    [
+      'a write that ended with error 13 is not called finished',
+      '1w1@1-2 1e2@3-6 2r2@4-5 3r1@7-8',
+      'c3 read the value 1 from key k. That result is out of date: c2 had already read the newer value 2',
+      4,
     ],
     [
       'a read of a value that was never written',

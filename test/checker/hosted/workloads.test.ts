@@ -41,7 +41,11 @@ describe('correct answers', () => {
     [
       'broadcast',
       'an unacknowledged message is lost',
-      [[{ type: 'broadcast', message: 5 }, lost], ...final({ messages: [] })],
+      [
+        [{ type: 'broadcast', message: 4 }, ok('broadcast')],
+        [{ type: 'broadcast', message: 5 }, lost],
+        ...final({ messages: [4] }),
+      ],
     ],
     ['g-set', 'an unacknowledged element is present', [[{ type: 'add', element: 5 }, null], ...final({ value: [5] })]],
     [
@@ -103,19 +107,6 @@ describe('wrong answers', () => {
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
       'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had stored. ' +
         'The value 5 is missing, although n1 had confirmed storing it',
-    ],
-    [
-      'broadcast',
-      [
-        [{ type: 'broadcast', message: 5 }, ok('broadcast')],
-        [{ type: 'read', final: true }, ok('read', { messages: [5] })],
-        [
-          { type: 'read', final: true },
-          { type: 'error', code: 1, text: 'the program does not run' },
-        ],
-      ],
-      'nothing-lost: the checker cannot tell whether n1 kept its data. ' +
-        "A client's attempt to read it at the end of the run failed: the program does not run",
     ],
     [
       'g-counter',
@@ -206,12 +197,13 @@ test.each<[HostedWorkloadName, readonly Exchange[]]>([
   expect(judge.verdict()).toMatchObject({ state: 'unknown', violations: [] });
 });
 
-test('the verdict is unknown if a node does not answer its final read', () => {
+test.each([0, 1, 11])('the verdict is unknown if the final read of a node ends with error %i', (code) => {
   const { state, unknown } = verdictOf('broadcast', [
     [{ type: 'broadcast', message: 5 }, ok('broadcast')],
+    [{ type: 'read', final: true }, ok('read', { messages: [5] })],
     [
       { type: 'read', final: true },
-      { type: 'error', code: 0, text: 'no answer within 5 s' },
+      { type: 'error', code, text: 'no answer within 5 s' },
     ],
   ]);
   expect(state).toBe('unknown');
