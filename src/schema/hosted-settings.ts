@@ -40,6 +40,8 @@ export type HostedSettings = HostedLayout & {
 /** This cast is safe: the workload and the consistency model were validated when they were parsed. */
 export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout as HostedSettings;
 
+export const nodeCountMax = 100;
+
 /** Limits for the `kafka` workload and for the workloads that run transactions. */
 export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */

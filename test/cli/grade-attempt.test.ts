@@ -67,7 +67,19 @@ const withGap = (records: readonly TraceRecord[]): readonly TraceRecord[] =>
 test.each<[string, readonly TraceRecord[], Partial<Attempt>, RegExp]>([
   ['a wrong answer', traceOf('echo', [right, wrong]), { state: 'wrong', cause: 'same-payload' }, /answered/],
   ['nothing but refusals', traceOf('echo', [refused]), { state: 'failed', cause: 'late' }, /^0 of 1 request/],
-  ['a gap in the records', withGap(traceOf('echo', [right, right, right])), { state: 'failed', cause: 'late' }, /./],
+  ['a gap in the records', withGap(traceOf('echo', [right, right, right])), { state: 'unknown' }, /./],
+  [
+    'a crash',
+    traceOf('echo', [right], [[0, { ...exited, code: 1 }]]),
+    { state: 'failed', cause: 'crash' },
+    /^n1 ended by itself/,
+  ],
+  [
+    'a history that nobody read',
+    traceOf('g-set', [[{ type: 'add', element: 1 }, { type: 'add_ok' }]]),
+    { state: 'unknown' },
+    /read back/,
+  ],
   [
     'a wrong answer together with a gap',
     withGap(traceOf('echo', [right, wrong, right])),

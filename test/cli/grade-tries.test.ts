@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import type { Attempt } from '../../src/cli/grade/attempt.js';
 import { runWithRetries } from '../../src/cli/grade/grade.js';
 
-type Told = 'passed' | 'late' | 'wrong';
+type Told = 'passed' | 'late' | 'crash' | 'wrong';
 
 const attemptOf = (told: Told): Attempt => ({
-  state: told === 'late' ? 'failed' : told,
-  cause: told === 'late' ? 'late' : told === 'wrong' ? 'needs-quorum' : null,
+  state: told === 'late' || told === 'crash' ? 'failed' : told,
+  cause: told === 'passed' ? null : told === 'wrong' ? 'needs-quorum' : told,
   reason: told === 'passed' ? '' : 'l1 has 3 of 200 values',
   remarks: [],
   recording: null,
@@ -57,6 +57,7 @@ test.each([
   ['a program that is too slow on an idle machine fails', slow, '..', true, 'failed after 0 1'],
   ['a slow program fails even if the machine was busy in its first run', slow, '#..', true, 'failed after 0 0 1'],
   ['a safety violation counts even on a busy machine', { busy: 'wrong', calm: 'wrong' }, '#', false, 'wrong after 0'],
+  ['a busy machine does not excuse a crash', { busy: 'crash', calm: 'crash' }, '##', false, 'failed after 0 1'],
   ['a pass on a busy machine counts', { busy: 'passed', calm: 'late' }, '#', true, 'passed after 0'],
 ] as const)('%s', async (_name, program, load, calms, expected) => {
   expect(await graded(program, load, calms)).toBe(expected);

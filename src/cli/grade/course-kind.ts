@@ -120,7 +120,10 @@ export function createCourseSubmissionKind(
       return {
         ok: true,
         isConclusiveCause: (name, cause) =>
-          cause !== 'late' && !(faultFreeTests.includes(name) && twoLeaderViolations.includes(cause)),
+          // A program may also crash because its clients start before there is a leader.
+          cause !== 'late' &&
+          cause !== 'crash' &&
+          !(faultFreeTests.includes(name) && twoLeaderViolations.includes(cause)),
         startTest(name, attempt) {
           const clientStartDelayMs = startupDelaysMs[attempt];
           const { values, planOverrides }: CourseTest = courseTests[name as CourseTestName];

@@ -42,6 +42,7 @@ Reading the table of results:
             values were not learned in time, or requests got no answer
   WRONG     safety was violated; for example, learners disagree on the order,
             or a learner learned the same value twice
+  unknown   the answers prove nothing; for example, no read showed a write
   too busy  the result does not count, because other software was
             slowing this machine down
 
@@ -59,7 +60,7 @@ Exit codes:
   0  all submissions passed all tests
   1  a test failed (FAILED or WRONG in the table)
   2  bad usage or input
-  4  no test failed, but some have no verdict because the machine was too busy
+  4  no test failed, but some have no verdict ("unknown" or "too busy")
 `;
 
 type GradeCommandOptions = GradeOptions & {
@@ -101,14 +102,17 @@ export function addGradeCommand(
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
-      const { gradeSubmissions } = await import('./grade.js');
+      const { gradeSubmissions, submissionNames } = await import('./grade.js');
       const { seed: seedText } = program.opts<RunOptions>();
       const seed = seedText === undefined ? null : Number(seedText);
       if (workload !== undefined || bin !== undefined) {
         const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
         const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed } as const;
         const kind = createNodeSubmissionKind(options, installation);
-        setExitCode(await gradeSubmissions(programPaths(bin, submissions), kind, words));
+        const programs = programPaths(bin, submissions);
+        // If --bin names a file in each folder, the folders name the submissions.
+        const names = submissionNames(programs.length === submissions.length ? submissions : programs);
+        setExitCode(await gradeSubmissions(programs, kind, words, names));
         return;
       }
       const { createCourseSubmissionKind } = await import('./course-kind.js');

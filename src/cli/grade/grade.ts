@@ -35,6 +35,7 @@ export async function gradeSubmissions(
   submissions: readonly string[],
   kind: SubmissionKind,
   options: GradeOptions,
+  names: readonly string[] = submissionNames(submissions),
 ): Promise<number> {
   const { csv, junit, recordings, only } = options;
   if (submissions.length === 0)
@@ -52,7 +53,6 @@ export async function gradeSubmissions(
   const tests = kind.tests.filter(({ name }) => only?.includes(name) ?? true);
   const interruption = watchForInterruption();
   const grades: Grade[] = [];
-  const names = submissionNames(submissions);
   const files = uniqueFileNames(names);
   for (const [index, submission] of submissions.entries()) {
     if (interruption.receivedSignal() !== null) break;
@@ -264,7 +264,8 @@ export async function runWithRetries({
     if (next === null) return last;
     last = next.attempt;
     if (last.state === 'passed' || isConclusiveCause(last.cause)) return last;
-    if (next.busyTime.busyMs <= toleratedBusyMs) count++;
+    // A busy machine is no excuse for a crash.
+    if (last.cause === 'crash' || next.busyTime.busyMs <= toleratedBusyMs) count++;
     else if (repeats++ >= busyRetriesMax || !(await waitForIdle())) return tooBusyAttempt(last, next.busyTime);
   }
 }

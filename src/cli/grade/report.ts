@@ -18,6 +18,7 @@ const resultLabels = {
   passed: 'ok',
   failed: 'FAILED',
   wrong: 'WRONG',
+  unknown: 'unknown',
   'not started': 'no start',
   'too busy': 'too busy',
 } as const;
@@ -29,9 +30,10 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** For a submission that did not pass all tests: whether an overloaded machine ('too busy') was the only cause. */
+/** For a submission that did not pass all tests: whether the other tests merely have no verdict. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
-  problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
+  problem === null &&
+  [...results.values()].every(({ state }) => state !== 'failed' && state !== 'wrong' && state !== 'not started');
 
 /**
  * Formats a table with a row for each submission. Below it are the problems of each submission, with the commands that
@@ -71,11 +73,11 @@ function formatFailures({ name, problem, results }: Grade): readonly string[] {
 }
 
 /**
- * Returns the remarks without duplicates. Remarks that differ only in a node name or a number count as duplicates. A
- * remark that is already part of a test's failure reason is left out too.
+ * Returns the remarks without duplicates. Remarks that differ only in a node name, a number or punctuation count as
+ * duplicates. A remark that is already part of a test's failure reason is left out too.
  */
 function distinctRemarks(results: Grade['results']): readonly string[] {
-  const kindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|\d+/g, '');
+  const kindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|[\d():]+/g, '');
   const reasons = [...results.values()].map(({ reason }) => kindOf(reason));
   const told = new Map<string, string>();
   for (const { remarks } of results.values()) {
@@ -134,7 +136,7 @@ function junitTestCase({ name, problem, results }: Grade, test: string): string 
   if (result === undefined) return `${opening}><error message="${escapeXml(problem ?? 'not run')}"/></testcase>`;
   const timed = `${opening} time="${result.seconds.toFixed(1)}"`;
   if (result.state === 'passed') return `${timed}/>`;
-  const tag = result.state === 'not started' || result.state === 'too busy' ? 'error' : 'failure';
+  const tag = result.state === 'failed' || result.state === 'wrong' ? 'failure' : 'error';
   const recording = result.recording === null ? '' : escapeXml(`paxos-tui replay ${shellQuoted([result.recording])}`);
   const failure = `<${tag} message="${escapeXml(result.reason)}" type="${result.state}">${recording}</${tag}>`;
   return `${timed}>${failure}</testcase>`;

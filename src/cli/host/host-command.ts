@@ -8,6 +8,7 @@ import {
   latencyDistributions,
   type NemesisName,
   nemesisNames,
+  nodeCountMax,
   topologyNames,
 } from '../../schema/hosted-settings.js';
 import type { Concurrency, HostOptions } from './host.js';
@@ -325,8 +326,6 @@ function parseNodeNames(text: string): readonly string[] {
     'expected distinct names such as n1,n2,n3; the names c1, c2, ... are reserved for clients',
   );
 }
-
-const nodeCountMax = 100;
 
 /** Parses --node-count of `host` and `grade`. */
 export const parseNodeCount = wholeNumberParser(1, nodeCountMax);

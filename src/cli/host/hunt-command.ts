@@ -34,10 +34,11 @@ Then messages are lost, but no node is killed.
 ${workloadsHelpText}
 
 Exit codes:
-  0  no violation was found, or the time ran out before anything was tested
-  1  a property is violated
+  0  no violation was found
+  1  a property is violated, or a node exited by itself
   2  bad usage, or no such program
   3  the nodes do not start or answer
+  4  the search tested nothing: no schedule finished, or no read showed a write
 `;
 
 export function addHuntCommand(

@@ -9,6 +9,7 @@ import {
   readSchedule,
   scheduleJson,
   scheduleText,
+  timerMsMax,
 } from '../../hosted/hosted.js';
 import type { ConsistencyModel, HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
@@ -42,6 +43,8 @@ const plainProgressIntervalMs = 10_000;
 const shorteningLimitMinS = 60;
 /** A search that finds no bug proves little if it tried fewer schedules than this. */
 const fewSchedules = 1_000;
+/** The user is told that timers slower than this make the search slow. */
+const slowTimerMs = 1_000;
 
 export async function runHuntCommand(
   own: HuntCommandOptions,
@@ -88,8 +91,11 @@ async function search(
     printNotice(habits.startProblem);
     return exitCodes.notInTime;
   }
-  if (habits.fulfilledRequests === 0) {
+  if (habits.fulfilledRequests === 0 && habits.failed === null) {
     printNotice(`no request succeeded, even without faults; to see why, run "paxos-tui host ${programWords(own)}"`);
+    printNotice(
+      `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
+    );
     return exitCodes.notInTime;
   }
   if (!habits.isRepeatable) {
@@ -98,17 +104,25 @@ async function search(
         'If a violation is found, you may need several attempts to reproduce it',
     );
   }
+  if (habits.timers !== null && habits.timers.longestPauseMs > slowTimerMs) {
+    const { longestPauseMs, scheduleMs } = habits.timers;
+    printNotice(
+      `your program's timers took up to ${(longestPauseMs / 1_000).toFixed(1)} s, so a schedule may take ` +
+        `${Math.round(scheduleMs / 1_000)} s. With shorter timeouts, more schedules fit into --time-limit`,
+    );
+  }
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
   const limitMs = own.timeLimit * 1_000;
   const startMs = performance.now();
   const isOver = (): boolean => receivedSignal() !== null || performance.now() - startMs > limitMs;
   let scheduleCount = 0;
-  const searched = hunt.search(isOver, (count) => {
+  const onSchedule = (count: number): void => {
     scheduleCount = count;
     const tried = `${formatQuantity(count, 'schedule')}, ${formatQuantity(hunt.behaviourCount, 'behaviour')}`;
     if (!isOver()) progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
-  });
-  const failed = await Promise.race([searched, firstSignal]);
+  };
+  const searched = await Promise.race([hunt.search(isOver, onSchedule), firstSignal]);
+  const failed = searched.length === 0 && habits.failed !== null ? [habits.failed] : searched;
   const shorteningLimitS = Math.max(shorteningLimitMinS, own.timeLimit);
   let shrunk: FailedSchedule | null = null;
   if (typeof failed !== 'string' && failed.length > 0) {
@@ -141,10 +155,15 @@ async function search(
   const outcome =
     scheduleCount === 0
       ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
-      : `no property was violated: ${tried}`;
+      : hunt.untestedReason === null
+        ? `no property was violated: ${tried}`
+        : `safety is unknown: in every schedule, ${hunt.untestedReason}; ${tried}`;
   const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
   const text = `${outcome}\n${note}`;
-  process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
+  const unknown = hunt.untestedReason === null ? {} : { unknown: [hunt.untestedReason] };
+  process.stdout.write(
+    options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount, ...unknown }) : text,
+  );
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
     const why =
@@ -153,7 +172,7 @@ async function search(
         : 'a rare bug may show up only after thousands of tries';
     printNotice(`${why}; to search longer, use ${longer}`);
   }
-  return exitCodes.success;
+  return hunt.untestedReason === null ? exitCodes.success : exitCodes.verdictUnknown;
 }
 
 /** Prints the failing schedule, and writes it to its file. Returns the exit code. */
@@ -192,7 +211,7 @@ async function repeat(
   options: RunOptions,
   schedule: ReadSchedule,
 ): Promise<number> {
-  const result = await hunt.replay(schedule.commands);
+  const result = await hunt.replay(schedule.commands.map((command) => ({ command })));
   const left = schedule.commands.length - result.played.length;
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);

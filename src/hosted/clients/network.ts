@@ -3,7 +3,7 @@
  * random, by the same fault rules as the Paxos simulator. The random numbers come from the seed.
  *
  * Client messages are exempt from network-wide fault rules, so that a wrong or missing answer can be blamed on the
- * programs. Only a rule that names a sender or a receiver can affect a client message.
+ * programs. Only a rule that names the client can affect its messages.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../../faults/fate.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
@@ -58,7 +58,11 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
 
   setFaults(settings: FaultSettings): void {
     this.faultSettings = settings;
-    this.#clientFaults = { ...settings, rules: settings.rules.filter(({ from, to }) => from !== null || to !== null) };
+    const isClient = (node: NodeId | null): boolean => node !== null && this.#options.isClient(node);
+    this.#clientFaults = {
+      ...settings,
+      rules: settings.rules.filter(({ from, to }) => isClient(from) || isClient(to)),
+    };
     this.#isQuiet = settings.rules.length === 0 && settings.groups.length === 0;
   }
 

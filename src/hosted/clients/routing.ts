@@ -66,7 +66,8 @@ export function readOutput(
 /** Writes a message to a program's standard input. The message is lost if too much earlier input is still unread. */
 export function deliverToProgram(reporter: TraceReporter, envelope: HostedEnvelope, program: Program): void {
   const { key, from, src, to, text } = envelope;
-  if (program.write(messageLine(src, to.name, text))) reporter.reportStep(to, messageInput(from, text), [], key);
+  if (program.write(messageLine(reporter.nextLineId(), src, to.name, text)))
+    reporter.reportStep(to, messageInput(from, text), [], key);
   else reporter.reportMessageFate(to, key, 'lost', 0);
 }
 

@@ -2,6 +2,7 @@
  * The bug hunt tests a user's programs by playing schedules: sequences of commands such as "deliver" or "kill". A
  * failing schedule is saved as text, like a scenario file, with the programs' reactions below each command.
  */
+import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { requestRejected } from '../../schema/session.js';
 import { parsedValue, type ParseResult } from '../../views/faults/fault-grammar.js';
@@ -21,7 +22,16 @@ export type HuntCommand =
   /** The final check: restarts all killed nodes, delivers all messages in flight, and sends a read to each node. */
   | { readonly type: 'read-all' };
 
-export type PlayedCommand = { readonly command: HuntCommand; readonly answer: readonly string[] };
+export type HuntStep = {
+  readonly command: HuntCommand;
+  /**
+   * A number for the client request that caused this step, directly or through other messages. Absent if no request
+   * did, or if the step was read from a file.
+   */
+  readonly request?: number | undefined;
+};
+
+export type PlayedCommand = HuntStep & { readonly answer: readonly string[] };
 
 /** The workload and the size of the cluster that a schedule is for. */
 export type HuntSetting = { readonly workload: string; readonly nodeCount: number };
@@ -29,7 +39,7 @@ export type HuntSetting = { readonly workload: string; readonly nodeCount: numbe
 export function formatHuntCommand(command: HuntCommand): string {
   switch (command.type) {
     case 'ask':
-      return `ask ${command.client}->${command.node} ${JSON.stringify(command.body)}`;
+      return `ask ${command.client}->${command.node} ${stringifyExactJson(command.body)}`;
     case 'deliver':
     case 'lose':
       return `${command.type} ${command.from}->${command.to} ${command.words}`.trimEnd();
@@ -118,7 +128,7 @@ function parseOtherCommand(line: string): HuntCommand | null {
 
 function parseBody(text: string): MessageBody | null {
   try {
-    const value: unknown = JSON.parse(text);
+    const value = parseExactJson(text);
     return typeof value === 'object' && value !== null && 'type' in value ? { ...value } : null;
   } catch {
     return null; // Invalid JSON. The user gets a syntax error later.

@@ -11,18 +11,16 @@ import { join } from 'node:path';
 import { RecordedRun } from '../../cluster/recorded-run.js';
 import { Teardown } from '../../cluster/run/teardown.js';
 import type { HostedRunPlan } from '../session/plan.js';
-import type { TraceRecord } from '../../schema/trace.js';
 import { shorterLists } from '../../sim/shrink/shorter-lists.js';
-import type { HuntCommand, PlayedCommand } from './command.js';
+import type { HuntStep, PlayedCommand } from './command.js';
 import { Explorer, scheduleDistance } from './explorer.js';
-import { type Failure, HuntedCluster, type HuntedProgram } from './hunted-cluster.js';
+import { type Failure, HuntedCluster, type HuntedProgram, type ScheduleEnd } from './hunted-cluster.js';
 import type { HuntFault } from '../../schema/hosted-settings.js';
 import { playRandomSchedule } from './random-schedule.js';
+import { patienceMsFor, scheduleMsFor, timerMsMax } from './timing.js';
 
-export type PlayedSchedule = {
+export type PlayedSchedule = ScheduleEnd & {
   readonly played: readonly PlayedCommand[];
-  readonly failure: Failure | null;
-  readonly recording: readonly TraceRecord[];
   /** Whether the schedule was played on new processes, which cannot remember an earlier schedule. */
   readonly isFresh: boolean;
 };
@@ -43,15 +41,12 @@ export type Habits = {
    * numbers.
    */
   readonly isRepeatable: boolean;
+  /** The longest time that the programs took to send on their own, and the limit of a schedule. Null without timers. */
+  readonly timers: { readonly longestPauseMs: number; readonly scheduleMs: number } | null;
+  /** A violation that needed no fault. */
+  readonly failed: FailedSchedule | null;
 };
 
-/** The longest time that we wait for a program to send a message on its own, for example on a timer. */
-const patienceMs = 5_000;
-/**
- * Sets how long the search waits for a program's timer: this factor times the longest pause in our trial runs. A pause
- * of 100 ms gives a wait of up to 400 ms. The wait never exceeds `patienceMs`.
- */
-const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.
  */
@@ -67,6 +62,8 @@ export class Hunt {
    * schedule is reported.
    */
   shortest: FailedSchedule | null = null;
+  /** Why the schedules so far tested nothing. Null once a schedule has shown that the properties hold. */
+  untestedReason: string | null = 'no schedule finished';
   readonly #program: HuntedProgram;
   readonly #explorer: Explorer;
   readonly #teardown = new Teardown();
@@ -85,7 +82,7 @@ export class Hunt {
     const { folder, guard } = run;
     this.#program = {
       ...{ plan, guard, programVersion, folder: folder.path, environmentMarker },
-      ...{ patienceMs, longestPauseMs: 0 },
+      ...{ patienceMs: timerMsMax, longestPauseMs: 0 },
     };
     this.#explorer = new Explorer({ ...plan, faults });
   }
@@ -114,7 +111,7 @@ export class Hunt {
   async watchHabits(): Promise<Habits | { readonly startProblem: string }> {
     let fulfilledRequests = 0;
     const first = await this.#withCluster(true, async (cluster) => {
-      const plan = { ...this.#explorer.plan(0), faults: [], requestsMax: 5 };
+      const plan = { ...this.#explorer.plan(0), faults: [], requestsMax: 5, hasOutage: false };
       const { observeAnswer } = plan.workload;
       plan.workload.observeAnswer = (request, answer, client) => {
         if (answer.type !== 'error') fulfilledRequests++;
@@ -122,22 +119,27 @@ export class Hunt {
       };
       const played: PlayedCommand[] = [];
       // All rounds run on the same cluster, with no restart in between.
-      for (let round = 0; round < habitRounds; round++) played.push(...(await playRandomSchedule(cluster, plan, true)));
+      // We wait for timers in the first round, and after that only if we have seen one.
+      for (let round = 0; round < habitRounds; round++)
+        played.push(...(await playRandomSchedule(cluster, plan, round === 0 || cluster.longestPauseMs > 0)));
       return resultOf(cluster, played);
     });
     if ('startProblem' in first) return first;
+    const failed = hasFailed(first) ? first : null;
+    if (failed !== null) this.#keepIfShortest(failed);
     const { longestPauseMs } = this.#program;
     if (longestPauseMs > 0) {
-      this.#program.patienceMs = Math.min(patienceMs, patiencePauses * longestPauseMs);
-      return { fulfilledRequests, isRepeatable: false };
+      this.#program.patienceMs = patienceMsFor(longestPauseMs);
+      const timers = { longestPauseMs, scheduleMs: scheduleMsFor(longestPauseMs) };
+      return { fulfilledRequests, isRepeatable: false, timers, failed };
     }
-    const commands = commandsOf(first);
+    const commands = first.played;
     const isLikeFirst = ({ played }: PlayedSchedule): boolean =>
       JSON.stringify(played) === JSON.stringify(first.played);
     this.#isReusable = true;
     const isRepeatable = isLikeFirst(await this.replay(commands));
     this.#isReusable = isRepeatable && isLikeFirst(await this.replay(commands, false));
-    return { fulfilledRequests, isRepeatable };
+    return { fulfilledRequests, isRepeatable, timers: null, failed };
   }
 
   /**
@@ -158,6 +160,7 @@ export class Hunt {
         const result = await this.#playSchedule(schedule, isOver);
         if (result.failure === null && isOver()) break;
         results[schedule] = result;
+        this.untestedReason &&= result.unjudged[0] ?? null;
         if (result.failure !== null) {
           failed.push({ ...result, failure: result.failure, schedule });
           this.#keepIfShortest({ ...result, failure: result.failure });
@@ -186,11 +189,11 @@ export class Hunt {
    *
    * Afterwards, delivers the messages in flight, oldest first, until the schedule is `stepsMax` commands long.
    */
-  async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
+  async replay(steps: readonly HuntStep[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
       const played: PlayedCommand[] = [];
-      for (const command of commands) {
-        const step = await cluster.perform(command);
+      for (const { command, request } of steps) {
+        const step = await cluster.perform(command, request);
         if (step !== null) played.push(step);
         if (cluster.failure !== null) break;
       }
@@ -207,8 +210,8 @@ export class Hunt {
   }
 
   /**
-   * Shrinks the first few schedules in `failed`, and returns the shortest result. Shrinking removes commands as long as
-   * the same property is still violated.
+   * Shrinks the first few schedules in `failed`, and returns the shortest result. Shrinking removes whole requests, and
+   * then single commands, as long as the same property is still violated.
    *
    * @param failed The failing schedules, shortest first.
    */
@@ -221,22 +224,33 @@ export class Hunt {
 
   async #shrinkOne(first: FailedSchedule, onReplay: () => void): Promise<FailedSchedule> {
     let best = first;
-    const replaceBy = async (commands: readonly HuntCommand[]): Promise<readonly HuntCommand[] | null> => {
-      const shorter = await this.#confirm(await this.replay(commands, false, best.played.length - 1));
-      if (this.#isClosed) return null;
+    const replaceBy = async (steps: readonly HuntStep[]): Promise<boolean> => {
+      if (this.#isClosed) return false;
+      const shorter = await this.#confirm(await this.replay(steps, false, best.played.length - 1));
+      if (this.#isClosed) return false;
       const isFailing = hasFailed(shorter) && shorter.failure.property === first.failure.property;
       if (isFailing) best = shorter;
       this.#keepIfShortest(best);
       onReplay();
-      return isFailing ? commandsOf(best) : null;
+      return isFailing;
     };
+    const remove = (isRemoved: (step: PlayedCommand) => boolean): Promise<boolean> =>
+      replaceBy(best.played.filter((step) => !isRemoved(step)));
     // Tries to remove the kills first. Restarting a killed program is slow, so fewer kills speed up all later replays.
-    const kills = commandsOf(first).filter(({ type }) => type === 'kill');
-    if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
+    const kills = first.played.map(({ command }) => command).filter(({ type }) => type === 'kill');
+    if (kills.length > 1) await remove(({ command }) => command.type === 'kill');
+    // A request goes together with all messages that it caused. Removing only some of them rarely keeps the bug.
+    const requests = shorterLists(requestsOf(best));
+    for (let next = requests.next(); next.done !== true; ) {
+      const kept = new Set(next.value);
+      const isShorter = await remove(({ request }) => request !== undefined && !kept.has(request));
+      next = requests.next(isShorter ? requestsOf(best) : null);
+    }
     for (const kill of kills)
-      if (commandsOf(best).includes(kill)) await replaceBy(commandsOf(best).filter((command) => command !== kill));
-    const search = shorterLists(commandsOf(best));
-    for (let next = search.next(); next.done !== true; ) next = search.next(await replaceBy(next.value));
+      if (best.played.some(({ command }) => command === kill)) await remove(({ command }) => command === kill);
+    const steps = shorterLists(best.played);
+    for (let next = steps.next(); next.done !== true; )
+      next = steps.next((await replaceBy(next.value)) ? best.played : null);
     return best;
   }
 
@@ -261,7 +275,7 @@ export class Hunt {
    */
   async #confirm(result: PlayedSchedule): Promise<PlayedSchedule> {
     if (result.failure === null || result.isFresh) return result;
-    const again = await this.replay(commandsOf(result));
+    const again = await this.replay(result.played);
     if (again.failure === null) this.#isReusable = false;
     return again;
   }
@@ -291,13 +305,16 @@ export class Hunt {
 }
 
 const resultOf = (cluster: HuntedCluster, played: readonly PlayedCommand[]): PlayedSchedule => ({
-  ...{ played, failure: cluster.failure, recording: cluster.recording(), isFresh: cluster.runCount === 1 },
+  ...cluster.finish(),
+  played,
+  isFresh: cluster.runCount === 1,
 });
 
 const hasFailed = (result: PlayedSchedule): result is FailedSchedule => result.failure !== null;
-const commandsOf = ({ played }: PlayedSchedule): readonly HuntCommand[] => played.map(({ command }) => command);
+const requestsOf = ({ played }: PlayedSchedule): readonly (number | undefined)[] =>
+  played.flatMap(({ command, request }) => (command.type === 'ask' ? [request] : []));
 
 const startFailure = (text: string): FailedSchedule => ({
-  ...{ played: [], recording: [], isFresh: true },
+  ...{ played: [], recording: [], unjudged: [], isFresh: true },
   failure: { property: 'crash', text, evidence: [] },
 });

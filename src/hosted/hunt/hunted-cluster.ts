@@ -36,6 +36,7 @@ import { exitText, Program } from '../programs/program.js';
 import { type NetworkParticipant, readyEvent, TraceReporter } from '../programs/trace-reports.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import { SilenceDetector } from './silence.js';
+import { scheduleMsFor } from './timing.js';
 
 export type HuntedProgram = {
   readonly plan: HostedRunPlan;
@@ -63,10 +64,19 @@ export type InFlight = {
   readonly words: string;
   readonly type: string;
   readonly envelope: HostedEnvelope;
+  /** See `HuntStep.request`. */
+  readonly request: number | undefined;
 };
 
 /** A violated property. `text` says in one line what is wrong, and `evidence` has the observations that prove it. */
 export type Failure = { readonly property: string; readonly text: string; readonly evidence: readonly string[] };
+
+export type ScheduleEnd = {
+  readonly failure: Failure | null;
+  /** Why the schedule does not show that the properties hold, as sentences. Empty if it does. */
+  readonly unjudged: readonly string[];
+  readonly recording: readonly TraceRecord[];
+};
 
 type HuntedNode = NetworkParticipant &
   PrintedOutput & {
@@ -89,6 +99,8 @@ export class HuntedCluster {
   trace: TraceRecord[] = [];
   failure: Failure | null = null;
   runCount = 0;
+  /** The node that most recently sent a message on its own, as on a timer. */
+  lastSpontaneousSender: string | null = null;
   /**
    * Answers that the clients have received. `playRandomSchedule` takes them out of this list and gives them to the
    * request generator, which bases later requests on them.
@@ -100,15 +112,14 @@ export class HuntedCluster {
   /** The clients and services. */
   readonly #others: readonly NetworkParticipant[];
   readonly #participants: ReadonlyMap<string, NetworkParticipant>;
-  readonly #reporter = new TraceReporter(
-    (record) => this.#fold(record),
-    () => this.#nowMs(),
-  );
+  #reporter = this.#createReporter();
   #services: ReadonlyMap<string, Service> = new Map();
   #judge = createJudge(false);
   /** What happened since the last command: the messages that were sent, and a description of every other event. */
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
+  /** The request that caused the current command. Messages that the programs send in reaction inherit it. */
+  #request: number | undefined;
   /**
    * Time that `#findMessage` has spent waiting during this schedule. We limit the sum of all waits, because a program
    * may send heartbeats forever and never the message that we expect.
@@ -116,7 +127,7 @@ export class HuntedCluster {
   #searchedMs = 0;
   #isClosed = false;
   #supervisorSequence = 0;
-  #onOutput: () => void = () => {};
+  #onOutput: (node: string) => void = () => {};
 
   constructor(program: HuntedProgram, folder: string) {
     this.#program = program;
@@ -144,7 +155,10 @@ export class HuntedCluster {
   async start(): Promise<string | null> {
     this.runCount++;
     this.#services = new Map(serviceNames.map((name) => [name, createService(name, seededRandom(1))]));
+    this.#reporter = this.#createReporter();
     this.#judge = createJudge(false);
+    this.#request = undefined;
+    this.lastSpontaneousSender = null;
     this.inFlight = [];
     this.trace = [];
     this.failure = null;
@@ -181,28 +195,33 @@ export class HuntedCluster {
    *
    * The returned command may differ from the given one. Say we must deliver "prepare ballot 3", but this time the
    * program sent "prepare ballot 4". We then deliver the oldest prepare on the same link. This happens if the programs
-   * use random numbers, or if we removed earlier commands.
+   * use random numbers, or if we removed earlier commands. If `request` is given, we prefer a message that this request
+   * caused.
    */
-  async perform(command: HuntCommand): Promise<PlayedCommand | null> {
+  async perform(command: HuntCommand, request?: number): Promise<PlayedCommand | null> {
     this.#commandCount++;
+    this.#request = command.type === 'ask' ? (request ?? this.#commandCount) : request;
     const performed = await this.#carryOut(command);
     if (performed === null) return null;
     const lines = groupReceivers(this.#happened);
     this.#happened = [];
-    return { command: performed, answer: lines.length === 0 ? ['(nothing)'] : lines };
+    return { command: performed, request: this.#request, answer: lines.length === 0 ? ['(nothing)'] : lines };
   }
 
-  /** Returns the recording so far, with an end record. */
-  recording(): readonly TraceRecord[] {
-    const isEnded = this.trace.at(-1)?.kind === 'end';
-    const end = createEndRecord('the schedule ends here', this.#supervisorSequence, this.#nowMs());
-    return isEnded ? [...this.trace] : [...this.trace, end];
+  /** Ends the schedule, and judges all that is left, exactly as `check` judges the recording. */
+  finish(): ScheduleEnd {
+    this.#fold(createEndRecord('the schedule ends here', this.#supervisorSequence++, this.#nowMs()));
+    return { failure: this.failure, unjudged: this.#judge.verdict().unknown, recording: [...this.trace] };
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all(this.nodes.map((node) => this.#kill(node)));
     rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  get longestPauseMs(): number {
+    return this.#program.longestPauseMs;
   }
 
   isUp(name: string): boolean {
@@ -220,6 +239,7 @@ export class HuntedCluster {
         const message = await this.#findMessage(command);
         if (message === undefined) return null;
         this.inFlight.splice(this.inFlight.indexOf(message), 1);
+        this.#request = message.request;
         if (command.type === 'deliver') await this.#deliver(message);
         else this.#reporter.reportMessageFate(message.envelope.to, message.envelope.key, 'lost', 0);
         return { ...command, words: message.words };
@@ -249,14 +269,14 @@ export class HuntedCluster {
       node.onInitialized = resolve;
     });
     const names = this.nodes.map(({ name }) => name);
-    sendInit(program, node.name, names);
+    sendInit(this.#reporter, program, node.name, names);
     this.#recordProcessEvent(node, { type: 'spawned', pid: program.pid });
     const late = sleep(initTimeoutMs, 'late' as const, { ref: false });
     const first = await Promise.race([initialized, program.exited, late]);
     if (first !== undefined) return initFailureOf(plan, node, program, first).reason;
     this.#recordProcessEvent(node, readyEvent());
     if (plan.workload === 'broadcast')
-      sendFromHost(program, node.name, { ...topologyRequest(plan.topology, names), msg_id: 2 });
+      sendFromHost(this.#reporter, program, node.name, { ...topologyRequest(plan.topology, names), msg_id: 2 });
     await this.#waitForSilence(node);
     return null;
   }
@@ -323,14 +343,21 @@ export class HuntedCluster {
     });
     for (const envelope of envelopes) this.#send(envelope);
     const hasStepped = node.sequence > sequence;
-    if (hasStepped) this.#onOutput();
+    if (hasStepped) this.#onOutput(node.name);
   }
 
   /** A message to a client arrives at once. Any other message stays in flight until a command delivers or drops it. */
   #send(envelope: HostedEnvelope): void {
     const { from, to, text } = envelope;
     const { type } = hostedMessageParts(text);
-    const message = { from: from.name, to: to.name, words: hostedMessageWords(text), type, envelope };
+    const message = {
+      from: from.name,
+      to: to.name,
+      words: hostedMessageWords(text),
+      type,
+      envelope,
+      request: this.#request,
+    };
     this.#happened.push(message);
     const client = this.clients.find(({ participant }) => participant === to);
     if (client === undefined) this.inFlight.push(message);
@@ -342,9 +369,14 @@ export class HuntedCluster {
     const [type] = words.split(' ');
     for (;;) {
       const onLink = this.inFlight.filter((each) => each.from === from && each.to === to);
-      const found = onLink.find((each) => each.words === words) ?? onLink.find((each) => each.type === type);
-      const { longestPauseMs, patienceMs } = this.#program;
-      if (found !== undefined || longestPauseMs === 0 || this.#searchedMs > patienceMs) return found;
+      const own = onLink.filter(({ request }) => request === this.#request && request !== undefined);
+      const closestOf = (messages: readonly InFlight[]): InFlight | undefined =>
+        messages.find((each) => each.words === words) ?? messages.find((each) => each.type === type);
+      const closest = closestOf(own) ?? closestOf(onLink);
+      // A file names only the words. So among equal messages, a schedule always takes the oldest.
+      const found = onLink.find((each) => each.words === closest?.words);
+      const { longestPauseMs } = this.#program;
+      if (found !== undefined || longestPauseMs === 0 || this.#searchedMs > scheduleMsFor(longestPauseMs)) return found;
       const sinceMs = performance.now();
       if (!(await this.#waitForOutput())) return undefined;
       this.#searchedMs += performance.now() - sinceMs;
@@ -396,7 +428,8 @@ export class HuntedCluster {
     const sinceMs = performance.now();
     const isHeard = await new Promise<boolean>((resolve) => {
       const timer = setTimeout(() => resolve(false), this.#program.patienceMs);
-      this.#onOutput = () => {
+      this.#onOutput = (node) => {
+        this.lastSpontaneousSender = node;
         clearTimeout(timer);
         resolve(true);
       };
@@ -429,7 +462,6 @@ export class HuntedCluster {
       if (now === before || new Set(answers).size === 1) break;
       before = now;
     } while (await this.#waitForOutput());
-    this.#fold(createEndRecord('the clients have sent their final reads', this.#supervisorSequence++, this.#nowMs()));
   }
 
   async #deliverAll(): Promise<void> {
@@ -438,6 +470,13 @@ export class HuntedCluster {
       if (message === undefined) return;
       await this.#deliver(message);
     }
+  }
+
+  #createReporter(): TraceReporter {
+    return new TraceReporter(
+      (record) => this.#fold(record),
+      () => this.#nowMs(),
+    );
   }
 
   /** Returns a made-up time for the trace records. A schedule has no clock, so each command counts as one second. */

@@ -8,6 +8,8 @@ import type { Random } from '../../faults/random.js';
 import type { HostedWorkload } from '../clients/workloads.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import type { HuntedCluster, InFlight } from './hunted-cluster.js';
+import { playOutage } from './outage.js';
+import { scheduleMsFor } from './timing.js';
 import type { HuntFault } from '../../schema/hosted-settings.js';
 
 export type SchedulePlan = {
@@ -22,6 +24,8 @@ export type SchedulePlan = {
    */
   readonly requestSeed: number;
   readonly requestsMax: number;
+  /** Whether a node is cut off after the random commands, if the programs have timers (see outage.ts). */
+  readonly hasOutage: boolean;
 };
 
 /**
@@ -32,15 +36,14 @@ type PlannedCommand = { readonly due: number; readonly command: () => HuntComman
 
 const spreadMax = 7;
 const commandsMax = 1_000;
+/** An outage needs more commands, since it delivers seconds of heartbeats. */
+const outageCommandsMax = 5_000;
 /** After a client request is refused, we play this many commands before we try again. */
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
-/**
- * Wall-clock limit for one schedule, used only for programs with timers. Such programs send heartbeats forever, and
- * waiting for each heartbeat takes real time.
- */
-const timedScheduleMsMax = 5_000;
+/** Errors that are the result of a request ("key does not exist", "precondition failed"), rather than a refusal. */
+const resultErrorCodes: ReadonlySet<unknown> = new Set([20, 22]);
 
 /**
  * Plays a random schedule. Set `isTimed` if the programs have timers: the schedule may then wait for them to send
@@ -48,18 +51,19 @@ const timedScheduleMsMax = 5_000;
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
-  { random, workload, faults, beginning, requestsMax }: SchedulePlan,
+  { random, workload, faults, beginning, requestsMax, hasOutage }: SchedulePlan,
   isTimed: boolean,
   isOver = (): boolean => false,
 ): Promise<readonly PlayedCommand[]> {
   const played: PlayedCommand[] = [];
+  const sinceMs = performance.now();
   let refusedRequests = 0;
   const play = async (command: HuntCommand): Promise<boolean> => {
     const step = await cluster.perform(command);
     if (step !== null) played.push(step);
     for (const { client, request, answer } of cluster.answered.splice(0)) {
       workload.observeAnswer(request, answer, client);
-      if (answer.type === 'error') refusedRequests++;
+      if (answer.type === 'error' && !resultErrorCodes.has(answer.code)) refusedRequests++;
     }
     return step !== null;
   };
@@ -86,13 +90,13 @@ export async function playRandomSchedule(
   const lossPercent = faults.includes('loss') && isLucky(4) ? random.between(1, 25) : 0;
   const horizon = 2 ** random.between(1, 4);
   const planned: PlannedCommand[] = [];
+  const requestTo = (node?: string): HuntCommand | null => {
+    const name = cluster.clients.find(({ isFree }) => isFree)?.participant.name;
+    if (name === undefined) return null;
+    return { type: 'ask', client: name, node: node ?? anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
+  };
   const planRequest = (due: number): void => {
-    const command = (): HuntCommand | null => {
-      const name = cluster.clients.find(({ isFree }) => isFree)?.participant.name;
-      if (name === undefined) return null;
-      return { type: 'ask', client: name, node: anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
-    };
-    planned.push({ due, command });
+    planned.push({ due, command: () => requestTo() });
   };
   // At least half of the schedules have just two requests. Two are enough to expose most consensus bugs, and further
   // requests can hide those bugs.
@@ -123,11 +127,14 @@ export async function playRandomSchedule(
     for (let count = 0; count < lostRequests; count++) planRequest(due + random.between(0, horizon));
   };
 
-  const untilMs = isTimed ? performance.now() + timedScheduleMsMax : Number.POSITIVE_INFINITY;
+  const isCut = isTimed && hasOutage && names.length > 1;
+  /** Whether this share of the schedule's time has passed. A schedule with an outage leaves it two thirds. */
+  const isLate = (share: number): boolean =>
+    isTimed && performance.now() - sinceMs > share * scheduleMsFor(cluster.longestPauseMs);
   const sent = new Map<InFlight, { readonly at: number; readonly due: number }>();
   for (let now = 0, waits = 0; played.length < commandsMax && cluster.failure === null; now++) {
     if (isOver()) return played;
-    if (performance.now() > untilMs) break;
+    if (isLate(isCut ? 1 / 3 : 1)) break;
     for (const message of cluster.inFlight) {
       if (!sent.has(message)) sent.set(message, { at: now, due: now + drawDelay(message) });
     }
@@ -161,6 +168,14 @@ export async function playRandomSchedule(
     await play({ type: isLost ? 'lose' : 'deliver', from, to, words });
     const hasSent = cluster.inFlight.length >= inFlightBefore;
     if (hasKill && hasSent) await killAfterSending(to, now);
+  }
+  if (isCut) {
+    for (const node of names)
+      if (cluster.failure === null && !cluster.isUp(node)) await play({ type: 'restart', node });
+    const shouldStop = (): boolean =>
+      cluster.failure !== null || isOver() || isLate(1) || played.length >= outageCommandsMax;
+    await playOutage({ cluster, random, play, requestTo, shouldStop });
+    if (isOver()) return played;
   }
   if (workload.finalRead !== null && cluster.failure === null) await play({ type: 'read-all' });
   return played;

@@ -1,6 +1,6 @@
 /** Reads the file of a schedule, and formats a played schedule as text or JSON. */
 import { readFileSync } from 'node:fs';
-import { type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
+import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 import { printable } from '../../views/words/printable.js';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
@@ -21,6 +21,8 @@ export function readSchedule(file: string): ReadSchedule | string {
   const parsed = parseSchedule(text);
   if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
   const { setting, commands } = parsed;
+  if (setting.nodeCount < 1 || setting.nodeCount > nodeCountMax)
+    return `${file}: a cluster has 1 to ${nodeCountMax} nodes, but the line "cluster" asks for ${setting.nodeCount}`;
   const workload = hostedWorkloads.find((each) => each === setting.workload);
   return workload === undefined
     ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
@@ -31,11 +33,15 @@ export function readSchedule(file: string): ReadSchedule | string {
 export function scheduleText(
   about: readonly string[],
   setting: ScheduleSetting,
-  { played, failure }: PlayedSchedule,
+  { played, failure, unjudged }: PlayedSchedule,
 ): string {
+  const open =
+    unjudged.length === 0
+      ? ['all properties hold so far']
+      : ['no property is violated so far', ...unjudged.map((reason) => `not judged: ${reason}`)];
   const verdict =
     failure === null
-      ? ['all properties hold so far']
+      ? open
       : [`${failure.property} is violated: ${failure.text}`, ...failure.evidence.map((each) => `  ${each}`)];
   return `${formatSchedule(about, setting, played, verdict).trimEnd().split('\n').map(printable).join('\n')}\n`;
 }
@@ -43,5 +49,6 @@ export function scheduleText(
 /** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */
 export function scheduleJson(result: PlayedSchedule | null, about: object): string {
   const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
-  return `${JSON.stringify({ ...about, violation: result?.failure ?? null, steps })}\n`;
+  const unknown = result === null || result.unjudged.length === 0 ? {} : { unknown: result.unjudged };
+  return `${JSON.stringify({ ...about, violation: result?.failure ?? null, ...unknown, steps })}\n`;
 }

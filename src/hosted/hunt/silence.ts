@@ -12,6 +12,7 @@
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
+import { childrenOf } from '../programs/process-tree.js';
 
 /** The first few checks for whether a program is idle run back to back. Later checks are 1 ms apart. */
 const quickLooksMax = 3;
@@ -28,6 +29,7 @@ export class SilenceDetector {
   readonly #pid: number;
   /** File descriptors of /proc/PID/task/TID/stat, one for each thread. Null on systems without these files. */
   #threadFiles: readonly number[] | null;
+  #threads: readonly string[] = [];
   #lastOutputMs = 0;
   #slowestAnswerMs = slowestAnswerMsMin;
   #hardlySleeps = false;
@@ -67,7 +69,7 @@ export class SilenceDetector {
     if (this.#threadFiles === null) return nowMs - Math.max(sinceMs, this.#lastOutputMs) > 2 * this.#slowestAnswerMs;
     if (this.#hardlySleeps) return nowMs - sinceMs > awakeAnswerMs;
     this.#hardlySleeps = nowMs - sinceMs > awakeMsMax;
-    return this.#areThreadsAsleep() && childrenOf(this.#pid).every(isTreeAsleep);
+    return this.#areThreadsAsleep() && childrenOf(this.#pid, this.#threads).every(isTreeAsleep);
   }
 
   /**
@@ -82,11 +84,15 @@ export class SilenceDetector {
         for (const file of this.#threadFiles ?? []) closeSync(file);
         this.#threadFiles = [];
         const folder = `/proc/${this.#pid}/task`;
-        this.#threadFiles = readdirSync(folder).map((thread) => openSync(`${folder}/${thread}/stat`, 'r'));
+        this.#threads = readdirSync(folder);
+        this.#threadFiles = this.#threads.map((thread) => openSync(`${folder}/${thread}/stat`, 'r'));
       }
       return this.#threadFiles.every((file) => readThread(file).isAsleep);
     } catch {
-      return false; // A thread or the program has just exited.
+      // A thread or the program has just exited. Another thread may have taken its place, so we list them again.
+      for (const file of this.#threadFiles ?? []) closeSync(file);
+      this.#threadFiles &&= [];
+      return false;
     }
   }
 }
@@ -104,20 +110,12 @@ function parseThread(line: string) {
   return { isAsleep: fields[0] === 'S', threadCount: Number(fields[17]) };
 }
 
-function childrenOf(pid: number): readonly number[] {
-  try {
-    return readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').split(' ').filter(Boolean).map(Number);
-  } catch {
-    return [];
-  }
-}
-
 function isTreeAsleep(pid: number): boolean {
   try {
     const threads = readdirSync(`/proc/${pid}/task`);
     return (
       threads.every((thread) => parseThread(readFileSync(`/proc/${pid}/task/${thread}/stat`, 'latin1')).isAsleep) &&
-      childrenOf(pid).every(isTreeAsleep)
+      childrenOf(pid, threads).every(isTreeAsleep)
     );
   } catch {
     // A process has just exited, which may wake its parent. So assume that the program is still busy.

@@ -6,6 +6,7 @@ import { readFirstLine } from './program-file.js';
 import { truncateText } from '../../views/words/printable.js';
 import { lastErrorText } from './program-output.js';
 import { exitText, type Program, type ProgramExit } from './program.js';
+import type { TraceReporter } from './trace-reports.js';
 
 /** What a node's program has printed since its latest start. */
 export type PrintedOutput = {
@@ -23,11 +24,11 @@ export const quoteLengthMax = 200;
 export const hostClientName = 'c0';
 
 /** Sends a message from paxos-tui itself, not from a client. No client receives the answer. */
-export const sendFromHost = (program: Program, name: string, body: MessageBody): boolean =>
-  program.write(messageLine(hostClientName, name, JSON.stringify(body)));
+export const sendFromHost = (reporter: TraceReporter, program: Program, name: string, body: MessageBody): boolean =>
+  program.write(messageLine(reporter.nextLineId(), hostClientName, name, JSON.stringify(body)));
 
-export const sendInit = (program: Program, name: string, names: readonly string[]): boolean =>
-  sendFromHost(program, name, { type: 'init', msg_id: 1, node_id: name, node_ids: names });
+export const sendInit = (reporter: TraceReporter, program: Program, name: string, names: readonly string[]): boolean =>
+  sendFromHost(reporter, program, name, { type: 'init', msg_id: 1, node_id: name, node_ids: names });
 
 /** Explains why a program did not answer `init`. `outcome` is the program's exit, or 'late' after `initTimeoutMs`. */
 export function initFailureOf(

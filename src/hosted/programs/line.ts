@@ -19,10 +19,10 @@ export type ParsedLine =
 
 /**
  * Formats a message for a program's standard input. The names need no JSON escaping, since the command line restricts
- * them to letters, digits, "_", "." and "-".
+ * them to letters, digits, "_", "." and "-". Maelstrom numbers all messages with `id`, and some programs require it.
  */
-export const messageLine = (src: string, dest: string, bodyText: string): string =>
-  `{"src":"${src}","dest":"${dest}","body":${bodyText}}\n`;
+export const messageLine = (id: number, src: string, dest: string, bodyText: string): string =>
+  `{"id":${id},"src":"${src}","dest":"${dest}","body":${bodyText}}\n`;
 
 /** Describes an invalid line. The result completes a sentence that begins like "n1 prints ...". */
 export const invalidLineText = (text: string, problem: string): string =>

@@ -13,6 +13,8 @@ export type ProgramOutput = {
   lastErrorLine(): string;
 };
 
+/** The codes with which loggers colour their lines. Any other control code is shown escaped. */
+const colourCodes = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;:]*[mK]`, 'g');
 const lineLengthMax = 2_000;
 /** Number of lines that are shown in each time window. The others are only counted. */
 const linesPerWindowMax = 200;
@@ -70,7 +72,8 @@ export function createProgramOutput(options: {
   };
   return {
     lastErrorLine: () => lastError,
-    addLines(lines) {
+    addLines(coloured) {
+      const lines = coloured.map((line) => line.replaceAll(colourCodes, ''));
       const candidates = lines.filter((line) => line.trim() !== '' && !isStackFrame(line));
       const at = candidates.findLastIndex((line) => errorPattern.test(line));
       linesSinceError = at < 0 ? linesSinceError + candidates.length : candidates.length - at;

@@ -7,6 +7,7 @@ import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { processorTicks } from '../../cluster/workers/worker-wait.js';
 import { errorReason } from '../../schema/system/system-reason.js';
+import { processTreeOf } from './process-tree.js';
 import type { ProgramOutput } from './program-output.js';
 
 export type ProgramExit = { readonly code: number | null; readonly signal: string | null };
@@ -273,16 +274,6 @@ function processesWithMarker(mark: string): readonly { readonly pid: number; rea
       return []; // The process has exited, or belongs to another user.
     }
   });
-}
-
-/** Returns `pid` and the ids of all its descendants. On systems other than Linux, returns only `pid`. */
-function processTreeOf(pid: number): readonly number[] {
-  try {
-    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').trim();
-    return [pid, ...children.split(' ').filter(Boolean).map(Number).flatMap(processTreeOf)];
-  } catch {
-    return [pid];
-  }
 }
 
 /**

@@ -45,10 +45,16 @@ export const readyEvent = (port = 0): ProcessEvent => ({ type: 'ready', port, di
 export class TraceReporter {
   readonly #add: (record: NodeRecord) => void;
   readonly #nowMs: () => number;
+  #lineCount = 0;
 
   constructor(add: (record: NodeRecord) => void, nowMs: () => number) {
     this.#add = add;
     this.#nowMs = nowMs;
+  }
+
+  /** Returns the `id` for the next line that a program of this run receives. */
+  nextLineId(): number {
+    return this.#lineCount++;
   }
 
   /**

@@ -23,6 +23,7 @@ import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
 import { ClientLoad } from '../clients/client-load.js';
 import { HostedClient, isSyntheticAnswer } from '../clients/clients.js';
 import { deliverToProgram, deliverToService, readOutput } from '../clients/routing.js';
+import { EarlyMessages } from './early-messages.js';
 import { createHostedCluster, type HostedCluster } from './hosted-cluster.js';
 import {
   createProgramNode,
@@ -60,7 +61,7 @@ type ObservedOutput = PrintedOutput & {
   isSlowReaderReported: boolean;
 };
 
-type HostedNode = ProgramNode & ObservedOutput & { onInitialized: () => void };
+type HostedNode = ProgramNode & ObservedOutput & { onInitialized: () => void; earlyMessages: EarlyMessages };
 
 const nothingObserved: ObservedOutput = {
   ...nothingPrinted,
@@ -115,6 +116,7 @@ class HostedSession {
         ...createProgramNode(node, labelOf(configuration, node)),
         ...nothingObserved,
         onInitialized: () => {},
+        earlyMessages: new EarlyMessages(),
       }),
     );
     const others = allNodes(configuration)
@@ -240,7 +242,7 @@ class HostedSession {
     const { command, commandArguments } = this.#plan;
     const folder = this.#folderOf(node);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    update(node, nothingObserved);
+    update(node, { ...nothingObserved, earlyMessages: new EarlyMessages() });
     const program = this.#programs.launch(node, {
       command,
       commandArguments,
@@ -252,7 +254,7 @@ class HostedSession {
       node.onInitialized = resolve;
     });
     const names = this.#programs.nodes.map(({ name }) => name);
-    sendInit(program, node.name, names);
+    sendInit(this.#run.traceReporter, program, node.name, names);
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
     if (first === 'late') this.#run.noteProcessorShortage(': try fewer nodes');
@@ -260,9 +262,10 @@ class HostedSession {
     // The clients send the `topology` message (the list of neighbours) only at the start of the run. A restarted
     // program needs it again.
     if (this.#phase !== 'starting' && this.#plan.workload === 'broadcast')
-      sendFromHost(program, node.name, { ...this.#topology(), msg_id: 2 });
+      sendFromHost(this.#run.traceReporter, program, node.name, { ...this.#topology(), msg_id: 2 });
     node.isUp = true;
     this.#run.recordReady(node);
+    this.#deliverEarlyMessages(node);
     return null;
   }
 
@@ -302,6 +305,11 @@ class HostedSession {
       this.#traffic.count(node.name, envelope.body.type);
       this.#network.send(envelope);
     }
+    if (envelopes.length > 0) this.#deliverEarlyMessages(node);
+  }
+
+  #deliverEarlyMessages(node: HostedNode): void {
+    for (const envelope of node.earlyMessages.release()) this.#deliverToProgram(envelope, node);
   }
 
   #deliver(envelope: HostedEnvelope): void {
@@ -326,6 +334,7 @@ class HostedSession {
       return;
     }
     if (client !== undefined) this.#deliveredRequests.add(envelope);
+    else if (to.earlyMessages.hold(envelope)) return;
     to.messageCount++;
     deliverToProgram(this.#run.traceReporter, envelope, program);
   }

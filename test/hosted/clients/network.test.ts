@@ -61,7 +61,7 @@ function networkWith(rules: readonly object[]) {
   };
 }
 
-test('messages to and from clients are lost only if a rule names the sender or receiver', () => {
+test('messages to and from clients are lost only if a rule names the client', () => {
   const everywhere = networkWith([{ lossRatio: 1 }]);
   const links = [
     [0, 1],
@@ -73,6 +73,12 @@ test('messages to and from clients are lost only if a rule names the sender or r
   const named = networkWith([{ lossRatio: 1, to: nodeId(2) }]);
   for (const [from, to] of links) named.send(from, to);
   expect(named.arrived).toEqual([1, 0]);
+  const fromNode = networkWith([
+    { lossRatio: 1, from: nodeId(0) },
+    { lossRatio: 1, to: nodeId(0) },
+  ]);
+  for (const [from, to] of links) fromNode.send(from, to);
+  expect(fromNode.arrived).toEqual([2, 0]);
 });
 
 test('a held message can be released, but not after its receiver has exited', () => {

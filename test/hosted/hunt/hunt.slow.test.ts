@@ -125,7 +125,7 @@ test('a short search suggests a longer time limit', async () => {
   // On a busy machine, no schedule finishes in that time.
   const why = stdout.startsWith('nothing was tested') ? 'more time to finish a schedule' : 'after thousands of tries';
   expect(stderr).toContain(`${why}; to search longer, use --time-limit 2\n`);
-  expect(code).toBe(0);
+  expect(code).toBe(stdout.startsWith('no property was violated') ? 0 : 4);
 });
 
 describe.runIf(isLong)('a long search', () => {
@@ -146,6 +146,14 @@ describe.runIf(isLong)('a long search', () => {
     const { code, stdout, stderr } = await hunt('leader.mjs', '--out', path.join(folder, 'leader.txt'));
     expect(stderr).toContain('your program is not deterministic');
     expect(stdout).toContain('agreement is violated: ');
+    expect(code).toBe(1);
+  });
+
+  test('a bug that needs a second election is found, although elections take seconds', async () => {
+    const words = ['-w', 'lin-kv', '--faults', 'none', '--out', path.join(folder, 'raft.txt')];
+    const { code, stdout, stderr } = await hunt('raft.mjs', ...words, '--', '2000', 'stale-reads');
+    expect(stderr).toContain("your program's timers took up to ");
+    expect(stdout).toContain('linearizability is violated: ');
     expect(code).toBe(1);
   });
 

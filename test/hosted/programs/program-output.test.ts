@@ -57,3 +57,11 @@ test.each([
   for (const line of lines) lineByLine.addLines([line]);
   expect(lineByLine.lastErrorLine()).toBe(words);
 });
+
+test('colour codes are removed from the log, and other control codes are left for escaping', () => {
+  const printed: string[] = [];
+  const output = createProgramOutput({ print: (lines) => printed.push(...lines), schedule: () => {} });
+  output.addLines(['\u001b[2m12:00\u001b[0m \u001b[1;38;5;196mERROR\u001b[m no disk\u001b[K', '\u001b[2Jclear']);
+  expect(printed).toEqual(['12:00 ERROR no disk', '\u001b[2Jclear']);
+  expect(output.lastErrorLine()).toBe('12:00 ERROR no disk');
+});

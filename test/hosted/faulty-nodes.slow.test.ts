@@ -1,0 +1,73 @@
+/** `host`, `hunt` and `check` of their recordings agree on faulty nodes. test/checker/hosted covers every workload. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { run } from '../cli/program.js';
+
+const bin = fileURLToPath(new URL('fixtures/faulty.mjs', import.meta.url));
+const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-faulty-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const host = (workload: string, fault: string, ...words: string[]) =>
+  run(
+    ...['test', '--headless', '--bin', bin, '-w', workload, '--seed', '1', '--node-count', '1'],
+    ...['--time-limit', '1', '--rate', '100', ...words, '--', workload, fault],
+  );
+
+test.concurrent.each([
+  ['g-set', 'refuses-but-acts', 1, 'VIOLATED nothing-invented: n0 refused '],
+  ['kafka', 'acts-twice', 1, 'more often than clients had added it'],
+  ['kafka', 'shows-nothing', 4, 'safety is unknown: no poll returned a message'],
+  ['lin-kv', 'refuses-all', 3, ' x error 11: not a leader)\nseed '],
+] as const)('%s with a node that %s: host and check exit with %i', async (workload, fault, code, words) => {
+  const recording = path.join(folder, `${workload}-${fault}.ndjson`);
+  const hosted = await host(workload, fault, '--record', recording);
+  expect(hosted.stdout).toContain(words);
+  expect(hosted.code).toBe(code);
+  // `check` judges only safety.
+  expect((await run('check', recording)).code).toBe(code === 3 ? 4 : code);
+});
+
+test.concurrent('a peer\'s message waits until its receiver has answered "init"', async () => {
+  const { code, stdout } = await host('echo', 'starts-late', '--node-count', '2', '--log-stderr');
+  expect(stdout).toMatch(/n1 +\| n0 greets/);
+  expect(code).toBe(0);
+});
+
+const write = 'ask c1->n0 {"type":"write","key":0,"value":1}';
+
+test.concurrent.each([
+  ['the last answer is judged', 'ask c1->n1 {"type":"read","key":0}', 1, 1, 'linearizability is violated'],
+  ['a write that was read holds', 'ask c1->n0 {"type":"read","key":0}', 0, 0, 'all properties hold so far'],
+  ['a write that nobody read is not judged', '', 0, 4, 'not judged: no client ever found a value'],
+] as const)('in a replayed schedule, %s', async (name, step, code, checkCode, words) => {
+  const [schedule, recording] = [path.join(folder, `${name}.txt`), path.join(folder, `${name}.ndjson`)];
+  writeFileSync(schedule, `cluster nodes=2 workload=lin-kv\n${write}\n${step}\n`);
+  const replayed = await run('hunt', '--bin', bin, '--replay', schedule, '--record', recording, '--', 'lin-kv');
+  expect(replayed.stdout).toContain(words);
+  expect(replayed.code).toBe(code);
+  expect((await run('check', recording)).code).toBe(checkCode);
+});
+
+test.concurrent('a shrunk schedule ends with the answer that is wrong', async () => {
+  const words = ['-w', 'lin-kv', '--node-count', '2', '--faults', 'none', '--seed', '1', '--json'];
+  const { code, stdout } = await run(
+    'hunt',
+    '--bin',
+    bin,
+    ...words,
+    '--out',
+    path.join(folder, 'shrunk.txt'),
+    '--',
+    'lin-kv',
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ violation: { property: 'linearizability' }, steps: { length: 2 } });
+  expect(code).toBe(1);
+});
+
+test.concurrent('a search in which no read shows a write has an unknown result', async () => {
+  const words = ['-w', 'kafka', '--node-count', '1', '--faults', 'none', '--seed', '1', '--time-limit', '1'];
+  expect((await run('hunt', '--bin', bin, ...words, '--', 'kafka', 'shows-nothing')).code).toBe(4);
+});
