@@ -10,6 +10,7 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { openBridge } from '../course/network.js';
 import { mainPath, type Program, run, start } from './program.js';
+import { freeUdpPort } from '../free-port.js';
 import { runHere } from './run-here.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
@@ -220,7 +221,7 @@ shift; for to; do :; done; for file; do [ "$file" = "$to" ] || cp -p "$file" "$H
 
 test.skipIf(process.platform !== 'linux')('the script for ssh starts each replica on its host', async () => {
   const config = file('ssh.txt');
-  const port = 20_000 + (process.pid % 10_000);
+  const port = await freeUdpPort();
   writeFileSync(config, [2, 3, 4].map((host) => `127.0.0.${host} ${port}\n`).join(''));
   const key = file('ssh.key');
   expect((await runHere('key', key)).code).toBe(0);
@@ -251,8 +252,9 @@ test.skipIf(process.platform !== 'linux')('the script for ssh starts each replic
     await client.exit;
     expect(client.stdout()).toBe('ok\n');
     const again = startAll();
-    expect(await again.exit).toMatchObject({ code: 1 });
-    expect(again.stderr()).toBe(`paxos-tui: UDP port ${port} of 127.0.0.2 is not available: it is in use\n`);
+    expect(await again.exit).toMatchObject({ code: 0 });
+    expect(again.stdout().match(/^replica \d is already running/gm)).toHaveLength(3);
+    expect(readFileSync(file('at/127.0.0.2/paxos-tui-cluster/replica0.log'), 'utf8')).toContain('listens on');
     expect(Number(readFileSync(file('at/127.0.0.2/paxos-tui-cluster/replica0.pid'), 'utf8'))).toBe(ids[0]);
   } finally {
     for (const id of ids) process.kill(id);
@@ -304,4 +306,21 @@ test('the files for Compose and Kubernetes name each replica, its disk and the k
     'StatefulSet log',
   ]);
   expect(all[3].spec).toMatchObject({ replicas: 3, serviceName: 'log' });
+});
+
+test('the files for Compose and Kubernetes survive dollar signs, YAML 1.1 and UTF-16', async () => {
+  const [config, key] = [file('$HOME.txt'), file('odd.key')];
+  await runHere('key', key);
+  writeFileSync(config, 'n 10000\ny 10000\non 10000\n');
+  const composeText = (await runHere('hosts', config, '--print', 'compose', '--key', key)).stdout;
+  const compose = parse(composeText, { version: '1.1' });
+  expect(Object.keys(compose.services)).toEqual(['n', 'y', 'on']);
+  expect(Object.values<object>(compose.services).map((service) => 'build' in service)).toEqual([true, false, false]);
+  expect(compose.configs.hosts.file).toBe(file('$$HOME.txt'));
+
+  const lines = 'n-0.n 10000\nn-1.n 10000\nn-2.n 10000\n';
+  writeFileSync(config, Buffer.from(`\ufeff${lines}`, 'utf16le'));
+  const { stdout } = await runHere('hosts', config, '--print', 'kubernetes', '--key', key);
+  const [configMap] = parseAllDocuments(stdout, { version: '1.1' });
+  expect(configMap?.toJS()).toMatchObject({ metadata: { name: 'n' }, data: { 'config.txt': lines } });
 });

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/settings/app.js';
+import { decodeUserText } from '../../schema/system/user-text.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { loadClusterWithKey, type LoadedCluster } from '../../by-hand/by-hand.js';
 import { exitCodes } from '../basics/exit-codes.js';
@@ -108,6 +109,10 @@ if ! command -v paxos-tui > /dev/null; then
   echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it on this host with npm install -g" >&2
   exit 1
 fi
+if [ -f "replica$1.pid" ] && ps -p "$(cat "replica$1.pid")" -o args= | grep -q "replica --id $1 "; then
+  echo "replica $1 is already running on $(uname -n)"
+  exit 0
+fi
 # A replica prints "listens on" when it is ready. Empty its log file, so that grep cannot match an earlier start.
 : > "replica$1.log"
 nohup paxos-tui replica --id "$1" ${own} > "replica$1.log" 2>&1 < /dev/null &
@@ -146,7 +151,8 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
       host,
       {
         image: `paxos-tui:${version}`,
-        build,
+        // One service builds the image for all. Builds of one tag that run side by side get in each other's way.
+        ...(id === 0 ? { build } : { pull_policy: 'never', depends_on: [hosts[0]] }),
         command,
         restart: 'unless-stopped',
         configs: [{ source: 'hosts', target: mounted.configFile }],
@@ -164,10 +170,19 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
   return `# Docker builds the image from paxos-tui-${version}.tgz, which must be next to this file.
 # To create that archive, run "npm pack" in the folder with the source code of paxos-tui.
 ${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
-${stringify(file)}`;
+${yamlOf(file)}`;
 }
 
-const composePath = (file: string): string => (path.isAbsolute(file) ? file : `./${path.normalize(file)}`);
+/** Compose reads `$name` as a variable, and `$$` as a dollar sign. */
+const composePath = (file: string): string =>
+  (path.isAbsolute(file) ? file : `./${path.normalize(file)}`).replaceAll('$', '$$$$');
+
+/** Kubernetes and older versions of Compose read YAML 1.1, in which an unquoted `n` or `on` is a boolean. */
+const yamlOf = (data: object): string =>
+  stringify(data, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 });
+
+/** The text of a file that has been read and accepted before, in whichever encoding it was saved. */
+const textOf = (file: string): string => decodeUserText(readFileSync(file))?.text ?? '';
 
 function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }: Deployment): string {
   const name = statefulSetName(hosts);
@@ -192,9 +207,9 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name },
-      data: { 'config.txt': readFileSync(configFile, 'utf8') },
+      data: { 'config.txt': textOf(configFile) },
     },
-    { apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData: { key: readFileSync(keyFile, 'utf8') } },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData: { key: textOf(keyFile) } },
     {
       apiVersion: 'v1',
       kind: 'Service',
@@ -237,9 +252,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
   const opening =
     '# Run "npm pack" in the source folder of paxos-tui.\n' +
     `# Then build the image paxos-tui:${version} from this Dockerfile:`;
-  return `${opening}\n${image}\n${hint}\n${documents
-    .map((document) => `---\n${stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 })}`)
-    .join('')}`;
+  return `${opening}\n${image}\n${hint}\n${documents.map((document) => `---\n${yamlOf(document)}`).join('')}`;
 }
 
 const servicePorts = (ports: LoadedCluster['ports']) =>

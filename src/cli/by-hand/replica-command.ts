@@ -110,6 +110,7 @@ export function addHostsCommands(
         .makeOptionMandatory(),
     )
     .option('--key <file>', 'file with the secret key, as created by "paxos-tui key"')
+    .addHelpText('after', '\nChoosing an app:\n  --app <app>  the app that the replicas run (default: chat)')
     .action(async (file: string, options: Omit<HostsOptions, 'app'>) => {
       const { printDeployment } = await import('./hosts.js');
       const { app = 'chat' } = program.opts<RunOptions>();
