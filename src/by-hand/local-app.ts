@@ -54,7 +54,7 @@ export function withRunningApp<Cluster extends ReplicaAddresses & { readonly log
   return { ...cluster, logSettings: { ...cluster.logSettings, app } };
 }
 
-function findRunningApp(places: ReplicaAddresses): AppName | null {
+export function findRunningApp(places: ReplicaAddresses): AppName | null {
   const stem = appFilePrefix(places);
   const texts = discoveryFolders().flatMap((folder) => readAppFiles(folder, stem));
   return allAppNames.find((app) => texts.includes(app)) ?? null;

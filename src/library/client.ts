@@ -4,6 +4,7 @@ import { parseWords, quoteWord } from '../paxos/log/apps/words.js';
 import { withNodeNumbers } from '../paxos/log/membership/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
 import { WorkerFailure } from '../node/process/exit-codes.js';
+import { requestRejected, type SessionAnswer } from '../schema/session.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';
 import { datagramRefusalWords } from '../views/words/message-words.js';
 import { type Connection, openConnection } from './connection.js';
@@ -76,14 +77,12 @@ class ClusterClient implements Client {
   }
 
   #sendToStore(command: string, options: RequestOptions): Promise<string> {
-    const app = this.connection.configuration.log?.app;
-    if (app === 'kv') return this.submit(command, options);
-    return Promise.reject(
-      new PaxosError(`${command}: this cluster does not run a key-value store; call submit() instead`, false),
-    );
+    if (this.connection.configuration.log === undefined)
+      return Promise.reject(new PaxosError(`${command}: ${noStoreText}`, false));
+    return this.#send('slot', command, options, 'kv');
   }
 
-  async #send(unit: DecisionUnit, text: string, options: ProposeOptions): Promise<string> {
+  async #send(unit: DecisionUnit, text: string, options: ProposeOptions, neededApp?: 'kv'): Promise<string> {
     const { timeoutMs = defaultTimeoutMs, signal, proposer } = { ...this.defaults, ...options };
     if (this.#closed !== null) throw new PaxosError(`${text}: this client is closed`, false);
     if (signal?.aborted === true) throw new PaxosError(`${text}: cancelled`, false, { cause: signal.reason });
@@ -93,13 +92,18 @@ class ClusterClient implements Client {
       throw new PaxosError(`${JSON.stringify(text)}: expected one line of text`, false);
     const { proposers } = this.connection.configuration;
     const node = proposer === undefined ? null : (proposers[proposer % proposers.length] ?? null);
-    return this.requests.send(this.connection, text, timeoutMs, signal, node);
+    return this.requests.send(text, timeoutMs, signal, async (id) => {
+      if (neededApp !== undefined && (await this.connection.app()) !== neededApp) return requestRejected(noStoreText);
+      return this.connection.send(text, id, node);
+    });
   }
 
   async #close(): Promise<void> {
     const { lastCommand } = this.connection;
     if (lastCommand !== null && this.requests.canEndSession) {
-      const ended = this.requests.send(this.connection, lastCommand, sessionEndTimeoutMs, undefined, null);
+      const ended = this.requests.send(lastCommand, sessionEndTimeoutMs, undefined, (id) =>
+        this.connection.send(lastCommand, id, null),
+      );
       // Ending the session may fail. The replicas then just keep the session and its last results.
       await ended.catch(() => {});
     }
@@ -107,6 +111,8 @@ class ClusterClient implements Client {
     await this.connection.close();
   }
 }
+
+const noStoreText = 'this cluster does not run a key-value store; call submit() instead';
 
 const wrongMethodTexts: { readonly [Unit in DecisionUnit]: string } = {
   decree: 'this cluster runs single-decree Paxos, not a replicated log, so call propose() instead of submit()',
@@ -146,11 +152,10 @@ class PendingRequests {
   }
 
   async send(
-    connection: Connection,
     text: string,
     timeoutMs: number,
     signal: AbortSignal | undefined,
-    proposer: NodeId | null,
+    transmit: (requestId: string) => Promise<SessionAnswer | null>,
   ): Promise<string> {
     const id = `${this.#clientId}.${++this.#count}`;
     const answered = new Promise<string>((resolve, reject) => this.#pending.set(id, { text, resolve, reject }));
@@ -164,7 +169,7 @@ class PendingRequests {
     const cancel = (): void => this.#reject(id, 'cancelled', true, { cause: signal?.reason });
     signal?.addEventListener('abort', cancel);
     try {
-      void connection.send(text, id, proposer).then((accepted) => {
+      void transmit(id).then((accepted) => {
         if (accepted?.ok === false) this.#reject(id, accepted.reason, false);
       });
       return await answered;

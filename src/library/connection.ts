@@ -4,13 +4,13 @@
  * - The user started the nodes by hand: we run our own client node.
  */
 import { randomBytes } from 'node:crypto';
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 import {
   broadcastClusterId,
-  clientNodeOptions,
   loadClusterWithKey,
   loadPaxosConf,
   startStandaloneBroadcastNode,
-  startStandaloneNode,
 } from '../by-hand/by-hand.js';
 import { attachSession, isLostRequest } from '../cluster/attached-session.js';
 import { findRunningClusters } from '../cluster/run/run-folder.js';
@@ -24,8 +24,8 @@ import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';
 import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';
 import { requestAccepted, type SessionAnswer } from '../schema/session.js';
-import type { TraceRecord } from '../schema/trace.js';
 import { formatList } from '../views/words/words.js';
+import { type ConnectionListener, startLogClient } from './log-client.js';
 import { PaxosError } from './paxos-error.js';
 import { readPreset } from './preset.js';
 
@@ -36,6 +36,8 @@ export type Connection = {
    * records. If the connection is lost, calls `onLost` and resolves to null.
    */
   send(text: string, requestId: string, proposer: NodeId | null): Promise<SessionAnswer | null>;
+  /** Resolves to the app of the replicas once it is known, or to null if the cluster has no replicas. */
+  app(): Promise<AppName | null>;
   openNextDecree(): Promise<SessionAnswer>;
   /**
    * The command to send before closing, so that the replicas can forget this client's session. Null if there is no
@@ -43,12 +45,6 @@ export type Connection = {
    */
   readonly lastCommand: string | null;
   close(): Promise<void>;
-};
-
-export type ConnectionListener = {
-  onRecord(record: TraceRecord): void;
-  /** Called when the cluster can no longer be reached. */
-  onLost(reason: string): void;
 };
 
 export type ConnectionOptions = {
@@ -63,7 +59,10 @@ export async function openConnection(
   presetsFolder: string,
   listener: ConnectionListener,
 ): Promise<Connection> {
-  const running = key === undefined ? await listRunningClusters() : [];
+  if (key !== undefined && config !== undefined) return openLogClient(config, key, app, listener);
+  if (key !== undefined)
+    throw new PaxosError('the option "key" also needs "config", the file that lists the replicas', false);
+  const running = await listRunningClusters();
   if (config === undefined)
     return attachToOnly(
       running,
@@ -71,7 +70,9 @@ export async function openConnection(
       listener,
     );
   const described = describeCluster(config, presetsFolder);
-  const matching = running.filter(({ preset }) => preset.name === config || hasSameAddresses(preset, described));
+  const matching = running.filter(
+    ({ preset, file }) => preset.name === config || file === realPathOf(config) || hasSameAddresses(preset, described),
+  );
   if (matching.length > 0) return attachToOnly(matching, '', listener);
   if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
   if (described.configuration.log !== undefined) return openLogClient(config, key, app, listener);
@@ -89,14 +90,17 @@ function describeCluster(config: string, presetsFolder: string): Preset {
 // Connecting to a cluster that paxos-tui started. Such a cluster has a control server, the hub. We connect to the hub
 // as a dashboard does, and send it our requests.
 
-type RunningCluster = { readonly url: string; readonly preset: Preset };
+/** `file` is the file from which the cluster was started, if there is one. */
+type RunningCluster = { readonly url: string; readonly preset: Preset; readonly file: string };
+
+const realPathOf = (file: string): string => (existsSync(file) ? realpathSync(file) : resolve(file));
 
 async function listRunningClusters(): Promise<readonly RunningCluster[]> {
   const found = await findRunningClusters();
-  const runs = await Promise.all(
-    found.map(async ({ url, tracePath }) => ({ url, run: await readRunRecord(tracePath) })),
+  const runs = await Promise.all(found.map(async (each) => ({ ...each, run: await readRunRecord(each.tracePath) })));
+  return runs.flatMap(({ url, workingFolder, run }) =>
+    run === null ? [] : [{ url, preset: run.preset, file: realPathOf(resolve(workingFolder, run.preset.name)) }],
   );
-  return runs.flatMap(({ url, run }) => (run === null ? [] : [{ url, preset: run.preset }]));
 }
 
 /**
@@ -152,6 +156,7 @@ async function attachToOnly(
       const answer = await session.request({ type: 'propose', value, proposer, client: null, requestId });
       return isLostRequest(answer) ? null : answer;
     },
+    app: async () => preset.configuration.log?.app ?? null,
     openNextDecree: () => session.request({ type: 'next-decree' }),
     close: () => session.close(),
   };
@@ -168,25 +173,22 @@ async function openLogClient(
   config: string,
   key: string | undefined,
   app: AppName | undefined,
-  { onRecord, onLost }: ConnectionListener,
+  listener: ConnectionListener,
 ): Promise<Connection> {
   const loaded = await loadClusterWithKey(config, { toleratedFailures: null, app: app ?? null, skipSlot: null }, key);
   if (!loaded.ok) throw new PaxosError(loaded.reason, false);
-  const node = await startStandaloneNode({
-    ...clientNodeOptions(loaded.cluster),
-    ...{ seed: randomBytes(4).readUInt32LE(), rules: [], report: onRecord, note: () => {} },
-    fail: (failure) => onLost(failure.message),
-  });
   const { logSettings } = loaded.cluster;
+  const client = await startLogClient(loaded.cluster, app !== undefined, listener);
   return {
     configuration: { proposers: [], acceptors: [], learners: [], clients: [], log: logSettings },
     lastCommand: endSessionCommand,
     async send(operation, requestId) {
-      node.propose(operation, null, requestId);
+      client.propose(operation, requestId);
       return requestAccepted;
     },
+    app: () => client.app,
     openNextDecree: noDecrees,
-    close: () => node.close(),
+    close: client.close,
   };
 }
 
@@ -214,6 +216,7 @@ async function openBroadcastClient(config: string, { onRecord }: ConnectionListe
   });
   return {
     configuration,
+    app: async () => null,
     lastCommand: null,
     async send(value, requestId) {
       node.submitValues([bytesOfText(value)], requestId);

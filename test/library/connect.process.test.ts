@@ -1,19 +1,22 @@
 /** The library function `connect`, with clusters that were started separately. */
-import { createSocket } from 'node:dgram';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { writeKeyFile } from '../../src/hosts/key-file.js';
 import { connect, PaxosError } from '../../src/library.js';
 import type { Client, ConnectOptions } from '../../src/library/paxos-tui.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { openCourse } from '../cli/course-programs.js';
-import { type Program, start } from '../cli/program.js';
+import { mainPath, type Program, start } from '../cli/program.js';
 import { createClusters, realWorker } from '../cluster/clusters.js';
+import { freeUdpPort } from '../free-port.js';
 
 // A separate temporary folder keeps `connect` from finding the clusters of other tests.
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 vi.stubEnv('TMPDIR', folder);
+// Replicas announce their app here.
+vi.stubEnv('XDG_RUNTIME_DIR', folder);
 afterAll(() => {
   vi.unstubAllEnvs();
   rmSync(folder, { recursive: true });
@@ -40,32 +43,23 @@ const errorOf = (request: Promise<unknown>): Promise<PaxosError> =>
     (error: unknown) => (error instanceof PaxosError ? error : Promise.reject(error)),
   );
 
-function freePort(): Promise<number> {
-  const socket = createSocket('udp4');
-  return new Promise((resolve) => {
-    socket.bind(0, '127.0.0.1', () => {
-      const { port } = socket.address();
-      socket.close(() => resolve(port));
-    });
-  });
-}
-
 async function writeConfigFile(): Promise<string> {
   const config = path.join(folder, 'config.txt');
-  const ports = await Promise.all([0, 1, 2].map(freePort));
+  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
   writeFileSync(config, ports.map((port) => `localhost ${port}\n`).join(''));
   return config;
 }
 
 test('replicas started by hand answer commands, including those sent before they started', async () => {
   const config = await writeConfigFile();
-  const client = await open({ config, app: 'kv' });
-  const written = client.put('a key', '1 "2"');
+  // Nothing says yet which app the replicas will run.
+  const client = await open({ config });
+  const written = Promise.all([client.put('a key', '1 "2"'), client.submit('put early 1')]);
   const words = ['replica', '--config', config, '--app', 'kv', '--id'];
   programs.push(...[0, 1, 2].map((id) => start([...words, `${id}`], { cwd: folder })));
   await written;
   expect(await client.get('a key')).toBe('1 "2"');
-  expect(await client.get('b')).toBeNull();
+  expect([await client.get('early'), await client.get('b')]).toEqual(['1', null]);
   expect(await client.submit('cas b (none) 3')).toBe('ok');
   expect([await client.delete('b'), await client.delete('b')]).toEqual([true, false]);
   expect(await client.submit('members remove r2')).toMatch(/^members .* from slot \d+ on$/);
@@ -73,6 +67,35 @@ test('replicas started by hand answer commands, including those sent before they
   const other = await open({ config, app: 'kv' });
   const results = await Promise.all([client, other].map((each) => each.submit('append c x')));
   expect(results.sort()).toEqual(['ok, 1 characters', 'ok, 2 characters']);
+});
+
+test('a cluster is found by its file, however the path is written', async () => {
+  const file = path.join(folder, 'open.yaml');
+  writeFileSync(
+    file,
+    'title: open\nteaches: waits\nnodes: { proposers: 1, acceptors: 1, learners: 1 }\n' +
+      'clients: [{ value: late, after: 250s }]\nrules: [{ to: l2, loss: 100% }]\n' +
+      'expect: { outcome: decided, within: 300s }\n',
+  );
+  const shell = `TMPDIR='${folder}' exec '${process.execPath}' '${mainPath}' ./open.yaml --headless --json`;
+  const program = start([], { shell, cwd: folder });
+  programs.push(program);
+  await program.waitFor(/"kind":"step"/);
+  expect(await (await open({ config: file })).propose('blue')).toBe('blue');
+  program.kill('SIGTERM');
+  await program.exit;
+});
+
+test.skipIf(process.platform !== 'linux')('replicas on several hosts are reached with their key', async () => {
+  const [config, key] = [path.join(folder, 'hosts.txt'), path.join(folder, 'cluster.key')];
+  const port = await freeUdpPort();
+  writeFileSync(config, [2, 3, 4].map((host) => `127.0.0.${host} ${port}\n`).join(''));
+  writeKeyFile(key);
+  const words = ['replica', '--config', config, '--key', key, '--app', 'kv', '--storage', 'memory', '--id'];
+  programs.push(...[0, 1, 2].map((id) => start([...words, `${id}`], { cwd: folder })));
+  const client = await open({ config, key, app: 'kv' });
+  await client.put('a', '1');
+  expect(await client.get('a')).toBe('1');
 });
 
 test('an error says whether the command may have been executed', async () => {

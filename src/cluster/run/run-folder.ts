@@ -29,7 +29,13 @@ import type { Journal } from './journal.js';
 import type { Teardown } from './teardown.js';
 
 /** The content of `control.json`. Any process that can read this file can control the run. */
-export type ControlFile = { readonly url: string; readonly controlToken: string; readonly pid: number };
+export type ControlFile = {
+  readonly url: string;
+  readonly controlToken: string;
+  readonly pid: number;
+  /** The folder in which the run was started, to which its preset's path is relative. Older runs do not say. */
+  readonly workingFolder?: string;
+};
 
 export type RunFolder = {
   readonly path: string;
@@ -138,13 +144,15 @@ export async function findControlFile(port: number): Promise<ControlFile | null>
 }
 
 /** Returns this user's running clusters, each with the path of its recording. */
-export async function findRunningClusters(): Promise<readonly { readonly url: string; readonly tracePath: string }[]> {
-  const found: { readonly url: string; readonly tracePath: string }[] = [];
+export async function findRunningClusters(): Promise<readonly FoundCluster[]> {
+  const found: FoundCluster[] = [];
   for await (const { control, path } of findLiveRuns(() => true)) {
-    found.push({ url: control.url, tracePath: join(path, traceFileName) });
+    found.push({ url: control.url, tracePath: join(path, traceFileName), workingFolder: control.workingFolder ?? '.' });
   }
   return found;
 }
+
+type FoundCluster = { readonly url: string; readonly tracePath: string; readonly workingFolder: string };
 
 async function* findLiveRuns(
   isWanted: (url: URL) => boolean,
