@@ -6,7 +6,7 @@ import { createEventLog, type EventLogLine } from '../../views/sentences/event-l
 import { wrapText } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import type { Installation } from '../basics/installation.js';
-import { endRecordOf } from '../../sim/scenario/verdict.js';
+import { endRecordOf, findingSentences } from '../../sim/scenario/verdict.js';
 import { pageOutputProblem, pageText } from '../output/export-page.js';
 import { whyNotWritable, writeOutput } from '../output/record-file.js';
 import {
@@ -91,7 +91,8 @@ function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult
       lines: linesByEvent.get(before + place + 1) ?? [],
     }));
     const explanation = layout === undefined ? null : explainCommand(command.replace(/^quietly /, ''), events, layout);
-    return { command, comment, explanation: explanation ?? outputs[index] ?? [] };
+    const finding = findingSentences(command, trace.slice(0, eventCount));
+    return { command, comment, explanation: explanation ?? finding ?? outputs[index] ?? [] };
   });
   process.stdout.write(playedCommandLines(explained, closingComment).map(printable).join('\n'));
   return exitCodes.success;

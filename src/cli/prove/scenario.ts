@@ -2,8 +2,9 @@
 import { closeSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { writeAll } from '../../node/process/files.js';
 import { createMachine } from '../../paxos/machine.js';
-import { type AnswerDifference, answerDifferenceOf, replayScenario } from '../../sim/scenario/replay.js';
-import { formatQuantity } from '../../views/words/words.js';
+import { type AnswerDifference, compareReplay } from '../../sim/scenario/comparison.js';
+import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
+import { changesText, skippedText, summaryOf, verdictNotes } from './scenario-sentences.js';
 import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
@@ -40,7 +41,7 @@ async function playScenario(
     const unknown = read.isAbsent ? await unknownScenarioText(name, scenariosFolder) : null;
     return exitWithUsageError(unknown ?? `${file}: ${read.reason}`);
   }
-  const replay = replayScenario(read.text, createMachine);
+  const replay = replayScenario(read.text, createMachine, 'outdated');
   if (!replay.ok) {
     // A command is invalid. Print the output up to that point, so that the user sees which messages are in flight.
     if (options.quiet !== true && replay.text.includes('----')) process.stdout.write(printableText(replay.text));
@@ -51,30 +52,16 @@ async function playScenario(
     return exitWithUsageError(`${name}: the file has no commands. Begin it with "cluster proposers=1 acceptors=3"`);
   if (options.quiet !== true)
     process.stdout.write(isOneOfMany ? `# ${name}\n${printableText(text)}\n` : printableText(text));
-  const differences = blocks.flatMap((block) => answerDifferenceOf(block) ?? []);
-  const unanswered = blocks.filter(({ expectedLines }) => expectedLines === null).length;
-  if (options.write === true) return writeAnswers(file, read.text, text, changesText(unanswered, differences.length));
-  for (const difference of differences) printDifference(name, difference);
-  printNotice(`${name}: ${summaryOf(blocks.length, unanswered, differences.length)}`);
+  const comparison = compareReplay(replay);
+  for (const block of comparison.skipped) printNotice(printable(`${name}:${block.line}: ${skippedText(block)}`));
+  if (options.write === true)
+    return writeAnswers(file, read.text, upToDateText(replay, createMachine), changesText(replay, comparison));
+  if (options.quiet !== true || !comparison.passes)
+    for (const difference of comparison.differences) printDifference(name, difference);
+  if (options.quiet !== true) for (const note of verdictNotes(replay)) printNotice(printable(`${name}: ${note}`));
+  printNotice(printable(`${name}: ${summaryOf(replay, comparison)}`));
   // Unexpected output gets the same exit code as a violated property.
-  return differences.length > 0 ? exitCodes.propertyViolated : exitCodes.success;
-}
-
-function summaryOf(commands: number, unanswered: number, different: number): string {
-  const all = formatQuantity(commands, 'command');
-  if (different > 0) return `${different} of ${all} gave unexpected output; use --write to save the new output`;
-  if (unanswered > 0)
-    return `the file has no expected output for ${unanswered} of ${all}; use --write to save this run's output`;
-  return `ran ${all}; the output was as expected`;
-}
-
-function changesText(unanswered: number, different: number): string {
-  const filled = unanswered === 0 ? [] : [`${formatQuantity(unanswered, 'output')} added`];
-  const changed =
-    different === 0 && unanswered > 0
-      ? []
-      : [`${different === 0 ? 'no output' : formatQuantity(different, 'output')} changed`];
-  return [...filled, ...changed].join(' and ');
+  return comparison.passes ? exitCodes.success : exitCodes.propertyViolated;
 }
 
 function writeAnswers(file: string, before: string, after: string, what: string): number {

@@ -7,8 +7,9 @@ import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../pax
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
-import { messageWords } from '../../views/words/message-words.js';
-import { describeEffect, formatMessage, type NodeLabel } from '../../sim/scenario/words.js';
+import { logEffectWords } from '../../views/words/log-words.js';
+import { describeEffect, formatMessage } from '../../sim/scenario/notation/notation.js';
+import type { NodeLabel } from '../../sim/scenario/notation/terms.js';
 import type {
   DeliveryFaultRecord,
   RefusedDatagramRecord,
@@ -18,7 +19,12 @@ import type {
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
 import { printable } from '../../views/words/printable.js';
-import { datagramRefusalWords, isHeartbeat } from '../../views/words/message-words.js';
+import {
+  datagramRefusalWords,
+  ignoredReasonWords,
+  isHeartbeat,
+  messageWords,
+} from '../../views/words/message-words.js';
 import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
@@ -75,13 +81,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     for (const { key, message } of sentCopiesOf(record))
       this.#sent.set(messageKeyText(key), describeMessage(message, this.#ballotText));
     const outcomes = effects.filter(({ type }) => !unprintedEffects.includes(type));
-    const lines = outcomes.map((effect) =>
-      this.#line(
-        record,
-        this.#label(node),
-        describeEffect(node, effect, this.#label, this.#ballotText, this.#protocol),
-      ),
-    );
+    const lines = outcomes.map((effect) => this.#line(record, this.#label(node), this.#effectText(node, effect)));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';
@@ -90,6 +90,15 @@ class TextTrafficFormatter implements TrafficFormatter {
       this.#line(record, this.#route(cause, node), `${describeMessage(input.message, this.#ballotText)}${note}`),
       ...lines,
     ];
+  }
+
+  /** The notation of scenarios has reasons and results as they were recorded. Here they are put in plain words. */
+  #effectText(node: NodeId, effect: Effect): string {
+    if (effect.type === 'ignored')
+      return `refuses ${this.#label(effect.from)}: ${ignoredReasonWords(effect.reason, this.#ballotText)}`;
+    if (effect.type === 'respond' && this.#protocol !== 'broadcast')
+      return logEffectWords(effect, this.#label, this.#ballotText);
+    return describeEffect(node, effect, this.#label, this.#ballotText, this.#protocol);
   }
 
   #fateLines(record: DeliveryFaultRecord): readonly string[] {
@@ -135,4 +144,6 @@ function isPrinted(record: SupervisorRecord): boolean {
 
 /** Uses the dashboard's words for election messages. Scenarios have a shorter form, which users can type. */
 const describeMessage = (message: Message, ballotText: BallotFormatter): string =>
-  'election' in message ? messageWords(message, ballotText) : formatMessage(message, ballotText);
+  'election' in message || message.type === 'json'
+    ? messageWords(message, ballotText)
+    : formatMessage(message, ballotText);

@@ -15,7 +15,7 @@ import { hasCodeOf } from '../../paxos/log/state-machine.js';
 import { createMachine } from '../../paxos/machine.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { type ReplayCheckResult, ReplayChecker } from '../../sim/retrace.js';
-import { describeEffect } from '../../sim/scenario/words.js';
+import { describeEffect } from '../../sim/scenario/notation/notation.js';
 import {
   type CheckReport,
   type ReplayFinding,

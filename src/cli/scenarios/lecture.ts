@@ -118,7 +118,7 @@ async function playRun(
   if (isShipped || file.endsWith('.txt')) {
     const read = await readScenarioText(file);
     if (!read.ok) return `${file}: ${read.reason}`;
-    const replay = replayScenario(read.text, createMachine);
+    const replay = replayScenario(read.text, createMachine, 'outdated');
     if (!replay.ok) return `${file}:${replay.line}: ${replay.reason}`;
     // Give the run the lecture's title, since a scenario's trace has no title of its own.
     return [...replay.trace, endRecordOf(replay.trace)].map((record) =>

@@ -14,7 +14,7 @@ import { brokenVersionOf } from '../../sim/gallery/broken-versions.js';
 import { createPlayground } from '../../sim/play/playground.js';
 import { commandSentence, type ScenarioScript } from '../../sim/play/script.js';
 import { playQuestion } from '../../sim/play/questions.js';
-import { withCurrentNamesInCommand } from '../../sim/scenario/selection.js';
+import { withCurrentNamesInCommand } from '../../sim/scenario/released/names.js';
 import { endRecordOf } from '../../sim/scenario/verdict.js';
 import type { OpenTargetResult } from '../../tui/runner.js';
 import type { HomeTarget } from '../../tui/state/menu.js';

@@ -5,7 +5,7 @@ import { createMachine } from '../../paxos/machine.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { type ScenarioScript, parseScript } from '../../sim/play/script.js';
 import { parseQuestions, type Question } from '../../sim/play/questions.js';
-import { replayScenario } from '../../sim/scenario/replay.js';
+import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
 import { formatList } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from './shipped-scenarios.js';
@@ -84,8 +84,11 @@ type ParsedScript =
 
 /** Replays the whole scenario before the user plays it, so that a mistake in the scenario is reported at once. */
 function replayAsScript(text: string): ParsedScript {
-  const replay = replayScenario(text, createMachine);
+  const replay = replayScenario(text, createMachine, 'outdated');
   if (!replay.ok) return { ok: false, line: replay.line, reason: replay.reason };
+  // In the updated text, a comment stands in the place of each skipped command.
+  if (replay.blocks.some(({ skipReason }) => skipReason !== null))
+    return replayAsScript(upToDateText(replay, createMachine));
   if (replay.blocks.length === 0) {
     const reason = 'the scenario has no commands; begin it with a line such as "cluster friends=Amy,Ben,Cal"';
     return { ok: false, line: null, reason };

@@ -36,15 +36,16 @@ import { isInjectedMessage } from '../world/manual-world.js';
 import {
   createScenarioState,
   describeDatagram as datagramLine,
-  nothingLine,
   type ScenarioCluster,
   type ScenarioState,
 } from '../scenario/scenario-world.js';
 import { commandSentence, type ScenarioScript } from './script.js';
 import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
+import { nothingLine } from '../scenario/notation/terms.js';
+import { findingSentences } from '../scenario/verdict.js';
 import { isWordPrefix } from '../scenario/selection.js';
-import { formatMessage, formatTimer } from '../scenario/words.js';
+import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 
 type PlaygroundOptions = {
@@ -177,6 +178,7 @@ class PlaygroundSession implements Playground {
     const opening = command.startsWith('cluster ') ? explainClusterRoles(world.votingStatus, cluster) : [];
     const taught = [
       ...opening,
+      ...(findingSentences(command, cluster.trace) ?? []),
       ...world.explanations,
       ...explainMessageCommand(command, before, cluster, played.lines, world.deliveryFaultRecords),
     ];

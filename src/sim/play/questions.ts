@@ -138,9 +138,9 @@ type PlayedText = {
 };
 
 function playLeniently(text: string, createMachine: (options: MachineOptions) => Machine): PlayedText {
-  const replay = replayScenario(text, createMachine, true);
+  const replay = replayScenario(text, createMachine, 'all');
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
-  const played = replay.blocks.filter(({ wasPlayed, command }) => wasPlayed && !looksOnly.test(command));
+  const played = replay.blocks.filter(({ skipReason, command }) => skipReason === null && !looksOnly.test(command));
   return { text, played, trace: replay.trace };
 }
 

@@ -2,7 +2,8 @@
  * The commands of a scenario. Each one changes the world, and returns what happened or the reason why it was rejected.
  */
 import { formatList } from '../../views/words/words.js';
-import { isMemberReplaced } from './broadcast-words.js';
+import { hasOtherDisk } from '../../paxos/broadcast/configurations.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
 import { requestRejected } from '../../schema/session.js';
 import { multicastGroupOf, logSettingsOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
 import { type Ballot, type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
@@ -45,15 +46,16 @@ import { parseCluster } from './cluster.js';
 import { faultCommands, namedNodesOf, nodeFaultCommand } from './fault-commands.js';
 import { leaderCommands } from './leader-commands.js';
 import { deliverEverything, deliverAndDescribe, forEachSelectedMessage, injectCommand } from './message-commands.js';
-import { matchesSelection, parseNth, withCurrentTimerName } from './selection.js';
+import { withCurrentTimerName } from './released/names.js';
+import { matchesSelection, parseNth } from './selection.js';
 import {
   type ScenarioCommand,
   describeNewRecords,
   takeRecordLines,
   unknownNodeReason,
-  nothingLine,
   orNothing,
   type CommandResult,
+  impossibleNow,
   createScenarioCluster,
   commandSucceeded,
   type ScenarioCluster,
@@ -62,8 +64,10 @@ import {
   runWithNode,
 } from './scenario-world.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { blockedReasonIn, verdictLines } from './verdict.js';
-import { describeRecord, describeSend, formatPersist, formatTimer } from './words.js';
+import { formatObstacle, formatVerdict } from './notation/findings.js';
+import { nothingLine } from './notation/terms.js';
+import { judgeEndedTrace, obstacleIn } from './verdict.js';
+import { describeRecord, describeSend, formatPersist, formatTimer } from './notation/notation.js';
 
 type CommandRefusals = { readonly [command in 'election' | 'propose' | 'submit' | 'open' | 'applied']: string | null };
 
@@ -148,17 +152,15 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(
-            `${name} has no paused disk write to finish. To pause its next write, use "hold-disk ${name}"`,
-          ),
+        : impossibleNow(`${name} has no paused disk write to finish. To pause its next write, use "hold-disk ${name}"`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),
   'open-decree': (scenario, cluster, words) => openDecreeCommand(scenario, cluster, words),
   'in-flight': (_stage, cluster) => commandSucceeded(orNothing(datagramLines(cluster, cluster.world.inFlight))),
   applied: (_stage, cluster) => commandSucceeded(appliedSlotLines(cluster)),
-  verdict: (_stage, { trace }) => commandSucceeded(verdictLines(trace)),
-  obstacle: (_stage, { trace }) => commandSucceeded([blockedReasonIn(trace)]),
+  verdict: (_stage, { trace, label }) => commandSucceeded(formatVerdict(judgeEndedTrace(trace), label)),
+  obstacle: (_stage, { trace }) => commandSucceeded([formatObstacle(obstacleIn(trace))]),
   timers: (_stage, cluster) =>
     commandSucceeded(
       orNothing(
@@ -293,9 +295,9 @@ function timerCommand(
       )[nth - 1];
       if (timer === undefined) {
         const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster.ballotText)}"`));
-        if (own.length === 0) return requestRejected(`${name} has no timer running`);
+        if (own.length === 0) return impossibleNow(`${name} has no timer running`);
         const choice = own.length === 1 ? 'You can fire only the timer named' : 'You can fire the timers named';
-        return requestRejected(`${name} has no timer "${words.join(' ')}". ${choice} ${set}`);
+        return impossibleNow(`${name} has no timer "${words.join(' ')}". ${choice} ${set}`);
       }
       expirePendingTimer(cluster.world, timer);
     }
@@ -317,7 +319,7 @@ function ballotCommand(
     );
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
-    if (seat?.state !== 'up') return requestRejected(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);
+    if (seat?.state !== 'up') return impossibleNow(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);
     const { currentDecree } = world.nodes;
     const boot = trace.findLastIndex((record) => isStepOf(record, node) && record.input.type === 'boot');
     const ballot = trace
@@ -325,13 +327,13 @@ function ballotCommand(
       .flatMap((record) => ballotsStartedBy(record, node, currentDecree))
       .at(-1);
     if (ballot === undefined)
-      return requestRejected(`${name} has not started a ballot yet; use "propose ${name} value=VALUE" first`);
+      return impossibleNow(`${name} has not started a ballot yet; use "propose ${name} value=VALUE" first`);
     const timer = { type: 'back-off', decree: currentDecree, ballot } as const;
     expireTimer(world.nodes, node, seat.incarnation, timer);
     const isBegun = scenario.newRecords.some((record) => ballotsStartedBy(record, node, currentDecree).length > 0);
     return isBegun
       ? describeNewRecords(scenario, cluster)
-      : requestRejected(`${name} already knows the decision, so it starts no new ballot`);
+      : impossibleNow(`${name} already knows the decision, so it starts no new ballot`);
   });
 }
 
@@ -440,7 +442,7 @@ function startCommand(
     if (how === undefined) {
       return isDown(nodes, place)
         ? restartAndDescribe(scenario, cluster, place, false)
-        : requestRejected(`${name} is already running`);
+        : impossibleNow(`${name} is already running`);
     }
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
@@ -516,4 +518,19 @@ function appliedSlotLines(cluster: ScenarioCluster): readonly string[] {
     const told = historyHash === null ? '' : ` (hash of these commands: ${historyHash.toString(16).padStart(8, '0')})`;
     return `${label(node)} has applied the commands in all slots below ${slot}${told}`;
   });
+}
+
+/**
+ * A member is identified by both its node id and its disk id. Returns true if the latest active configuration lists
+ * `node`, but with a disk other than `disk`.
+ */
+function isMemberReplaced(trace: readonly TraceRecord[], node: NodeId, disk: string): boolean {
+  let latest: MemberConfiguration | null = null;
+  for (const record of trace) {
+    for (const effect of record.kind === 'step' ? record.effects : []) {
+      if (effect.type !== 'configured') continue;
+      if (latest === null || effect.configuration.number >= latest.number) latest = effect.configuration;
+    }
+  }
+  return latest !== null && hasOtherDisk(latest, node, disk);
 }

@@ -1,6 +1,6 @@
 /**
- * Scenario commands that inject faults. They have the same syntax as the dashboard's `:` commands. Their output keeps
- * the wording of earlier releases, because existing scenario files contain it as expected output.
+ * Scenario commands that inject faults. They have the same syntax as the dashboard's `:` commands. Their output is part
+ * of the notation, so it is never reworded.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';
@@ -22,6 +22,7 @@ import {
   takeRecordLines,
   orNothing,
   type CommandResult,
+  impossibleNow,
   commandSucceeded,
   type ScenarioCluster,
   type ScenarioState,
@@ -97,7 +98,7 @@ export function nodeFaultCommand(
   const { node, ...fault } = parsed.value;
   return injectNodeFault(cluster.world.nodes, node, fault)
     ? describeNewRecords(scenario, cluster)
-    : requestRejected(`${words[0]} is not running`);
+    : impossibleNow(`${words[0]} is not running`);
 }
 
 /** Converts groups in the syntax of version 0.1.0, one word for each group: "p0,a2 p1" becomes "p0,a2 | p1". */
@@ -150,11 +151,11 @@ function releaseCommand(
   const selection = selectDatagram(world.heldMessages, words, cluster);
   if (!selection.ok) {
     const there = world.heldMessages.map((datagram) => describeDatagram(cluster, datagram)).join('; ');
-    return requestRejected(`${selection.reason}; held: ${there === '' ? 'nothing' : there}`);
+    return { ...selection, reason: `${selection.reason}; held: ${there === '' ? 'nothing' : there}` };
   }
   const [datagram] = selection.datagrams;
   if (datagram === undefined || !releaseMessage(world, datagram, how))
-    return requestRejected('cannot release this held message, because its receiver is paused or down');
+    return impossibleNow('cannot release this held message, because its receiver is paused or down');
   const lines = takeRecordLines(scenario, cluster);
   if (how === 'deliver') return commandSucceeded(lines);
   return commandSucceeded([`${describeDatagram(cluster, datagram)} is ${how === 'drop' ? 'lost' : 'held twice'}`]);

@@ -13,6 +13,7 @@ import { deliverMessage, dropMessage, expirePendingTimer } from '../world/manual
 import {
   describeNewRecords,
   type CommandResult,
+  impossibleNow,
   type ScenarioCluster,
   type ScenarioCommand,
   type ScenarioState,
@@ -108,7 +109,7 @@ function electionCommand(
   }
   const voters = electionSteps.voters.filter((node) => node !== candidate && isMeant(node));
   const reason = play(electionSteps, { cluster, candidate, voters, traceStartIndex: cluster.trace.length });
-  if (reason !== null) return requestRejected(reason);
+  if (reason !== null) return impossibleNow(reason);
   scenario.showsOnlyMilestones = true;
   return describeNewRecords(scenario, cluster);
 }

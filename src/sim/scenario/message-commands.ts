@@ -13,13 +13,8 @@ import {
   parseNodeWithDisk,
 } from './message-parser.js';
 import { deliverMessage, faultOnDelivery, injectMessage } from '../world/manual-world.js';
-import {
-  withNodeNumbers,
-  selectDatagram,
-  selectAllMatching,
-  type DatagramSelection,
-  withCurrentMessageName,
-} from './selection.js';
+import { selectDatagram, selectAllMatching, type DatagramSelection } from './selection.js';
+import { withCurrentMessageName, withNodeNumbers } from './released/names.js';
 import {
   takeRecordLines,
   orNothing,
@@ -51,7 +46,7 @@ export function forEachSelectedMessage(
       : selectDatagram(inFlight, words, cluster);
   if (!selection.ok) {
     const there = inFlight.length === 0 ? 'no message is in flight' : `in flight: ${inFlight.map(describe).join('; ')}`;
-    return requestRejected(`${selection.reason}; ${there}`);
+    return { ...selection, reason: `${selection.reason}; ${there}` };
   }
   return commandSucceeded(selection.datagrams.flatMap((datagram) => act(datagram, scenario, cluster)));
 }

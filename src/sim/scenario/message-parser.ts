@@ -12,8 +12,8 @@ import type { Message } from '../../paxos/message.js';
 import { noOp } from '../../paxos/encoding/command.js';
 import type { Member, MemberConfiguration } from '../../paxos/members.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
-import { nthDiskId } from './broadcast-words.js';
-import { withNodeNumbers } from './selection.js';
+import { nthDiskId } from './notation/broadcast.js';
+import { withNodeNumbers } from './released/names.js';
 
 /** The valid ways to write a single-decree message. The error text for an invalid message lists them. */
 export const messageSyntaxes = [

@@ -20,14 +20,22 @@ import type { TraceRecord } from '../../schema/trace.js';
 import { nodeOfProcess, processKeyOf, processNumberOf } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
 import { createManualWorld, bootstrapCluster, skipElection, type ManualWorld } from '../world/manual-world.js';
-import { quorumWords } from '../../views/words/words.js';
-import { scenarioSeed } from './broadcast-words.js';
-import { describeRecord, describeSend, type NodeLabel, describeMilestones } from './words.js';
+import { quorumSizeLine } from './notation/decrees.js';
+import { type NodeLabel, nothingLine } from './notation/terms.js';
+import { scenarioSeed } from './notation/broadcast.js';
+import { describeRecord, describeSend, describeMilestones } from './notation/notation.js';
 
-export type CommandResult =
-  | { readonly ok: true; readonly lines: readonly string[] }
-  /** The command failed. `reason` is one sentence that says what was expected or what is missing. */
-  | { readonly ok: false; readonly reason: string };
+export type CommandResult = { readonly ok: true; readonly lines: readonly string[] } | CommandFailure;
+
+export type CommandFailure = {
+  readonly ok: false;
+  /** One sentence that says what was expected or what is missing. */
+  readonly reason: string;
+  /** Set if the command is well written, but the run does not allow it: its message is not in flight, for example. */
+  readonly isImpossibleNow?: true;
+};
+
+export const impossibleNow = (reason: string): CommandFailure => ({ ok: false, reason, isImpossibleNow: true });
 
 export type ScenarioState = {
   readonly createMachine: (options: MachineOptions) => Machine;
@@ -182,7 +190,7 @@ function reportClusterStarted(
 function quorumLines(configuration: ClusterLayout): readonly string[] {
   const { acceptors, quorum } = configuration;
   if (quorum === undefined) return [];
-  return [quorumWords(quorum, acceptors.length)];
+  return [quorumSizeLine(quorum, acceptors.length)];
 }
 
 export function runWithNode(
@@ -226,7 +234,6 @@ function processLabelFor({ label, world }: ScenarioCluster, record: TraceRecord)
 export const describeDatagram = (cluster: ScenarioCluster, { from, to, message }: Datagram): string =>
   cluster.decodeValues(describeSend(from, [to], message, cluster.label, cluster.ballotText));
 
-export const nothingLine = '(nothing)';
 export const orNothing = (lines: readonly string[]): readonly string[] => (lines.length === 0 ? [nothingLine] : lines);
 
 export const commandSucceeded = (lines: readonly string[]): CommandResult => ({ ok: true, lines });

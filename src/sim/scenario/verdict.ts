@@ -1,11 +1,14 @@
-/** Returns the checker's verdict on a scenario so far: one line, or one line for each violated property. */
+/** Judges the run of a scenario so far. The sentences here are for screens; files get notation/findings.ts. */
 import { createEndRecord } from '../../schema/trace.js';
 import { createJudge } from '../../checker/judge.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';
 import { BlockedReason } from '../../checker/blocked/blocked-reason.js';
+import { obstacleText } from '../../checker/blocked/obstacle-text.js';
+import type { Obstacle } from '../../checker/verdict/obstacle.js';
 import type { RunEndRecord, TraceRecord } from '../../schema/trace.js';
 
-export function verdictLines(trace: readonly TraceRecord[]): readonly string[] {
+/** Returns one sentence, or one for each violated property. */
+export function verdictSentences(trace: readonly TraceRecord[]): readonly string[] {
   const { violations, violationCount, unknown, checked } = judgeEndedTrace(trace);
   const sentences = checked.flatMap((name) => {
     const first = violations.find(({ property }) => property === name);
@@ -18,11 +21,23 @@ export function verdictLines(trace: readonly TraceRecord[]): readonly string[] {
   return lines.length === 0 ? ['all properties hold so far'] : lines;
 }
 
-/** Returns the reason why nothing is decided, in the words of the dashboard. */
-export function blockedReasonIn(trace: readonly TraceRecord[]): string {
-  const obstacles = new BlockedReason();
-  for (const record of trace) obstacles.fold(record);
-  return obstacles.reasonText() ?? 'nothing prevents the cluster from deciding';
+/** Returns what keeps the cluster from deciding, or null. */
+export function obstacleIn(trace: readonly TraceRecord[]): Obstacle | null {
+  const blockedReason = new BlockedReason();
+  for (const record of trace) blockedReason.fold(record);
+  return blockedReason.obstacle();
+}
+
+/** Returns the obstacle in the words of the dashboard. */
+function obstacleSentence(trace: readonly TraceRecord[]): string {
+  const obstacle = obstacleIn(trace);
+  return obstacle === null ? 'nothing prevents the cluster from deciding' : obstacleText(obstacle);
+}
+
+/** Returns the sentences that a screen shows for the commands `verdict` and `obstacle`. Null for other commands. */
+export function findingSentences(command: string, trace: readonly TraceRecord[]): readonly string[] | null {
+  if (command === 'obstacle') return [obstacleSentence(trace)];
+  return command === 'verdict' ? verdictSentences(trace) : null;
 }
 
 /** Checks the trace as a finished run. Without the end record, the checker might wait for more records. */

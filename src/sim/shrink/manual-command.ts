@@ -6,7 +6,8 @@
 import type { Ballot, BallotFormatter, Decree, NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer } from '../../paxos/effect.js';
 import { isLogMessage, type Message } from '../../paxos/message.js';
-import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js';
+import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
+import type { NodeLabel } from '../scenario/notation/terms.js';
 
 export type ManualCommand = {
   readonly action: ManualAction;

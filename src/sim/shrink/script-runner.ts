@@ -25,7 +25,7 @@ import {
   skipElection,
 } from '../world/manual-world.js';
 import { isWordPrefix } from '../scenario/selection.js';
-import { formatMessage, formatTimer } from '../scenario/words.js';
+import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
 import {
   proposerBallotOf,
   identityRenaming,

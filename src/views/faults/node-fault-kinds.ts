@@ -9,7 +9,6 @@ import {
   faultOfEvent,
   isNodeFaultEvent,
   type NodeFault,
-  type NodeFaultEvent,
   type NodeFaultName,
   nodeFaultNames,
   type NodeFaultRequest,
@@ -83,8 +82,6 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   stateText(fault: NodeFault<Name>): string;
   /** Reports that the fault was set or cleared, and the consequence. For the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
-  /** The result that a scenario prints for the fault's command. */
-  scenarioText(fault: NodeFault<Name>): string;
   /** Describes the fault in a preset's schedule, such as "a lying disk for a3". */
   planText(fault: NodeFault<Name>, label: string): string;
   readonly nodeTableText: string;
@@ -149,7 +146,6 @@ function onOffFault<Name extends NodeFaultName>({
     },
     stateText,
     eventText: (fault) => `${stateText(fault)} ${isOn(fault) ? 'now' : 'again'}: ${stateOf(fault).effect}`,
-    scenarioText: stateText,
     planText: (fault, label) => `${stateOf(fault).has} for ${label}`,
     nodeTableText: name,
     panelLines: [[name, panelSentence, ({ nodeLabel }) => `${on.verb} ${nodeLabel}`]],
@@ -177,8 +173,6 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     stateText: ({ crash }) => (crash === null ? 'has no planned crash' : plannedCrashText(crash)),
     eventText: ({ crash }) =>
       crash === null ? 'will not crash: the planned crash is cancelled' : plannedCrashText(crash),
-    scenarioText: ({ crash }) =>
-      crash === null ? 'will not crash' : `will crash ${crash.point} of ${messageName(crash.on)} ${crash.nth}`,
     planText: ({ crash }, label) =>
       crash === null ? `${label} is no longer set to crash` : `${label} ${plannedCrashText(crash)}`,
     nodeTableText: 'will crash',
@@ -278,11 +272,6 @@ export const nodeFaultText = <Name extends NodeFaultName>(fault: NodeFault<Name>
 
 export const nodeFaultPlanText = <Name extends NodeFaultName>(fault: NodeFault<Name>, label: string): string =>
   nodeFaultKinds[fault.type].planText(fault, label);
-
-const scenarioText = <Name extends NodeFaultName>(fault: NodeFault<Name>): string =>
-  nodeFaultKinds[fault.type].scenarioText(fault);
-
-export const nodeFaultScenarioText = (event: NodeFaultEvent): string => scenarioText(faultOfEvent(event));
 
 export const nodeTableTextOf = (name: NodeFaultName): string => nodeFaultKinds[name].nodeTableText;
 

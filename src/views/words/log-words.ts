@@ -1,6 +1,6 @@
 /** Short descriptions of the timers and effects of a replicated log. */
-import type { BallotFormatter, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
-import { type Effect, type LogEffect, type LogTimer, type Timer, unreachable } from '../../paxos/effect.js';
+import type { BallotFormatter, NodeId, Slot } from '../../paxos/ballot.js';
+import { type Effect, type LogEffect, type Timer, unreachable } from '../../paxos/effect.js';
 import { type Command, commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
 import type { Workload } from '../../paxos/settings/workload.js';
@@ -49,10 +49,6 @@ function receivedResultWords(result: string): string {
   return plain === result ? resultWords(result) : plain;
 }
 
-/** Returns a text such as: "put b 2" for slot 1 in ballot 2.r2. */
-export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
-  `${quotedBatchWords(value)} for slot ${slot} in ballot ${ballotText(ballot)}`;
-
 /** Returns "slot 3", "slots 3-7" or "none for slot 3". */
 export function slotWords(first: Slot, count: number): string {
   if (count === 0) return `none for slot ${first}`;
@@ -75,27 +71,6 @@ function blockedReasonWords(
   if (leaving.length === 0) return waits;
   const removed = leaving.map(label).join(', ');
   return `${waits}. Do not stop ${removed} yet: other replicas may still need to copy the log from ${removed}`;
-}
-
-export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
-  switch (timer.type) {
-    case 'scout-resend':
-    case 'commander-resend':
-    case 'heartbeat':
-      return `${timer.type} ${ballotText(timer.ballot)}`;
-    case 'snapshot-resend':
-      return `${timer.type} to slot ${timer.slot}, part ${timer.part + 1}`;
-    case 'lane-due':
-      return `${timer.type} ${timer.lane}`;
-    case 'election-timeout':
-    case 'pre-vote-timeout':
-    case 'catch-up':
-    case 'join-resend':
-    case 'operation-retry':
-      return timer.type;
-    default:
-      return unreachable(timer);
-  }
 }
 
 /**
@@ -145,10 +120,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   learn: 'asks for the slots that it has missed',
 };
 
-/**
- * Describes an effect. Scenario files store these descriptions, and a replay compares against them. If you change a
- * description, add the old wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
- */
+/** Describes an effect of a replicated log. */
 export function logEffectWords(
   effect: LogEffect,
   label: (node: NodeId) => string,

@@ -5,7 +5,7 @@
 import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
 import { answersOf } from '../../paxos/encoding/command.js';
 import type { Protocol } from '../../paxos/configuration.js';
-import { unreachable, type BroadcastTimer } from '../../paxos/effect.js';
+import { unreachable } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { ballotOf, type Message, type PaxosMessageType, type SlotMessage } from '../../paxos/message.js';
 import { isSlotMessage, isUsedByProtocol, messageTraits, messageTypes } from '../../schema/wire/messages.js';
@@ -228,10 +228,6 @@ function acknowledgedRangeWords(ranges: readonly number[]): string {
   return words.length === 0 ? '' : ` and ${words.join(', ')}`;
 }
 
-export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFormatter): string {
-  return timer.type === 'lead' ? `${timer.type} ${ballotText(timer.ballot)}` : timer.type;
-}
-
 // Texts for refused and ignored messages.
 
 const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason, 'other version'>]: string } = {
@@ -256,10 +252,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `the sender runs another version of paxos-tui${detail}; start all nodes with the same version`;
 }
 
-/**
- * Like `datagramRefusalWords`, but with clearer wording for the screen. The two are separate because scenario files
- * contain the text of `datagramRefusalWords` as expected output.
- */
+/** Like `datagramRefusalWords`, but shorter for a message to a lost disk, which the event log often shows. */
 export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
   record.reason === 'not for this disk'
     ? 'the message is addressed to a different node (a node that gets a new disk counts as a different node)'

@@ -104,10 +104,6 @@ export function failureReason(result: string): string | null {
 
 const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
 
-/**
- * You may reword the replacements below, but keep their node names, numbers and quoted text. Users' scenario files
- * contain expected output, and these parts must still match it (see src/sim/scenario/released-wording.ts).
- */
 const ignoredReasons: readonly Rewording[] = [
   [
     /^an? (prepare|accept) from a node that does not own its ballot$/,

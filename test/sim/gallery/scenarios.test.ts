@@ -54,15 +54,15 @@ describe('the gallery', () => {
 
   test.each(bugNames)('%s: the same commands violate nothing without the bug', (name) => {
     const text = readFileSync(join(folder, `${name}.txt`), 'utf8').replace(` quirk=${name}`, '');
-    const replay = replayScenario(text, createMachine, true);
+    const replay = replayScenario(text, createMachine, 'all');
     if (!replay.ok) throw new Error(`${name}:${replay.line}: ${replay.reason}`);
     expect(text).not.toContain('quirk=');
     // An injected message has no step that sent it, so the checker cannot verify everything.
     const hasStrays = replay.blocks.some(({ command }) => command.startsWith('inject'));
-    const holds = hasStrays ? /^the check is incomplete, because / : /^all properties hold so far$/;
+    const holds = hasStrays ? /^the check is incomplete$/ : /^all properties hold so far$/;
     expect(replay.blocks.at(-1)?.actualLines).toEqual([expect.stringMatching(holds)]);
     // At least half of the commands must still be possible without the bug, or the test would prove little.
-    const idle = replay.blocks.filter(({ actualLines }) => actualLines[0]?.startsWith('(passed over'));
+    const idle = replay.blocks.filter(({ skipReason }) => skipReason !== null);
     expect(idle.length).toBeLessThanOrEqual(replay.blocks.length / 2);
   });
 });

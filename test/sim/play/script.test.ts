@@ -55,7 +55,7 @@ test('a timer is described by what the node does when it fires', () => {
   const text =
     'cluster replicas=3 clients=1 app=kv\n\nlead r0\n\ntimer r0 heartbeat\n\ntimer r1 suspicion\n\n' +
     'propose c3 value=put a 1\n\ntimer c3 invoke-retry\n\ntimer c3 invoke-retry\n';
-  const replay = replayScenario(text, createMachine, true);
+  const replay = replayScenario(text, createMachine, 'all');
   if (!replay.ok) throw new Error(replay.reason);
   const sentences = replay.blocks.flatMap(({ command, eventCount }, index) => {
     const records = replay.trace.slice(replay.blocks[index - 1]?.eventCount ?? 0, eventCount);

@@ -137,7 +137,7 @@ describe('a lenient replay', () => {
   test('skips a command that matches no message, and reports that', () => {
     const commands = [cluster, ...prepared, 'deliver p0->a2 accept', 'deliver p0->a2 prepare'].join('\n\n');
     expect(replayScenario(commands, createMachine)).toMatchObject({ ok: false });
-    const replay = replayScenario(commands, createMachine, true);
+    const replay = replayScenario(commands, createMachine, 'all');
     const answers = replay.ok ? replay.blocks.map(({ actualLines }) => actualLines[0]) : [];
     expect(answers.at(-2)).toMatch(/^\(passed over: no message matches "p0->a2 accept"/);
     expect(answers.at(-1)).toBe('a2 receives from p0: prepare 1.p0');

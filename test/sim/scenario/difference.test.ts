@@ -1,9 +1,10 @@
 /** The difference between a scenario and its replay: the first different line, and no more lines than necessary. */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { type AnswerDifference, answerDifferenceOf, replayScenario } from '../../../src/sim/scenario/replay.js';
+import { type AnswerDifference, compareReplay } from '../../../src/sim/scenario/comparison.js';
+import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
-const right = `# A request.
+const right = `format 2
 cluster proposers=1 acceptors=1 learners=1 clients=1
 ----
 p0 a1 l2 c3 are up and know their roles
@@ -19,7 +20,7 @@ c3 is asked to propose x
 function differencesOf(text: string): readonly AnswerDifference[] {
   const replay = replayScenario(text, createMachine);
   if (!replay.ok) throw new Error(replay.reason);
-  return replay.blocks.flatMap((block) => answerDifferenceOf(block) ?? []);
+  return compareReplay(replay).differences;
 }
 
 const changed = (text: string): AnswerDifference | undefined => differencesOf(text)[0];

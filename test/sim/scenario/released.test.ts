@@ -1,22 +1,74 @@
-/**
- * Scenarios that users wrote with a released version. Version 0.1.0 wrote ballots with node ids, such as "1.0" for
- * today's "1.p0" or "1.r0". Sentences are compared by the nodes and numbers that they mention, so rewording does not
- * break a user's scenario.
- */
-import { readFileSync } from 'node:fs';
+/** Scenarios that users wrote with a release that stated no format. They pass if their outcome is the same. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { earlierRestartsText } from '../../../src/checker/verdict/violations.js';
-import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { comparableAnswerLine } from '../../../src/sim/scenario/released-wording.js';
-import { answerDifferenceOf, replayScenario } from '../../../src/sim/scenario/replay.js';
-import { withCurrentMessageName } from '../../../src/sim/scenario/selection.js';
+import { compareReplay } from '../../../src/sim/scenario/comparison.js';
+import { comparableAnswerLine } from '../../../src/sim/scenario/released/lines.js';
+import { withCurrentMessageName } from '../../../src/sim/scenario/released/names.js';
+import { replayScenario, upToDateText } from '../../../src/sim/scenario/replay.js';
 
-function differences(...lines: readonly string[]) {
-  const replay = replayScenario(lines.join('\n'), createMachine);
-  if (!replay.ok) throw new Error(replay.reason);
-  return replay.blocks.flatMap((block) => answerDifferenceOf(block) ?? []);
+function replayed(...lines: readonly string[]) {
+  const replay = replayScenario(lines.join('\n'), createMachine, 'outdated');
+  if (!replay.ok) throw new Error(`${replay.line}: ${replay.reason}`);
+  return replay;
 }
+
+const compared = (...lines: readonly string[]) => compareReplay(replayed(...lines));
+const differences = (...lines: readonly string[]) => compared(...lines).differences;
+
+const folder = join(import.meta.dirname, 'released-files');
+const fileText = (name: string): string => readFileSync(join(folder, name), 'utf8');
+
+test.each(readdirSync(folder))('%s plays to its end, and is exact once it is brought up to date', (name) => {
+  const updated = replayed(upToDateText(replayed(fileText(name)), createMachine));
+  expect(updated.statesFormat).toBe(true);
+  expect(compareReplay(updated)).toMatchObject({ passes: true, differences: [], skipped: [] });
+});
+
+test.each([
+  'b3d8d7b-a-doubled-vote-counts-once.txt',
+  'c0f12b2b-forgets-promise.txt',
+  '1820012-a-wiped-replica-comes-back-as-a-new-member.txt',
+])('%s passes', (name) => {
+  expect(compared(fileText(name))).toMatchObject({ passes: true, otherOutcome: null });
+});
+
+const decided = (value: string): readonly string[] => [
+  'cluster proposers=1 acceptors=1 learners=1 clients=1',
+  'propose c3 value=x',
+  'quietly deliver everything',
+  '----',
+  `l2 counts a quorum: 1.0 = ${value} is decided`,
+];
+
+test('a file fails if another value is decided, or one that it does not expect', () => {
+  expect(compared(...decided('x')).passes).toBe(true);
+  expect(compared(...decided('y')).otherOutcome).toEqual({
+    kind: 'not-decided',
+    line: 3,
+    place: 'decree 0',
+    value: 'y',
+  });
+  expect(compared(...decided('x').slice(0, -1), '(nothing)').otherOutcome).toMatchObject({ kind: 'also-decided' });
+});
+
+test('the order of the lines of a step counts only in a file that states its format', () => {
+  const lines = replayed('cluster acceptors=1', 'propose c3 value=x').text.trimEnd().split('\n');
+  const swapped = [...lines.slice(1, -2), ...lines.slice(-2).reverse()];
+  expect(compared(...swapped)).toMatchObject({ passes: true, differences: [] });
+  expect(compared('format 2', ...swapped).passes).toBe(false);
+});
+
+test('a step whose message is not sent is skipped, but only if the file shows that it was played', () => {
+  const step = ['cluster acceptors=1', 'deliver p0->a1 prepare'];
+  const played = [...step, '----', 'a1 receives prepare 1.0 from p0'];
+  expect(compared(...played)).toMatchObject({ passes: true, skipped: [{ line: 2 }] });
+  expect(compared('format 2', ...played)).toMatchObject({ passes: false, skipped: [{ line: 3 }] });
+  expect(upToDateText(replayed(...played), createMachine)).toContain('\n# Skipped: deliver p0->a1 prepare\n');
+  for (const mistake of [step, ['cluster acceptors=1', 'deliver p0->a9 prepare', '----', '(nothing)']])
+    expect(replayScenario(mistake.join('\n'), createMachine, 'outdated')).toMatchObject({ ok: false, line: 2 });
+});
 
 const decrees = (promised: string): readonly string[] => [
   'cluster proposers=2 acceptors=3 clients=2',
@@ -77,10 +129,21 @@ const forgetful: readonly string[] = [
 test.each([
   ['the released wording', 'promise-monotone is violated: a2 promises 1.p0 without having written it down', true],
   ['another property', 'agreement is violated: a2 promises 1.p0 without having written it down', false],
-  ['another node', 'promise-monotone is violated: a3 promises 1.p0 without having written it down', false],
-  ['another ballot', 'promise-monotone is violated: a2 promises 2.p0 without having written it down', false],
-])('a verdict is compared by its property and facts: %s', (_case, verdict, isEqual) => {
-  expect(differences(...forgetful, verdict).length).toBe(isEqual ? 0 : 1);
+  ['the opposite', 'all properties hold so far', false],
+  ['an incomplete check', 'not everything is known: report 14 of a2 (incarnation 1) is missing', false],
+])('a verdict is compared by its kind and property: %s', (_case, verdict, isEqual) => {
+  expect(compared(...forgetful, verdict).passes).toBe(isEqual);
+});
+
+test('an obstacle of another kind fails, although it names the same nodes and numbers', () => {
+  const before = ['cluster proposers=1 acceptors=3', 'kill a2', 'kill a3', 'propose c5 value=x', 'obstacle', '----'];
+  for (const released of [
+    'a2 and a3 are down: 1 of 3 acceptors can vote and a quorum needs 2',
+    'a2 and a3 are down. Only 1 of 3 acceptors can vote, but a quorum needs 2',
+  ])
+    expect(compared(...before, released).passes).toBe(true);
+  const opposite = 'a2 and a3 are healthy. 3 of 1 acceptors can vote, and a quorum of 2 has decided';
+  expect(compared(...before, opposite)).toMatchObject({ passes: false, otherOutcome: { kind: 'obstacle', line: 5 } });
 });
 
 test('the old wording for refusals and wiped disks replays without a difference', () => {
@@ -105,52 +168,6 @@ test('the old wording for refusals and wiped disks replays without a difference'
   expect(found).toEqual([]);
 });
 
-test('a verdict on a log matches although its values are now quoted and the label of the paper is gone', () => {
-  const cluster = { protocol: 'log', nodesByName: new Map([['r0', nodeId(0)]]) } as const;
-  const comparable = (line: string): string => comparableAnswerLine(`safe-at is violated: ${line}`, 'verdict', cluster);
-  const released = 'r0 proposes 2.r0 = put a 2 in slot 1, but no quorum of promises allows this value (C2, A5)';
-  const current = 'r0 proposes "put a 2" for slot 1 in ballot 2.r0, but it has too few promises';
-  expect(comparable(current)).toBe(comparable(released));
-  expect(comparable(current.replace('a 2', 'a 3'))).not.toBe(comparable(released));
-});
-
-test.each([
-  ['p0 proposes 2.p0 = x, which no phase-1 quorum of promises allows', 'p0 proposes x in ballot 2.p0, but has too few'],
-  [
-    'promise 2.p0 reports accepted nothing although its acceptor has accepted 1.p0 = x',
-    'an acceptor had accepted x in ballot 1.p0, but the promise for ballot 2.p0 says that it accepted nothing',
-  ],
-])('a verdict on a decree matches although its value now comes before the ballot: %s', (released, current) => {
-  const cluster = { protocol: 'decrees', nodesByName: new Map([['p0', nodeId(0)]]) } as const;
-  const comparable = (line: string): string => comparableAnswerLine(`safe-at is violated: ${line}`, 'verdict', cluster);
-  expect(comparable(current)).toBe(comparable(released));
-  expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
-});
-
-test('an incomplete check of a decree is compared by the value that it mentions, too', () => {
-  const cluster = { protocol: 'decrees', nodesByName: new Map([['p0', nodeId(0)]]) } as const;
-  const comparable = (line: string): string => comparableAnswerLine(line, 'verdict', cluster);
-  const released = 'not everything is known: p0 proposes 2.p0 = x, which no phase-1 quorum of promises allows';
-  const current =
-    'the check is incomplete, because p0 proposes x in ballot 2.p0, but has too few. This may be a false alarm';
-  expect(comparable(current)).toBe(comparable(released));
-  expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
-});
-
-test.each([
-  ['not everything is known: report 14 of r1 (incarnation 1) is missing', 1],
-  ['not everything is known: report 14 of r1 (incarnation 2) is missing', 2],
-  ['the check is incomplete: the recording lacks report 14 from r1 (incarnation 2)', 2],
-  ['the check is incomplete: the recording lacks report 14 from r1 (incarnation 4)', 4],
-])('a gap in the recording matches only in the same incarnation: %s', (released, incarnation) => {
-  const cluster = { protocol: 'log', nodesByName: new Map([['r1', nodeId(1)]]) } as const;
-  const comparable = (line: string): string => comparableAnswerLine(line, 'verdict', cluster);
-  const current = (number: number): string =>
-    `the check is incomplete, because the recording is missing step 14 of r1${earlierRestartsText('r1', number)}`;
-  expect(comparable(current(incarnation))).toBe(comparable(released));
-  expect(comparable(current(incarnation + 1))).not.toBe(comparable(released));
-});
-
 test('the output of the obstacle command is compared by its facts', () => {
   const crashed = ['cluster replicas=3', 'lead r0', 'crash r0', 'crash r1', 'obstacle', '----'];
   const sentence = 'slot 0: r0 and r1 are down, no quorum: 1 of 3 members can accept and a quorum needs 2';
@@ -171,19 +188,6 @@ test.each([
   expect(differences(...before, command, '----', `${answer}, for good`)).toHaveLength(1);
 });
 
-test.each([
-  ['there is no client', 'there is no client to submit a value'],
-  ['no replica has reported here yet', 'no replica has reported to this dashboard yet'],
-  [
-    'no node has reported here yet; programs of other people never do',
-    'no node has reported to this dashboard yet (nodes that do not run paxos-tui never report)',
-  ],
-])('a released obstacle is compared by its current wording: %s', (released, current) => {
-  const cluster = { protocol: 'log', nodesByName: new Map() } as const;
-  expect(comparableAnswerLine(released, 'obstacle', cluster)).toBe(current);
-  expect(comparableAnswerLine(current, 'obstacle', cluster)).toBe(current);
-});
-
 test('the configuration of a broadcast may be called a table', () => {
   const found = differences(
     'cluster broadcast proposers=1 acceptors=3 learners=1 clients=1',
@@ -199,6 +203,7 @@ test('the configuration of a broadcast may be called a table', () => {
 test('a promise for slots may be selected and quoted in its released wording', () => {
   const file = readFileSync('scenarios/log/a-promise-in-parts-counts-when-it-is-complete.txt', 'utf8');
   const released = file
+    .replace('format 2\n', '')
     .replace(/from slot (\d+) on: (?:reports|had accepted)/g, 'from $1 on: had')
     .replace(/had (?:a vote|votes) in/g, 'had')
     .replaceAll('had no votes', 'had nothing');
@@ -220,29 +225,19 @@ test.each([
     'r0 cannot complete the membership change yet: too few members have the whole log (behind: r2). ' +
       'Do not stop r1 yet: other replicas may still need to copy the log from r1',
   ],
-  [
-    'a2 refuses p0: only the proposer that owns a ballot may send prepare messages for that ballot',
-    'a2 refuses p0: this prepare message uses a ballot that does not belong to its sender',
-  ],
 ])('a released line is compared by its current wording: %s', (released, current) => {
   const cluster = { protocol: 'log', nodesByName: new Map() } as const;
-  expect(comparableAnswerLine(released, 'deliver', cluster)).toBe(current);
-  expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
+  expect(comparableAnswerLine(released, cluster)).toBe(current);
+  expect(comparableAnswerLine(current, cluster)).toBe(current);
 });
 
 test.each([
-  ['kv', 'fly', 'put KEY VALUE, get KEY,…', 'expected one of: put KEY VALUE'],
-  ['bank', 'fly', 'open ACCOUNT, balance A…', 'expected one of: open ACCOUNT'],
-  ['register', 'fly', 'read, write VALUE or ca…', 'expected one of: read, write VALUE, cas OLD NEW'],
-  ['kv', 'put "a', 'an operation is one lin…', 'the operation has a line break'],
-])('%s explains why it does not understand %s, and the released text still matches', (app, value, released, plain) => {
-  const commands = [`cluster replicas=1 clients=1 app=${app}`, 'lead r0', `propose c1 value=${value}`];
-  const replay = replayScenario([...commands, 'quietly deliver everything'].join('\n'), createMachine);
-  const [current = ''] = /c1 gets .*/.exec(replay.ok ? replay.text : '') ?? [];
-  expect(current).toContain(`c1 gets not understood; ${plain}`);
+  ['c1 gets not understood: put KEY VALUE, get KEY,…', 'c1 gets not understood; expected one of: put KEY VALUE'],
+  ['a2 refuses p0: only the proposer that owns a ballot may send it', 'a2 refuses p0: a prepare from a node that'],
+])('the words in which a release refused something do not count: %s', (released, other) => {
   const cluster = { protocol: 'log', nodesByName: new Map() } as const;
-  expect(comparableAnswerLine(`c1 gets not understood: ${released}`, 'deliver', cluster)).toBe(current);
-  expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
+  expect(comparableAnswerLine(released, cluster)).toBe(comparableAnswerLine(other, cluster));
+  expect(comparableAnswerLine(released, cluster)).not.toBe(comparableAnswerLine('c1 gets ok', cluster));
 });
 
 test.each([
@@ -271,7 +266,7 @@ test.each([
   ['p1 a1 are up and know nobody', 'p1 a1 are up and have not heard of each other yet'],
 ])('a line in its released form matches the current one, unless a number differs: %s', (released, current) => {
   const cluster = { protocol: 'log', nodesByName: new Map() } as const;
-  const comparable = (line: string): string => comparableAnswerLine(line, 'deliver', cluster);
+  const comparable = (line: string): string => comparableAnswerLine(line, cluster);
   expect(comparable(current)).toBe(comparable(released));
   expect(comparable(current.replace(/\d(?=\D*$)/, '9'))).not.toBe(comparable(released));
 });

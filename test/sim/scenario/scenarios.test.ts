@@ -25,7 +25,7 @@ describe('scenarios', () => {
     expect(files.length).toBeGreaterThanOrEqual(25);
     const unclear = files.filter((file) => {
       const text = readFileSync(join(folder, file), 'utf8');
-      return !/^# [A-Z][^.\n]{10,100}\.\n#\n(?:# .+\n)+cluster /.test(text);
+      return !/^# [A-Z][^.\n]{10,100}\.\n#\n(?:# .+\n)+format 2\ncluster /.test(text);
     });
     expect(unclear).toEqual([]);
   });

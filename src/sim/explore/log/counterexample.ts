@@ -16,7 +16,8 @@ import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import { replayScenario } from '../../scenario/replay.js';
-import { formatMessage } from '../../scenario/words.js';
+import { verdictSentences } from '../../scenario/verdict.js';
+import { formatMessage } from '../../scenario/notation/notation.js';
 import { clientOfLeader, describeLogBounds, type LogBounds, operationOf } from './bounds.js';
 
 /** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
@@ -85,7 +86,7 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
   }
   const whole = replay([...commands, 'verdict']);
   if (!whole.ok) throw new Error(`line ${whole.line} of the counterexample cannot be replayed: ${whole.reason}`);
-  return { findings, depth: moves.length, text: whole.text, verdict: whole.blocks.at(-1)?.actualLines ?? [] };
+  return { findings, depth: moves.length, text: whole.text, verdict: verdictSentences(whole.trace) };
 }
 
 function createReplayedMachine(core: LogNodeFunctions, options: MachineOptions): Machine {

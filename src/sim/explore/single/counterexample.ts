@@ -7,7 +7,8 @@ import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
 import type { SingleDecreeFunctions } from '../../../paxos/single/machine.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import { replayScenario } from '../../scenario/replay.js';
-import { formatMessage, formatTimer } from '../../scenario/words.js';
+import { verdictSentences } from '../../scenario/verdict.js';
+import { formatMessage, formatTimer } from '../../scenario/notation/notation.js';
 import { describeSingleDecreeBounds, type SingleDecreeBounds, valueOfProposer } from './bounds.js';
 import type { Finding } from './properties.js';
 import { type MoveType, moveTypes } from './node-steps.js';
@@ -78,7 +79,7 @@ export function counterexampleOf({
     return { step: (input) => core.step(node, input) };
   });
   if (!replay.ok) throw new Error(`line ${replay.line} of the counterexample cannot be replayed: ${replay.reason}`);
-  return { findings, depth: steps.length, text: replay.text, verdict: replay.blocks.at(-1)?.actualLines ?? [] };
+  return { findings, depth: steps.length, text: replay.text, verdict: verdictSentences(replay.trace) };
 }
 
 const formatStepCount = (steps: number): string => (steps === 1 ? '1 step' : `${steps} steps`);
