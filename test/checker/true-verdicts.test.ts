@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { verdictSentences } from '../../src/sim/scenario/verdict.js';
 
 const rows: readonly (readonly [scenario: string, present: string, absent: string])[] = [
   ['recomputes-value', 'x in ballot 1.p1, but that ballot already has another value', 'has not stored'],
@@ -38,7 +39,7 @@ test.each(rows)('the verdict of %s says: %s', (scenario, present, absent) => {
   const path = join(import.meta.dirname, '../../gallery', `${scenario}.txt`);
   const replay = replayScenario(readFileSync(path, 'utf8'), createMachine);
   if (!replay.ok) throw new Error(`${scenario}:${replay.line}: ${replay.reason}`);
-  const verdict = replay.blocks.at(-1)?.actualLines.join('\n');
+  const verdict = verdictSentences(replay.trace).join('\n');
   expect(verdict).toContain(present);
   expect(verdict).not.toContain(absent);
 });

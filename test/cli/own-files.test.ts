@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test('scenarios and presets are listed, other texts and YAML files are not', async () => {
   const files = {
-    'played.txt': '# Played by hand.\ncluster friends=Amy,Ben,Cal quirk=forgets-promise\n',
+    'played.txt': '# Played by hand.\nformat 2\ncluster friends=Amy,Ben,Cal quirk=forgets-promise\n',
     'bare.txt': 'cluster\n',
     'notes.txt': 'A cluster of ideas.\n',
     'empty.txt': '',

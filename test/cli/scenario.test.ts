@@ -37,7 +37,7 @@ describe('a scenario', () => {
     const { code, stdout, stderr } = await runHere('scenario', '--quiet', wrong);
     expect(code).toBe(1);
     expect(stdout).toBe(
-      `${wrong}:29: deliver p0->a1 prepare\n` +
+      `${wrong}:30: deliver p0->a1 prepare\n` +
         '  a1 receives from p0: prepare 1.p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );
@@ -61,7 +61,9 @@ describe('a scenario', () => {
       code: 0,
       stderr: expect.stringContaining('the file has no expected output for 2 of 2 commands'),
     });
-    expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ outputs added\n$/);
+    expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(
+      /: updated, \d+ outputs added and the line "format 2" added\n$/,
+    );
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');
   });
 

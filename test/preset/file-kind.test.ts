@@ -27,7 +27,7 @@ const config = (file: string) => loadStandaloneCluster(file, { toleratedFailures
 const groups = (file: string) => loadPaxosConf(file, { acceptorsMax: 3, interface: null, timeToLive: null });
 
 const recording = '{"node":null,"sequence":0,"kind":"run","version":1}\n';
-const scenario = '# one of each\n\ncluster proposers=1 acceptors=1\n----\n';
+const scenario = '# one of each\n\nformat 2\ncluster proposers=1 acceptors=1\n----\n';
 const libPaxos = '# mine\nreplica 0 127.0.0.1 8800\nreplica 1 127.0.0.1 8801\nverbosity info\n';
 const harness = '#!/bin/bash\nconf=`pwd`/paxos.conf\ncd $1\n./acceptor.sh 1 $conf &\n';
 const replicas = 'localhost 10000\nlocalhost 10001\nlocalhost 10002\n';

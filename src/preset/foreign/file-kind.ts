@@ -65,7 +65,7 @@ function unsupportedFileReason(file: string, text: string): string | null {
   const name = shellQuoted([file]);
   const advice = recordingAdvice(file, text);
   if (advice !== null) return `${file}: ${advice}`;
-  if (/^(?:[ \t]*(?:#.*)?\n)*cluster\s/.test(text)) {
+  if (/^(?:[ \t]*(?:#.*|format \d+)?\n)*cluster\s/.test(text)) {
     return (
       `${file}: this file is a scenario (a list of steps). Run it with "paxos-tui scenario ${name}", ` +
       `or step through it with "paxos-tui play ${name}"`

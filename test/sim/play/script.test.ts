@@ -42,7 +42,7 @@ test('every command of the shipped scenarios has a sentence', () => {
   const commands = files
     .filter((file) => file.endsWith('.txt'))
     .flatMap((file) => readFileSync(file, 'utf8').split(/\n{2,}/))
-    .flatMap((block) => block.split('\n').find((line) => /^[a-z]/.test(line)) ?? [])
+    .flatMap((block) => block.split('\n').find((line) => /^(?!format )[a-z]/.test(line)) ?? [])
     .filter((command) => !/^(?:quietly )?(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/.test(command));
   expect(commands.length).toBeGreaterThan(1_000);
   expect(commands.filter(isTyped)).toEqual([]);

@@ -34,7 +34,7 @@ describe('the text of a scenario', () => {
   test('a replay replaces the written output with the actual output', () => {
     const replay = replayScenario(`${cluster}\n----\nnonsense\nmore of it\n\ntimers\n----\n`, createMachine);
     expect(replay.ok && replay.text).toBe(
-      `${cluster}\n----\np0 p1 a2 a3 a4 l5 c6 are up and know their roles\n` +
+      `format 2\n${cluster}\n----\np0 p1 a2 a3 a4 l5 c6 are up and know their roles\n` +
         '\ntimers\n----\nl5 learn-query\nc6 learn-query\n',
     );
   });
@@ -112,14 +112,12 @@ describe('the verdict command', () => {
   test('names each property that a broken version violates, once', () => {
     const commands = [`${cluster} quirk=forgets-promise`, ...prepared, 'deliver all prepare', 'verdict'];
     const replay = replayScenario(commands.join('\n\n'), createMachine);
-    expect(replay.ok && replay.blocks.at(-1)?.actualLines).toEqual([
-      'promise-monotone is violated: a2 promises ballot 1.p0, but has not stored this promise on its disk',
-    ]);
+    expect(replay.ok && replay.blocks.at(-1)?.actualLines).toEqual(['promise-monotone is violated: nodes=a2']);
   });
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete, because the recording lacks the cause of 2 events',
+      'the check is incomplete',
     ]);
   });
 
@@ -138,9 +136,9 @@ describe('a lenient replay', () => {
     const commands = [cluster, ...prepared, 'deliver p0->a2 accept', 'deliver p0->a2 prepare'].join('\n\n');
     expect(replayScenario(commands, createMachine)).toMatchObject({ ok: false });
     const replay = replayScenario(commands, createMachine, 'all');
-    const answers = replay.ok ? replay.blocks.map(({ actualLines }) => actualLines[0]) : [];
-    expect(answers.at(-2)).toMatch(/^\(passed over: no message matches "p0->a2 accept"/);
-    expect(answers.at(-1)).toBe('a2 receives from p0: prepare 1.p0');
+    const blocks = replay.ok ? replay.blocks : [];
+    expect(blocks.at(-2)?.skipReason).toMatch(/^no message matches "p0->a2 accept"/);
+    expect(blocks.at(-1)?.actualLines[0]).toBe('a2 receives from p0: prepare 1.p0');
   });
 });
 
@@ -226,8 +224,7 @@ describe('commands for processes and disks', () => {
 
   test('a learner refuses the vote of an acceptor whose disk was wiped', () => {
     expect(lastSaid('restart a2 wiped', 'inject a2->l5 accepted 1.p0 = x', 'deliver a2->l5 accepted')).toEqual([
-      'l5 refuses a datagram from a2: ' +
-        'the sender lost its disk and may have forgotten promises, so its votes do not count',
+      'l5 refuses a datagram from a2: not the disk of that seat',
     ]);
   });
 
