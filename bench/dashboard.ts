@@ -36,7 +36,7 @@ const aimPercent = 20;
 const keyAimMs = 50;
 
 type View = 'log' | 'diagram';
-const titles: { readonly [view in View]: string } = { log: '[Log]', diagram: '[Diagram]' };
+const titles: { readonly [view in View]: string } = { log: '[2 Log]', diagram: '[5 Diagram]' };
 type Figures = {
   readonly logPercent: number;
   readonly diagramPercent: number;

@@ -5,6 +5,7 @@ import type { StoredRecords, Session } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { createEventLog, type EventLog } from '../views/sentences/event-log.js';
 import { createMessagesView, type MessagesView } from '../views/trace/messages.js';
+import { Activity } from '../views/trace/activity.js';
 import { type UpdatableClusterView, createClusterView } from '../views/cluster/cluster-view.js';
 import { type TurningPoints, TurningPointFold } from '../views/trace/turning-points.js';
 import { createSlotsView, type UpdatableSlotsView } from '../views/trace/slots.js';
@@ -63,7 +64,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 
 export class RecordFeed {
   /** This view is updated as soon as a record arrives, before the records are sorted by time. */
-  readonly cluster: UpdatableClusterView = createClusterView();
+  readonly cluster: UpdatableClusterView = createClusterView(new Activity());
   /** The views below get each record slightly later than `cluster`, in time order. So they only need to append rows. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;

@@ -24,6 +24,8 @@ import { PlayScreen } from './screens/play-screen.js';
 import type { State } from './state/state.js';
 import { Line, Rows } from './parts/rows.js';
 import { protocolScreenOf } from './protocols/protocols.js';
+import { closeFrame } from './parts/frame.js';
+import { nodePaneTitle, paintPicturePane } from './panes/node-pane.js';
 import { NodeTable } from './panes/node-table.js';
 import { Header } from './panes/header.js';
 import { formatGuide, formatTour } from './state/tour.js';
@@ -98,7 +100,16 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
     );
   }
   const layout = currentLayout(state, facts);
-  const { statisticsRows } = protocolScreenOf(facts);
+  const { columns, picture: arrangement, nodePaneRows: rows } = layout;
+  const isAlone = layout.livePanes.rows === 0;
+  const paintNodes = (now: RunFacts, momentMs: number): readonly string[] => {
+    if (rows === 0) return [];
+    if (arrangement !== null)
+      return paintPicturePane(state, { ...now, elapsedMs: momentMs }, { arrangement, rows, isAlone });
+    // Ink has drawn the table. The statistics and the lower edge of its frame follow.
+    const statistics = protocolScreenOf(now).statisticsRows(now, columns - 2, layout.statisticsRows, glyphs);
+    return closeFrame(nodePaneTitle(state, 'table', isAlone), statistics);
+  };
   return (
     <>
       <Header state={state} facts={facts} rows={layout.headerRows} glyphs={glyphs} />
@@ -106,7 +117,7 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
       <PaintedRows
         canvas={canvas}
         paint={(now) => [
-          ...statisticsRows(now.facts, layout.columns, layout.statisticsRows, glyphs),
+          ...paintNodes(now.facts, now.momentMs ?? now.facts.elapsedMs),
           ...paintLivePanes(now.panes, now.state, now.facts, layout, glyphs),
         ]}
       />

@@ -89,7 +89,7 @@ export function visibleTimeRange(store: Store): TimeRange {
   updatePanes(panes, state, facts);
   const layout = currentLayout(state, facts);
   const { items, itemsBelow } = isDiagramFocused(state)
-    ? panes.diagram.window.page(diagramPageRows(layout.livePanes.rows, panes.diagram.window.chosen !== null))
+    ? panes.diagram.window.page(diagramPageRows(layout.livePanes.rows - 1, panes.diagram.window.chosen !== null))
     : panes.eventLog.page(panePageRows(layout, 'eventLog'));
   const times = [...items, ...itemsBelow].map(({ atMs }) => atMs);
   return times.length === 0
@@ -154,7 +154,7 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
   const layout = currentLayout(state, facts);
   if (isDiagramFocused(state)) {
     return {
-      text: plainDiagramText(state, facts, panes.diagram, layout.livePanes.rows),
+      text: plainDiagramText(state, facts, panes.diagram, layout.livePanes.rows - 1),
       description: 'the visible diagram',
     };
   }

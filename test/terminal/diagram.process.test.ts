@@ -18,8 +18,8 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   onTestFinished(() => terminal.close());
   await terminal.until(/\? help/);
   terminal.press('5');
-  await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[Diagram\][\s\S]* is CHOSEN: /);
-  expect(terminal.screen().filter((row) => /^ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(3);
+  await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[5 Diagram\][\s\S]* is CHOSEN: /);
+  expect(terminal.screen().filter((row) => /^│ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(3);
   terminal.press('/CHOSEN\rn');
   await terminal.until(/ Event \d+ [\s\S]*y why/);
   terminal.press('\r');
@@ -29,9 +29,9 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   terminal.press('ky');
   await terminal.until(/\[Why /);
   terminal.press('\u001b');
-  await terminal.until(/\[Diagram\]/);
+  await terminal.until(/\[5 Diagram\]/);
   terminal.press('5');
-  await terminal.until(/\[Log\]/);
+  await terminal.until(/\[2 Log\]/);
   terminal.press('q');
   expect(await terminal.exited).toBe(0);
   expectRestored(terminal);
@@ -39,7 +39,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
 
 test('the diagram of a recording matches the output of export', async () => {
   expect((await run('sim', 'run3', '--seed', '1', '--record', file)).code).toBe(0);
-  const { stdout } = await run('export', file, '--as', 'text', '--width', '120', '--no-ascii');
+  const { stdout } = await run('export', file, '--as', 'text', '--width', '118', '--no-ascii');
   const terminal = openProgram(['replay', file], { columns: 120, rows: 60 });
   onTestFinished(() => terminal.close());
   await terminal.until(/the simulation is over/);
@@ -47,9 +47,9 @@ test('the diagram of a recording matches the output of export', async () => {
   const drawn = (): readonly string[] =>
     terminal
       .screen()
-      .map((row) => row.trimEnd())
+      .map((row) => row.slice(1, -1).trimEnd())
       .filter((row) => /^(?: {9}| +\d+\.\d{3} )[│●◄◁✕░┊═─]/.test(row));
   const isPrinted = (): boolean => drawn().length > 30 && stdout.includes(drawn().join('\n'));
-  await terminal.until(/\[Diagram\][\s\S]*the simulation is over/, isPrinted);
+  await terminal.until(/\[5 Diagram\][\s\S]*the simulation is over/, isPrinted);
   expect(drawn().join('\n')).toMatch(/ is CHOSEN: /);
 });

@@ -36,7 +36,7 @@ describe('the terminal is restored', () => {
 
   test('after two ctrl-c, with exit code 130', async () => {
     const terminal = kept(openProgram(['run'], size));
-    await terminal.until(/4\/4 up/);
+    await terminal.until(/4 of 4 up/);
     terminal.press('\u0003');
     await terminal.until(/End 4 processes and quit/);
     terminal.press('\u0003');
@@ -46,7 +46,7 @@ describe('the terminal is restored', () => {
 
   test.each(['SIGTERM', 'SIGHUP'])('after %s', async (signal) => {
     const terminal = kept(openProgram(['run'], size));
-    await terminal.until(/4\/4 up/);
+    await terminal.until(/4 of 4 up/);
     terminal.signal(signal);
     await terminal.exited;
     expectRestored(terminal);
@@ -56,11 +56,11 @@ describe('the terminal is restored', () => {
     const script =
       'set -m; PAXOS_TUI run2 --sim; before=$(stty -a | grep -c " icanon"); echo stopped $before; fg; echo code $?';
     const terminal = kept(openInShell(`${script}; read _`, size));
-    await terminal.until(/run2 .*safe|safe .*run2/s);
+    await terminal.until(/SAFE +run2/);
     terminal.press('\u001a');
     // The shell's output may vanish from the screen at once, because fg resumes the program.
     await terminal.until(/^/, () => terminal.written().includes('stopped 1'));
-    await terminal.until(/run2 .*safe|safe .*run2/s, () => terminal.emulator.modes.bracketedPasteMode);
+    await terminal.until(/SAFE +run2/, () => terminal.emulator.modes.bracketedPasteMode);
     terminal.press('?');
     await terminal.until(/suspend the program|type to search/);
     terminal.press('\u001b');
@@ -93,7 +93,9 @@ describe('the terminal is restored', () => {
       until [ "$(stty -g)" = "$before" ]; do sleep 0.05; done
       echo given back`;
     const terminal = kept(openInShell(`${script}; read _`, { ...size, columns: 140 }));
-    await terminal.until(/4\/4 nodes up/);
+    await terminal.until(/4 of 4 up/);
+    terminal.press('1');
+    await terminal.until(/ pid /);
     const workers = [
       ...terminal
         .screen()
@@ -143,7 +145,7 @@ describe('without colours', () => {
 
   test('without NO_COLOR the screen has colour codes', async () => {
     const terminal = kept(openProgram(['run'], size));
-    await terminal.until(/4\/4 up/);
+    await terminal.until(/4 of 4 up/);
     expect(terminal.written()).toMatch(/\u001b\[38;5;\d+m/);
   });
 });

@@ -24,7 +24,7 @@ describe('run3 at 80 x 24', () => {
 
   test('the panel adds a fault of the chosen kind, with an example about the selected node', async () => {
     terminal.press('j');
-    await terminal.until(/^› {2}a1/m);
+    await terminal.until(/┏ a1 /);
     terminal.press('B');
     await terminal.until(/No fault is in force[\s\S]*Faults to add/);
     terminal.press('jjjjj\r');

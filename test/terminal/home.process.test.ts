@@ -102,7 +102,7 @@ test('attach finds a running cluster without its address, and the cluster surviv
     await terminal.until(/Running now +run, since today/);
     terminal.press('q');
     expect(await terminal.exited).toBe(0);
-    await first.until(/4\/4 nodes up/);
+    await first.until(/4 of 4 up/);
   } finally {
     await terminal.close();
     await first.close();

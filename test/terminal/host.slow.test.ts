@@ -16,6 +16,8 @@ test('a hosted program is killed, restarted, sent a request, and ends with the d
   const words = ['host', '--bin', store, '--node-count', '3', '--rate', '20'];
   const terminal = openProgram(words, { columns: 100, rows: 40 });
   try {
+    await terminal.until(/NODES[\s\S]*┏ n0 [\s\S]*answered \d+ of \d+/);
+    terminal.press('1');
     await terminal.until(/n0 .*\d+ of \d+/);
     terminal.press('X');
     await terminal.until(/x n0 +killed/);
@@ -48,6 +50,8 @@ test('course programs are shown with their checks, killed, cut off and given a t
   const words = ['host', '--course', course, '--values', '100', '--rate', '10', '--settle', '0.5'];
   const terminal = openProgram(words, { columns: 120, rows: 44 });
   try {
+    await terminal.until(/LEARNERS[\s\S]*learned \d+/);
+    terminal.press('1');
     await terminal.until(/l1 +up .*\d+ learned/);
     await terminal.until(/same order +OK +\d+ lines identical at l1 and l2/);
     terminal.press(':kill a3\r');

@@ -35,19 +35,21 @@ function startsAndDecides(): void {
 
   test('Enter starts the selected preset, and every node comes up', async () => {
     terminal.press('/run2\r\r');
-    await terminal.until(/19\/19 (?:nodes )?up/);
+    await terminal.until(/19 of 19 up/);
     for (const label of ['p0', 'a3', 'l10', 'c18']) expect(terminal.screen().join('\n')).toContain(label);
+    await terminal.until(/\[0 Cluster\][\s\S]*ACCEPTORS/);
+    terminal.press('1');
   });
 
   test('+ makes the pace faster during the election', async () => {
     terminal.press('+');
-    await terminal.until(/fast pace/);
+    await terminal.until(/4x slow motion/);
   });
 
   test('the cluster elects a leader and decides, and all learners and clients learn the value', async () => {
     await terminal.until(/E l10/);
     await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
-    await terminal.until(/ safe /);
+    await terminal.until(/ SAFE /);
   });
 
   test('three keys typed fast move the selection by three', async () => {
@@ -62,13 +64,13 @@ function obeysKeys(): void {
   test('X kills the selected acceptor, and the screen shows it as killed', async () => {
     terminal.press('X');
     await terminal.until(/^›x a3 +acceptor\?? +killed/m);
-    await terminal.until(/18\/19 (?:nodes )?up/);
+    await terminal.until(/18 of 19 up/);
   });
 
   test('r restarts the acceptor from its disk', async () => {
     terminal.press('r');
     await terminal.until(/^› {2}a3 +acceptor\?? +up/m);
-    await terminal.until(/19\/19 (?:nodes )?up/);
+    await terminal.until(/19 of 19 up/);
   });
 
   test('z pauses the acceptor, and a second z resumes it', async () => {
@@ -112,12 +114,12 @@ function obeysKeys(): void {
 function fitsAndEnds({ columns, rows }: { readonly columns: number; readonly rows: number }): void {
   test('the screen is drawn correctly after each resize', async () => {
     terminal.resize(100, 30);
-    await terminal.until(/^ run2 [\s\S]*Messages[\s\S]*\n.* help$/);
+    await terminal.until(/^ +SAFE +run2 [\s\S]*Messages[\s\S]*\n.* help$/);
     terminal.resize(30, 8);
     await terminal.until(/^Too small: 30x8, needs 40x10\.\s*$/);
     terminal.resize(columns, rows);
-    await terminal.until(/^ run2 [\s\S]*\n› {2}a3 [\s\S]*\n.* help$/);
-    expect(terminal.screen().filter((row) => row.startsWith(' run2 ')).length).toBe(1);
+    await terminal.until(/^ +SAFE +run2 [\s\S]*\n› {2}a3 [\s\S]*\n.* help$/);
+    expect(terminal.screen().filter((row) => /^ +SAFE +run2 /.test(row)).length).toBe(1);
   });
 
   test('q asks for confirmation, the default is No, and y quits and restores the terminal', async () => {

@@ -38,7 +38,7 @@ describe('run2 --sim --seed 6', () => {
   afterAll(() => terminal.close());
 
   test('the header shows "simulation", the seed and the virtual time', () => {
-    expect(terminal.screen()[0]).toMatch(/run2 · simulation, seed 6 .*19\/19 nodes up .*time \d+\.\d{3} s/);
+    expect(terminal.screen()[0]).toMatch(/run2 · simulation, seed 6 .*19 of 19 up .*time \d+\.\d{3} s/);
   });
 
   test('s stops its clock', async () => {
@@ -86,10 +86,10 @@ describe('run2 --sim --seed 6', () => {
 
   test('X kills a node while the clock is stopped, and s resumes from there', async () => {
     terminal.press('X');
-    await terminal.until(/^›x p0 +proposer +killed/m);
+    await terminal.until(/┏ p0 ━+ killed ┓/);
     terminal.press('s');
     await terminal.untilNot(/\(s: resume\)/);
-    await terminal.until(/18\/19 nodes up/);
+    await terminal.until(/18 of 19 up/);
   });
 
   test('A branches at a past event, and V compares the branches and switches between them', async () => {
@@ -98,7 +98,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('A');
     await terminal.until(/event (6\d) of \1 at \S+ s \(s: resume\)/);
     terminal.press('X');
-    await terminal.until(/x p0 +proposer\? +killed/);
+    await terminal.until(/p0 \S+ killed/);
     terminal.press('s');
     await terminal.until(/branched at event 6\d[\s\S]*decided \d+, known to/);
     terminal.press('V');
@@ -109,7 +109,7 @@ describe('run2 --sim --seed 6', () => {
 
   test('S starts it again from the same seed, without a question', async () => {
     terminal.press('S');
-    await terminal.until(/simulation, seed 6 .*19\/19 nodes up/);
+    await terminal.until(/simulation, seed 6 .*19 of 19 up/);
     await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });
 

@@ -49,7 +49,7 @@ const keys = [
 ];
 
 /** Matches the screen when no overlay covers the panes. */
-const panes = /^ run [\s\S]*\n.* help$/;
+const panes = /^ +SAFE +run\b[\s\S]*\n.* help$/;
 
 /**
  * Closes any overlay, and waits until all earlier keys and resizes are handled. It avoids Esc, which would merge with
@@ -60,7 +60,7 @@ async function settle(terminal: Terminal, seed: number): Promise<void> {
   await terminal.until(new RegExp(`^ : settled${seed} `, 'm'));
   terminal.press('\u0015\r');
   await terminal.until(panes);
-  await terminal.until(/^ {3}node role .* decided$/m);
+  await terminal.until(/^│ {2}node role .* decided +│$|^│.* ACCEPTORS .*│$|^╭.*\[5 Diagram\]/m);
 }
 
 async function redraw(terminal: Terminal): Promise<void> {
@@ -82,7 +82,7 @@ describe('a recording of run in a terminal', () => {
     const file = join(folder, 'run.ndjson');
     execFileSync(process.execPath, [mainPath, 'run', '--headless', '--record', file], { stdio: 'ignore' });
     terminal = openProgram(['replay', file], { columns: 80, rows: 24 });
-    await terminal.until(/replay · 0\/4 up[\s\S]*decided 210/);
+    await terminal.until(/replay.* 0 of 4 up[\s\S]*decided 210/);
   });
   afterAll(async () => {
     await terminal?.close();

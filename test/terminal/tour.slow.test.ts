@@ -15,11 +15,20 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   restart: ['X', /Amy crashes/, 'r'],
   'lost-disk': ['1jX', /Ben crashes/, 'R'],
   duel: ['jj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
-  'one-dies': [/decided \d+, known to/, 'jX', /x a1 /, 'd'],
-  'two-die': [/decided \d+, known to/, 'jX', /x a1 /, 'jX', /x a2 /, 'd'],
-  'no-op': [/r1 +(?:member|leader)/, '4', /^ +0 .*no-op/m, 'g'],
-  'new-leader': [/L r0 /, 'X'],
-  'new-seat': [/L r0 /, 'jjX', /x r2 /, 'R', /wiped\?/, 'y', /r2 .* up/, ':members remove r2 add r2\r'],
+  'one-dies': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'd'],
+  'two-die': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'd'],
+  'no-op': [/r1 \S+ (?:follower|LEADER)/, '4', /^│ +0 .*no-op/m, 'g'],
+  'new-leader': [/r0 \S+ LEADER/, 'X'],
+  'new-seat': [
+    /r0 \S+ LEADER/,
+    'jjX',
+    /r2 (?:\S+ )?killed/,
+    'R',
+    /wiped\?/,
+    'y',
+    /r2 \S+ joining/,
+    ':members remove r2 add r2\r',
+  ],
   'one-order': [/200 of 200 (?:values )?learned/, 'p', /Submit:/, 'hello\r'],
 };
 
@@ -49,7 +58,7 @@ describe.each([
   );
 
   test('P returns to the home screen without asking about unsaved moves', async () => {
-    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|L r0 )/);
+    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|r0 \S+ LEADER)/);
     terminal.press('P');
     await terminal.until(/Enter open/);
     expect(terminal.screen()[0]).toContain('[paxos-tui]');

@@ -27,7 +27,7 @@ describe('the dashboard', () => {
   test.each([
     [80, 24],
     [160, 48],
-    [45, 14],
+    [45, 16],
   ])('fills a screen of %i x %i, painted rows between header and footer', async (columns, rows) => {
     const feed = await feedAt('run2', 12_000);
     const state = stateAt(columns, rows);

@@ -13,7 +13,7 @@ import { scrollPane } from '../../src/tui/search-and-scroll.js';
 import { Store } from '../../src/tui/store.js';
 import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
 import { type Run, simulated } from '../recording/diagram/small-run.js';
-import { presetNamed, stateAt } from './scene.js';
+import { presetNamed, stateAt, insideFrame } from './scene.js';
 import { createWorldSession } from './world-session.js';
 
 const runs = new Map<string, Run>();
@@ -60,7 +60,9 @@ function press(store: Store, ...names: readonly string[]): Store {
 }
 
 /** Returns the rows of the live panes, without colours. */
-function paneOf(store: Store): readonly string[] {
+const paneOf = (store: Store): readonly string[] => insideFrame(framedPaneOf(store));
+
+function framedPaneOf(store: Store): readonly string[] {
   const { panes, state, facts } = store;
   updatePanes(panes, state, facts);
   const live = paintLivePanes(panes, state, facts, currentLayout(state, facts), unicodeGlyphs);
@@ -72,7 +74,7 @@ describe.each(['run2', 'replicas', 'multicast'])('the diagram of %s', (name) => 
 
   test('the dashboard draws what export prints', () => {
     for (const width of [80, 132]) {
-      const store = press(open(records, width, 2_000), '5');
+      const store = press(open(records, width + 2, 2_000), '5');
       const [, ...rows] = paneOf(store);
       const selection = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, nodes: null };
       const text = textDiagramOf(run, records, selection, { width, level: 'info' });
@@ -96,7 +98,7 @@ describe.each(['run2', 'replicas', 'multicast'])('the diagram of %s', (name) => 
       for (const keys of [[], ['k', 'k'], ['O'], ['w'], ['g'], ['e', 'e', 'e'], ['enter']]) {
         press(store, ...keys);
         const { livePanes } = currentLayout(store.state, store.facts);
-        const rows = paneOf(store);
+        const rows = framedPaneOf(store);
         expect(rows).toHaveLength(livePanes.rows);
         expect(rows.filter((row) => widthOf(row) !== width)).toEqual([]);
       }
@@ -118,7 +120,7 @@ describe('keys on the diagram', () => {
     expect(store.state.overlay).toMatchObject({ type: 'certificate', decree: 0 });
     press(store, 'esc', '5');
     expect(store.state.diagram.isShown).toBe(false);
-    expect(paneOf(store)[0]).toContain('[Log]');
+    expect(paneOf(store)[0]).toContain('[2 Log]');
   });
 
   test('explain the event at the cursor, and show the outcome of each message', () => {
@@ -160,7 +162,7 @@ describe('keys on the diagram', () => {
   });
 
   test('expand grouped columns as far as they fit, and refuse this without a diagram', () => {
-    const heads = (width: number): string => paneOf(press(open(records, width, 24), '5', 'O'))[1] ?? '';
+    const heads = (width: number): string => paneOf(press(open(records, width + 2, 24), '5', 'O'))[1] ?? '';
     expect(heads(80)).toMatch(/c\.\. .*l6 +l7 +l8 +l9 +l10/);
     expect(heads(160)).toMatch(/c11 +c12 .*l10/);
     expect(press(open(records, 80, 24), 'O').state.notice?.text).toContain('press 5 first');
@@ -206,7 +208,7 @@ test.each([80, 160])('the end of a diagram of %i columns says who waits, for wha
   session.advanceTo(9_000);
   const records: TraceRecord[] = [];
   session.subscribe((batch) => records.push(...batch))();
-  const rows = paneOf(press(open(records, width, 24, 'live'), '5'));
+  const rows = paneOf(press(open(records, width + 2, 24, 'live'), '5'));
   expect(rows.every((row) => widthOf(row) === width)).toBe(true);
   const end = rows.slice(rows.findIndex((row) => row.includes('○')));
   const text = end.map((row) => row.replace(/^[ │○]+/, '').trimEnd()).join(' ');

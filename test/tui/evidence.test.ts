@@ -70,7 +70,7 @@ test.each(bugs)('the evidence of %s shows all votes of both quorums, marked, and
   expect(votes).toHaveLength(4);
   const shown = screen();
   for (const { text } of violations[0]?.evidence ?? []) expect(shown).toContain(`!! ${text}`);
-  expect(/^ +time (.*)$/m.exec(shown)?.[1]?.trim().split(/ +/)).toHaveLength(nodes.length);
+  expect(/^│? +time ([^│\n]*)│?$/m.exec(shown)?.[1]?.trim().split(/ +/)).toHaveLength(nodes.length);
   expect(shown).not.toContain('○');
 });
 

@@ -9,6 +9,8 @@ const run2 = {
   extraHeaderRows: 0,
   statisticsRows: 0,
   isDiagramShown: false,
+  areNodesFocused: true,
+  picture: null,
 };
 
 describe('the layout', () => {
@@ -28,18 +30,18 @@ describe('the layout', () => {
             extraHeaderRows: nodeCount % 2,
             statisticsRows: nodeCount % 4,
             isDiagramShown,
+            areNodesFocused: columns % 2 === 0,
+            picture: null,
           });
-          const table = layout.nodeTable.rows === 0 ? 0 : layout.nodeTable.rows + 1;
-          const used = layout.headerRows + table + layout.statisticsRows + layout.livePanes.rows + 1;
+          const used = layout.headerRows + layout.nodePaneRows + layout.livePanes.rows + 1;
           expect({ columns, rows, nodes: nodeCount, used }).toEqual({ columns, rows, nodes: nodeCount, used: rows });
-          expect(layout.livePanes.rows).toBeGreaterThanOrEqual(3);
-          expect(layout.livePanes.eventLogRows).toBeGreaterThanOrEqual(3);
+          if (rows >= 16) expect(layout.livePanes.rows).toBeGreaterThanOrEqual(3);
         }
       }
     }
   });
 
-  test('shows every node of run2 at 80x24 and leaves the log five lines and its title', () => {
+  test('shows every node of run2 at 80x24 and leaves the log four lines and its frame', () => {
     const layout = screenLayoutOf({ columns: 80, rows: 24, ...run2 });
     expect(layout.nodeTable).toEqual({ shape: 'cells', rows: 12, cellsPerRow: 3 });
     expect(layout.livePanes.rows).toBeGreaterThanOrEqual(6);
@@ -51,9 +53,17 @@ describe('the layout', () => {
     expect(layout.livePanes.arrangement).toBe('beside');
   });
 
-  test('stacks the panes below 100 columns, and shows one of them where rows are few', () => {
-    expect(screenLayoutOf({ columns: 90, rows: 60, ...run2 }).livePanes.arrangement).toBe('stacked');
-    expect(screenLayoutOf({ columns: 90, rows: 24, ...run2 }).livePanes.arrangement).toBe('one');
+  test('gives the log the whole width below 150 columns', () => {
+    expect(screenLayoutOf({ columns: 149, rows: 60, ...run2 }).livePanes.arrangement).toBe('one');
+  });
+
+  test('shows only the focused pane on a short screen', () => {
+    const short = { ...run2, columns: 80, rows: 12 };
+    expect(screenLayoutOf(short)).toMatchObject({ nodePaneRows: 10, livePanes: { rows: 0 } });
+    expect(screenLayoutOf({ ...short, areNodesFocused: false })).toMatchObject({
+      nodePaneRows: 0,
+      livePanes: { rows: 10 },
+    });
   });
 
   test('is refused below 40x10', () => {

@@ -128,8 +128,7 @@ describe('the mouse', () => {
   const placeOf = (store: Store, text: RegExp): { readonly row: number; readonly column: number } => {
     const { state, facts } = store;
     const layout = currentLayout(state, facts);
-    const above =
-      layout.headerRows + (layout.nodeTable.rows === 0 ? 0 : layout.nodeTable.rows + 1) + layout.statisticsRows;
+    const above = layout.headerRows + layout.nodePaneRows;
     const rows = rowsOf(store);
     const row = rows.findIndex((each) => text.test(each));
     expect(row).toBeGreaterThan(0);
@@ -147,7 +146,7 @@ describe('the mouse', () => {
     [120, 36],
     [160, 48],
   ])('selects the clicked item, and a second click opens it, at %i x %i', (columns, rows) => {
-    const store = press(open(columns, rows), 'M');
+    const store = press(open(columns, rows), 'M', '1', '2', 'F');
     const pointed = /\d\.\d{3} [aplc]\d+ +\S+ \S+ \S+/;
     const place = placeOf(store, pointed);
     const [words = ''] = rowsOf(store).flatMap((row) => pointed.exec(row)?.[0] ?? []);
@@ -157,9 +156,9 @@ describe('the mouse', () => {
     expect(store.state.overlay).toMatchObject({ type: 'line', pane: 'eventLog' });
     press(store, 'esc');
     const { headerRows } = currentLayout(store.state, store.facts);
-    mouse(store, 'click', headerRows + 2);
+    mouse(store, 'click', headerRows + 3);
     expect(store.state).toMatchObject({ focus: 'nodes', selected: 1, overlay: null });
-    expect(mouse(store, 'click', headerRows + 2).state.overlay).toEqual({ type: 'node' });
+    expect(mouse(store, 'click', headerRows + 3).state.overlay).toEqual({ type: 'node' });
   });
 
   test('does not move a clicked diagram row, although its explanation opens below', () => {
@@ -177,7 +176,7 @@ describe('the mouse', () => {
   test('chooses a slot in the list of slots, and opens it', async () => {
     const store = press(open(120, 36, await feedAt('replicas', 12_000)), 'M', '4', '1');
     const { selected } = store.state;
-    const { row } = placeOf(store, /^ +0 1\.r0 /);
+    const { row } = placeOf(store, /^│ +0 1\.r0 /);
     mouse(store, 'click', row);
     expect(store.facts.selectedSlot).toBe(0);
     expect(store.state).toMatchObject({ selected, focus: 'eventLog', slots: { isShown: true }, overlay: null });
@@ -186,7 +185,7 @@ describe('the mouse', () => {
   });
 
   test('scrolls the pane under the pointer, without selecting a line', () => {
-    const store = press(open(120, 36), 'M');
+    const store = press(open(160, 36), 'M');
     const { row } = placeOf(store, /\d\.\d{3} [aplc]\d+ /);
     mouse(store, 'wheel-up', row, 110);
     expect([store.state.messages.follow, store.state.eventLog.follow]).toEqual([false, true]);

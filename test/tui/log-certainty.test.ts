@@ -96,7 +96,7 @@ test('a manually started log is not called safe before any replica has reported'
     { ...run, byHand: true, preset: { ...run.preset, configuration: alone, clients: [] } },
     ...others,
   ]);
-  const [, verdict, sentence] = textOf(stateAt(100, 30), feed).split('\n');
+  const [verdict, sentence] = textOf(stateAt(100, 30), feed).split('\n');
   expect(verdict).toMatch(/^ *nothing to check yet/);
   expect(sentence).toContain('no replica has reported to this dashboard yet');
 });
@@ -108,11 +108,11 @@ test('properties that the trace level cannot show are listed as not checked', ()
     const told = others.filter(({ kind }) => trace === 'steps' || kind === 'process');
     const feed = feedOf([{ ...run, preset: { ...run.preset, trace } }, ...told]);
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
-    return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
+    return `${textOf(stateAt(100, 30), feed).split('\n')[0]}\n${page === null ? '' : plainPageText(page)}`;
   };
   expect(pageAt('steps')).toMatch(/not checked +bank-total \(only for the application "bank"\)/);
   expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a record of every step/,
+    /^ +SAFE [\s\S]*not checked +.*linearizability.*\. These checks need a record of every step/,
   );
   expect(pageAt('counters')).toMatch(
     /^ +safety not checked [\s\S]*checked +no properties: the setting "trace=counters" records too few details/,

@@ -48,7 +48,7 @@ describe('a screen of a log', () => {
 
   test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
-    expect(text).toContain('r1 leads (2.r1)');
+    expect(textOf(stateAt(132, 24))).toContain('r1 leads (2.r1)');
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5 +5$/m);
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +1 +1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
@@ -128,9 +128,9 @@ describe('the slot view', () => {
   });
 
   test('is closed by its own key and by the key of the event log', () => {
-    expect(textOf(open(80, 24))).toContain('[Slots]');
-    expect(textOf(open(80, 24, '4'))).toContain('[Log]');
-    expect(textOf(open(80, 24, '2'))).toContain('[Log]');
+    expect(textOf(open(80, 24))).toContain('[4 Slots]');
+    expect(textOf(open(80, 24, '4'))).toContain('[2 Log]');
+    expect(textOf(open(80, 24, '2'))).toContain('[2 Log]');
   });
 
   test('is filtered by the words of its rows', () => {

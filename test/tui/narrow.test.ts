@@ -33,7 +33,7 @@ test('the reason why nothing is decided is not truncated at 80x24 or on the page
   expect(rows.length).toBe(24);
   expect(
     rows
-      .slice(2, 4)
+      .slice(1, 3)
       .map((row) => row.trim())
       .join(' '),
   ).toBe(`Not decided: ${stuck}`);
@@ -57,7 +57,7 @@ test('before the first record the header names the preset and nothing else', asy
   const facts = factsOf(await feedAt('run2', 0));
   const cluster = { ...facts.cluster, preset: null, nodes: new Map() };
   const state = stateAt(80, 24, { screen: 'opening' });
-  expect(headerRows(state, { ...facts, cluster }, 3)[0]?.trim()).toBe('run2');
+  expect(headerRows(state, { ...facts, cluster }, 3)[0]?.trim()).toBe('nothing to check yet  run2');
 });
 
 test.each([80, 100])('a long value does not touch the outcome column at %i columns', async (columns) => {
@@ -123,11 +123,13 @@ test('a lost quorum is named in a header of any height', async () => {
   const facts = factsOf(await feedAt('replicas', 20_000, kills));
   expect(headerRows(stateAt(40, 10), facts, 1)[0]).toContain('no quorum: i');
   for (let columns = 70; columns <= 90; columns++)
-    expect(headerRows(stateAt(columns, 24), facts, 4)[3]).toMatch(/^ \S/);
+    expect(headerRows(stateAt(columns, 24), facts, 3)[2]).toMatch(/^ \S/);
 });
 
 test.each([160, 99])('the outcomes of all messages are aligned at %i columns', async (columns) => {
-  const rows = screenOf(stateAt(columns, 60), await feedAt('duel', 15_000)).filter((row) => row.includes('→'));
+  const rows = screenOf(stateAt(columns, 60, { focus: 'messages' }), await feedAt('duel', 15_000)).filter((row) =>
+    row.includes('→'),
+  );
   expect(rows.join('\n')).toContain(' late');
   expect(new Set(rows.map((row) => row.search(/ (?:late|delivered|in flight)\b/))).size).toBe(1);
 });
@@ -156,12 +158,12 @@ test.each([
 
 test('the header and the titles of panes end with whole words at 80x24', async () => {
   const feed = await feedAt('multicast', 12_000);
-  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ with two clients$/);
-  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers, three acceptors…$/);
+  expect(screenOf(stateAt(100, 24), feed)[0]).toMatch(/ with two clients {2,}9 of 9 up/);
+  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers… {2,}19 of 19 up/);
   const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
   for (let columns = 60; columns <= 80; columns++) {
-    const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[Messages]'));
-    expect(title).toMatch(/^─\[Messages\]─ [^…]*$/);
+    const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[3 Messages]'));
+    expect(title).toMatch(/^╭─.*\[3 Messages\][^…]*$/);
   }
 });
 
@@ -169,18 +171,22 @@ test('clients and learners have column titles of their own at 80x24', async () =
   const rows = screenOf(stateAt(80, 24), await feedAt('multicast', 30_000));
   expect(rows[3]).toMatch(/^ +node +role +state +ballot +promised +known$/);
   expect(rows.slice(9, 12)).toEqual([
-    '   node state            progress          node state            progress',
-    '   c1   up               100/100 acked     c2   up               100/100 acked',
-    '   l1   up               200 learned       l2   up               200 learned',
+    '   node state            progress         node state            progress',
+    '   c1   up               100/100 acked    c2   up               100/100 acked',
+    '   l1   up               200 learned      l2   up               200 learned',
   ]);
 });
 
 test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48, 100x30 or 80x24', async (preset) => {
   for (const atMs of [4_000, 9_000]) {
     const feed = await feedAt(preset, atMs);
-    for (const state of [stateAt(160, 48), stateAt(100, 30), stateAt(80, 24, { focus: 'messages' })]) {
+    for (const state of [
+      stateAt(160, 48),
+      stateAt(100, 30, { focus: 'messages' }),
+      stateAt(80, 24, { focus: 'messages' }),
+    ]) {
       const rows = screenOf(state, feed);
-      const pane = rows.slice(rows.findIndex((row) => row.includes('Messages'))).map((row) => row.split('│').at(-1));
+      const pane = rows.slice(rows.findIndex((row) => row.includes('Messages'))).map((row) => row.split(/│|╮╭/).at(-1));
       expect(pane.join('\n')).toContain('→');
       expect(pane.join('\n')).not.toContain('…');
     }

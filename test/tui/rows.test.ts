@@ -49,7 +49,7 @@ describe('a screen', () => {
     expect(text).toMatch(/a3 +acceptor +up/);
     expect(text.match(new RegExp(`= ${chosenProposal?.value}\\b`, 'g'))?.length).toBeGreaterThanOrEqual(13);
     expect(text).toContain(`decided ${chosenProposal?.value}, known to all learners and clients`);
-    expect(text).toContain('safe');
+    expect(text).toContain('SAFE');
   });
 
   test('shows beside the verdict how much of a recording is read, even when narrow', async () => {
@@ -57,7 +57,7 @@ describe('a screen', () => {
     const headAt = (columns: number, rows: number, read: number): string =>
       headerRows(stateAt(columns, rows), factsOf(feed, { kind: 'recorded', readShare: () => read }), rows).join('\n');
     for (const rows of [1, 2, 3]) {
-      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ safe +· 52 % read/);
+      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ SAFE [ ·]+52 % read/);
       expect(headAt(80, rows, 1)).not.toContain('% read');
     }
   });
@@ -87,12 +87,12 @@ describe('a screen', () => {
 
   test('shows log and messages beside each other when wide, one of them when narrow and low', async () => {
     const feed = await feedAt('run2', 12_000);
-    const wide = screenOf(stateAt(120, 40), feed).join('\n');
-    expect(wide).toMatch(/ Log .* Messages /);
+    const wide = screenOf(stateAt(160, 40), feed).join('\n');
+    expect(wide).toMatch(/ Log .*╮╭.* Messages /);
     const low = screenOf(stateAt(80, 24, { focus: 'messages' }), await feedAt('run2', 3_000)).join('\n');
-    expect(low).toMatch(/\[Messages\]/);
+    expect(low).toMatch(/\[3 Messages\]/);
     expect(low).toMatch(/p\d+ *→ +a\d +(prepare|accept) /);
-    expect(low).not.toMatch(/\[Log\]/);
+    expect(low).not.toMatch(/\[2 Log\]/);
   });
 
   test('prints no control characters from a proposed value', async () => {
@@ -120,7 +120,7 @@ describe('the header', () => {
     const facts = factsOf(feed);
     const header = (verdict: typeof facts.verdict): string =>
       headerRows(stateAt(80, 24), { ...facts, verdict }, 3).join('\n');
-    expect(header(facts.verdict)).toContain(' safe ');
+    expect(header(facts.verdict)).toContain(' SAFE ');
     const unknown = { ...facts.verdict, state: 'unknown', unknown: ['records of a4 are missing'] } as const;
     expect(header(unknown)).toMatch(/unknown[\s\S]*Unknown: records of a4 are missing/);
     const waiting = { ...facts.verdict, pending: 7, pendingSinceMs: facts.elapsedMs - 2_000 };
@@ -139,7 +139,7 @@ describe('the header', () => {
 
   test('in one row still says the verdict, the preset and the decision', async () => {
     const facts = factsOf(await feedAt('run2', 14_000));
-    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/safe +· run2 · decided \d+/)]);
+    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/SAFE +· run2 · decided \d+/)]);
   });
 });
 
@@ -179,8 +179,8 @@ test('a sentence with control characters is wrapped without losing a letter', as
   const facts = factsOf(feed, {
     verdict: { ...feed.judge.verdict(), state: 'violated', violations: [{ ...violation, text }] },
   });
-  const rows = headerRows(stateAt(80, 24), facts, 4).map(stripVTControlCharacters);
-  expect(`${rows[2]?.trim()} ${rows[3]?.trim()}`).toBe(printable(text));
+  const rows = headerRows(stateAt(80, 24), facts, 3).map(stripVTControlCharacters);
+  expect(`${rows[1]?.trim()} ${rows[2]?.trim()}`).toBe(printable(text));
 });
 
 test('the winner of the ring election has a mark of its own, and the leader of a log has L', async () => {

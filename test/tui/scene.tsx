@@ -113,9 +113,10 @@ const entries = ['run', 'run2', 'run3', 'duel'].map((name) => ({
   target: presetPlace(name),
 }));
 
+/** The state of a run that shows the table. */
 export function stateAt(columns: number, rows: number, change: Partial<State> = {}): State {
   const state = initialState({ entries, columns, rows, nowMs: 0 });
-  return { ...state, screen: 'run', openedTarget: presetPlace('run2'), ...change };
+  return { ...state, screen: 'run', nodeView: 'table', openedTarget: presetPlace('run2'), ...change };
 }
 
 /** Presses keys by name in order. Returns the new state and the commands that the keys produced. */
@@ -154,8 +155,16 @@ function pastPanesOf(state: State, feed: RecordFeed): LivePanes {
   return past.panes;
 }
 
+/** Like `framedScreenOf`, but without the outer sides of the frames. */
+export const screenOf: typeof framedScreenOf = (...options) =>
+  framedScreenOf(...options).map((row) => row.replace(/^│/, ' ').replace(/ *│$/, ''));
+
+/** Returns what is inside a frame of the screen's width, with its title. */
+export const insideFrame = (rows: readonly string[]): readonly string[] =>
+  rows.slice(0, -1).map((row) => row.slice(1, -1));
+
 /** Returns all rows of the screen, including the panes' content. */
-export function screenOf(
+export function framedScreenOf(
   state: State,
   feed: RecordFeed,
   facts: RunFacts = factsOf(feed),
@@ -208,7 +217,12 @@ export function misfitsOf(feed: RecordFeed, selected: NodeId, keySequences: read
       turn++;
       if (!isLong && turn % 2 === 0) continue;
       for (const rows of isLong ? heights : [heights[turn % heights.length] ?? 24]) {
-        const screen = screenOf(press(stateAt(columns, rows, { selected }), facts, ...keys).state, feed, facts);
+        const nodeView = columns % 2 === 0 ? 'picture' : 'table';
+        const screen = framedScreenOf(
+          press(stateAt(columns, rows, { selected, nodeView }), facts, ...keys).state,
+          feed,
+          facts,
+        );
         const widest = widestOf(screen);
         if (screen.length !== rows || widest > columns)
           misfits.push({ columns, rows, keys, length: screen.length, widest });

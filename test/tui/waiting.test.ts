@@ -19,8 +19,8 @@ test('replicas say for whom they wait at the start', async () => {
 test('followers of a dead leader show their election timer, and then the election', async () => {
   const kill = [{ atMs: 11_000, request: { type: 'kill', node: nodeId(0) } }] as const;
   const texts = [];
-  for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill));
-  const leaderless = texts.filter((text) => text.includes('· no leader'));
+  for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill, 200));
+  const leaderless = texts.filter((text) => /(?:^|·) no leader/m.test(text));
   for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
   const seconds = leaderless
     .flatMap((text) => /election starts within ([\d.]+) s/.exec(text)?.slice(1) ?? [])

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import type { State } from '../../src/tui/state/state.js';
 import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
+import { headerSentence } from '../../src/tui/panes/header.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
 import { factsOf, feedAt, pastScreenOf, presetNamed, press, screenOf, stateAt, footerRows } from './scene.js';
 
@@ -27,7 +28,7 @@ test('the header shows an event in full, and the table does not move between eve
     tableAt.add(rows.findIndex((row) => row.includes('node role')));
   }
   expect(wrapped).toBeGreaterThan(0);
-  expect([...tableAt]).toEqual([4]);
+  expect([...tableAt]).toEqual([5]);
 });
 
 test('a shortened preset description ends with a whole clause', async () => {
@@ -35,7 +36,7 @@ test('a shortened preset description ends with a whole clause', async () => {
     const { teaches } = await presetNamed(name);
     const told = factsOf(await feedAt(name, 60_000));
     const verdict = { ...told.verdict, stuck: null };
-    const [, , row = ''] = plain(screenOf(stateAt(80, 24), feed, { ...told, verdict }));
+    const row = headerSentence(stateAt(100, 24), { ...told, verdict }).text;
     expect(row.trim().length).toBeGreaterThan(40);
     expect(teaches.startsWith(row.trim())).toBe(true);
     expect(teaches.slice(row.trim().length)).toMatch(/^$|^[;,.] /);

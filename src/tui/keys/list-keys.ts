@@ -8,6 +8,7 @@ import { moveChosenEntry } from '../state/menu.js';
 import { currentPage } from '../screens/page.js';
 import { wrappedPageRows } from '../parts/page-view.js';
 import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
+import { currentLayout } from '../panes/layout.js';
 import { isSlotPaneFocused, slotAtCursor } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import {
@@ -230,7 +231,8 @@ export const moveKeys: readonly KeySection[] = [
     rows: [
       { keys: 'tab', hint: 'pane', label: 'go to the next pane: nodes, event log, messages', effect: focusNextPane(1) },
       { keys: 'shift-tab', label: 'previous pane', effect: focusNextPane(-1) },
-      { keys: '1', label: 'go to the table of nodes', effect: focusPane('nodes') },
+      { keys: '0', label: 'go to the picture of the cluster', effect: showNodes('picture') },
+      { keys: '1', label: 'go to the table of nodes', effect: showNodes('table') },
       { keys: '2', label: 'go to the event log', effect: focusPane('eventLog') },
       { keys: '3', label: 'go to the list of messages', effect: focusPane('messages') },
       {
@@ -271,6 +273,14 @@ function focusNextPane(direction: Direction): KeyEffect {
     const panes: readonly Pane[] = state.diagram.isShown ? ['nodes', 'eventLog'] : ['nodes', 'eventLog', 'messages'];
     const next = (panes.indexOf(state.focus) + direction + panes.length) % panes.length;
     return transitionTo({ ...state, focus: panes[next] ?? 'nodes' });
+  };
+}
+
+/** Focuses the nodes, and shows them in this way. Closes the diagram if it leaves them no room. */
+function showNodes(nodeView: State['nodeView']): KeyEffect {
+  return (state, facts) => {
+    const next: State = { ...state, focus: 'nodes', nodeView };
+    return transitionTo(currentLayout(next, facts).nodePaneRows === 0 ? withoutDiagram(next) : next);
   };
 }
 

@@ -101,6 +101,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const hasHint = !isPlayground && evidence === undefined && window.follows && list.filter + list.search === '';
   const pane = listPaneRows({
     name: 'Diagram',
+    tabs: options.tabs,
     isFocused: isDiagramFocused(state),
     parts: listTitleParts(list, {
       followKey: isPlayground ? 'Esc' : 'F',
@@ -127,7 +128,13 @@ function rowLines(row: DiagramRow, layout: DiagramLayout, state: State): readonl
 export function plainDiagramText(state: State, facts: RunFacts, view: DiagramView, rows: number): string {
   const configuration = facts.cluster.preset?.configuration;
   if (configuration === undefined) return '';
-  const layout = cachedDiagramLayout(state, facts, view, configuration, state.columns);
+  const layout = cachedDiagramLayout(
+    state,
+    facts,
+    view,
+    configuration,
+    state.columns - (state.screen === 'play' ? 0 : 2),
+  );
   const { items, itemsBelow } = view.window.page(diagramPageRows(rows, view.window.chosen !== null));
   return [
     columnNamesLine(layout).trimEnd(),

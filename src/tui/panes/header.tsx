@@ -1,11 +1,11 @@
-/** The header: the name of the run, its decisions, the verdict about safety, and a status sentence. */
+/** The header. One row has the verdict, the name of the run and its clock. The next says how the run stands. */
 import { isObstacle, lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { typedOutcome } from '../../views/cluster/typed-outcome.js';
 import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../state/facts.js';
 import type { State } from '../state/state.js';
-import { type Glyphs, looks, outcomeSegment } from '../terminal/look.js';
+import { type Glyphs, type Look, looks, outcomeSegment } from '../terminal/look.js';
 import { Backdrop, Paragraph, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
@@ -19,34 +19,107 @@ import { printable } from '../../views/words/printable.js';
 type Props = {
   readonly state: State;
   readonly facts: RunFacts;
-  /** Number of rows: three on a screen with at least 18 rows, else one. A long status text may add a row. */
+  /** Number of rows: two, or one on a very short screen. A past event or a long sentence adds rows. */
   readonly rows: number;
   readonly glyphs: Glyphs;
 };
 
 export function Header({ state, facts, rows, glyphs }: Props) {
-  const isViolated = facts.verdict.state === 'violated';
+  const { columns } = state;
   const sentence = headerSentence(state, facts);
-  const isOneRow = rows === 1 || (rows === 2 && (sentence.isUrgent || isViolated));
-  const lines = isOneRow
-    ? [tightenedToFit(oneRowHeaderSegments(state, facts), state.columns)]
-    : [runSegments(state, facts), resultSegments(facts, state.columns)];
-  const alarm = isViolated ? looks.alarm : null;
-  const sentenceSize = { columns: state.columns - 1, rowsMax: rows - lines.length };
+  const alarm = facts.verdict.state === 'violated' ? looks.alarm : null;
+  const row = { columns, glyphs, look: alarm };
+  // A sentence that matters takes the place of the outcome, unless there are rows for both.
+  const isStepping = facts.viewedEvent !== null;
+  const needsRow = sentence.isUrgent || isStepping;
+  const hasOutcome = rows === 2 ? !needsRow : rows > 2 && (isStepping || widthOf(sentence.text) < columns);
+  const sentenceRows = rows - (hasOutcome ? 2 : 1);
+  const outcome = hasOutcome ? resultSegments(facts, columns) : [];
+  // A short sentence is followed by as much of the outcome as fits.
+  const isFollowed = !hasOutcome && sentenceRows === 1 && widthOf(sentence.text) < columns;
+  const outcomeSegments = isFollowed ? protocolScreenOf(facts).outcomeSegments(facts, true) : [];
+  const room = columns - 1 - segmentsWidth(outcome) - segmentGapWidth;
+  const aside = { ...sentence, text: fitWholeClauses(sentence.text, room) };
   return (
     <Box flexDirection="column" height={rows}>
-      {alarm !== null && <Backdrop columns={state.columns} rows={rows} {...alarm} />}
-      {lines.map((segments, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no id; the position identifies a line.
-        <SegmentRow key={index} segments={segments} columns={state.columns} glyphs={glyphs} look={alarm} />
-      ))}
-      {rows > lines.length && (
+      {alarm !== null && <Backdrop columns={columns} rows={rows} {...alarm} />}
+      {rows === 1 ? (
+        <SegmentRow segments={tightenedToFit(oneRowHeaderSegments(state, facts), columns)} {...row} />
+      ) : (
+        <TitleRow state={state} facts={facts} hasFaults={!hasOutcome} {...row} />
+      )}
+      {hasOutcome && (
+        <SegmentRow
+          segments={sentenceRows === 0 && widthOf(aside.text) <= room ? [...outcome, aside] : outcome}
+          {...row}
+        />
+      )}
+      {isFollowed && <SegmentRow segments={[sentence, ...outcomeSegments]} {...row} />}
+      {sentenceRows > 0 && !isFollowed && (
         <Box paddingLeft={1}>
-          <Paragraph text={sentence.text} {...sentenceSize} {...(alarm ?? sentence.look)} />
+          <Paragraph text={sentence.text} columns={columns - 1} rowsMax={sentenceRows} {...(alarm ?? sentence.look)} />
         </Box>
       )}
     </Box>
   );
+}
+
+type TitleRowProps = Omit<Props, 'rows'> & {
+  readonly columns: number;
+  readonly look: Look | null;
+  /** Whether this row names the faults, because the row of the outcome is not shown. */
+  readonly hasFaults: boolean;
+};
+
+/** The verdict and the run on the left; nodes, pace and clock on the right, as far as there is room for them. */
+function TitleRow({ state, facts, hasFaults, columns, glyphs, look }: TitleRowProps) {
+  const verdict = verdictSegment(facts);
+  const run = [
+    ...readProgressSegments(facts),
+    ...runSegments(state, facts),
+    ...(hasFaults ? faultSegments(facts, true) : []),
+  ];
+  const verdictWidth = Math.min(columns - 1, widthOf(verdict.text));
+  const room = columns - 3 - verdictWidth;
+  const [up, pace, time] = clockSegments(facts);
+  const right =
+    [[up, pace, time], [up, time], [up]].find((each) => segmentsWidth(run) + segmentsWidth(each) + 4 <= room) ?? [];
+  const rightWidth = right.length === 0 ? 0 : segmentsWidth(right) + 2;
+  // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
+  const { title = '' } = facts.cluster.preset ?? {};
+  const titleText = title.endsWith(`: ${runName(state, facts)}`) ? '' : title;
+  const left = [...run, { text: titleText, look: looks.dim }];
+  return (
+    <Box height={1}>
+      <Box width={verdictWidth + 2} flexShrink={0}>
+        <SegmentRow segments={[verdict]} columns={columns} glyphs={glyphs} look={look} />
+      </Box>
+      <Box flexGrow={1} flexBasis={0} overflow="hidden">
+        <SegmentRow segments={left} columns={room + 1 - rightWidth} glyphs={glyphs} look={look} />
+      </Box>
+      {right.length > 0 && (
+        <Box width={rightWidth} flexShrink={0}>
+          <SegmentRow segments={right} columns={rightWidth} glyphs={glyphs} look={look} />
+        </Box>
+      )}
+    </Box>
+  );
+}
+
+/** The number of running nodes, the pace and the time. Before the first record, their texts are empty. */
+function clockSegments(facts: RunFacts): readonly [Segment, Segment, Segment] {
+  const { cluster, pace, kind, viewedEvent } = facts;
+  const segment = (isShown: boolean, text: string, look: Look): Segment => ({
+    text: isShown && cluster.preset !== null ? text : '',
+    look,
+  });
+  const hasPace = protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null && kind !== 'recorded';
+  const { timeScale } = paces[pace];
+  return [
+    segment(true, runningNodesText(facts), cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn),
+    segment(hasPace, timeScale === 1 ? 'full speed' : `${timeScale}x slow motion`, looks.dim),
+    segment(viewedEvent === null, timeText(facts), looks.dim),
+  ];
 }
 
 /** The name with which the user opened the run, or else the name of its preset. */
@@ -67,27 +140,19 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
     ...(facts.branchComparison === null
       ? []
       : [{ text: `branched at event ${facts.branchComparison.event}`, look: looks.accent }]),
-    {
-      text: runningNodesText(facts, state.columns >= 100),
-      look: cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn,
-    },
-    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null && facts.kind !== 'recorded'
-      ? [{ text: `${facts.pace} pace`, look: looks.plain }]
-      : []),
     ...(decree === null || decree === 0 ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
-    ...(facts.viewedEvent === null ? [{ text: timeText(facts), look: looks.plain }] : []),
-    // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
-    { text: cluster.preset.title.endsWith(`: ${name}`) ? '' : cluster.preset.title, look: looks.dim },
   ];
 }
 
 function resultSegments(facts: RunFacts, width: number): readonly Segment[] {
-  const whole = verdictFaultsAndOutcome(facts, false);
-  return fitsInRow(whole, width) ? whole : tightenedToFit(verdictFaultsAndOutcome(facts, true), width);
+  const whole = faultsAndOutcome(facts, false);
+  return fitsInRow(whole, width) ? whole : tightenedToFit(faultsAndOutcome(facts, true), width);
 }
 
-const fitsInRow = (segments: readonly Segment[], width: number): boolean =>
-  segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), 0) - 2 <= width;
+const segmentsWidth = (segments: readonly Segment[]): number =>
+  segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), -segmentGapWidth);
+
+const fitsInRow = (segments: readonly Segment[], width: number): boolean => segmentsWidth(segments) < width;
 
 const tightenedToFit = (segments: readonly Segment[], width: number): readonly Segment[] =>
   fitsInRow(segments, width)
@@ -95,11 +160,9 @@ const tightenedToFit = (segments: readonly Segment[], width: number): readonly S
     : segments.map(({ text, tightText, look }) => ({ text: tightText ?? text, look }));
 
 /** The faults come before the outcome, so that a narrow screen never hides them. */
-function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Segment[] {
+function faultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Segment[] {
   const { pendingRecordCount } = facts;
   return [
-    verdictSegment(facts),
-    ...readProgressSegments(facts),
     ...faultSegments(facts, isShort),
     ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
     ...(pendingRecordCount > 0
@@ -128,7 +191,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...faultSegments(facts, true),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...protocolScreenOf(facts).outcomeSegments(facts, true),
-    { text: runningNodesText(facts, false), look: looks.plain },
+    { text: runningNodesText(facts), look: looks.plain },
     ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
       ? [{ text: facts.pace, look: looks.plain }]
       : []),
@@ -185,10 +248,10 @@ function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   ];
 }
 
-function runningNodesText({ cluster }: RunFacts, isWide: boolean): string {
+function runningNodesText({ cluster }: RunFacts): string {
   const nodes = tableOrder(cluster.nodes.values());
   const running = nodes.filter(({ processState }) => processState === 'up');
-  return `${running.length}/${nodes.length} ${isWide ? 'nodes up' : 'up'}`;
+  return `${running.length} of ${nodes.length} up`;
 }
 
 function verdictSegment(facts: RunFacts): Segment {
@@ -204,7 +267,7 @@ function verdictSegment(facts: RunFacts): Segment {
   if (verdict.checked.length === 0) return { text: ' safety not checked ', look: looks.warnChip };
   return isVerdictLate(facts)
     ? { text: ' safe so far ', look: looks.warnChip }
-    : { text: ' safe ', look: looks.goodChip };
+    : { text: ' SAFE ', look: looks.goodChip };
 }
 
 /** Formats the time of the run. Virtual time is shown exactly. */
@@ -239,13 +302,14 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 /** Minimum width of the screen at which the description of an event usually fits into one row. */
 const wideHeaderColumnsMin = 120;
 
-/** Returns 1 if the header's status sentence gets a second row, else 0. */
-export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
+/** Returns how many rows the header needs beyond its usual two. */
+export function extraHeaderRows(state: State, facts: RunFacts): number {
   const { text, isUrgent } = headerSentence(state, facts);
+  const isLong = widthOf(text) > state.columns - 1;
+  if (facts.viewedEvent === null) return isUrgent && isLong ? 1 : 0;
   // When the user steps through events on a narrow screen, some descriptions need two rows and others only one. We
   // always reserve two, so that the panes below do not jump up and down.
-  const isStepping = facts.viewedEvent !== null && state.columns < wideHeaderColumnsMin;
-  return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
+  return isLong || state.columns < wideHeaderColumnsMin ? 2 : 1;
 }
 
 /**
@@ -254,7 +318,7 @@ export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
  */
 function fitWholeClauses(text: string, width: number): string {
   if (widthOf(text) <= width) return text;
-  const ends = [...text.matchAll(/[;,.] /g)].map(({ index }) => index).filter((index) => index <= width);
+  const ends = [...text.matchAll(/[;.] /g)].map(({ index }) => index).filter((index) => index <= width);
   return text.slice(0, ends.at(-1) ?? text.length);
 }
 

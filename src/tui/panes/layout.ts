@@ -1,7 +1,9 @@
-/** Decides which view the screen shows, and divides its rows between header, node table, panes and footer. */
+/** Decides which view the screen shows, and divides its rows between header, nodes, lists and footer. */
 import { prefersWholeRow, tableOrder } from '../../views/cluster/node-cells.js';
 import type { RunFacts } from '../state/facts.js';
 import { paragraphRows } from '../parts/rows.js';
+import { type Arrangement, arrange } from '../picture/arrange.js';
+import type { Picture } from '../picture/model.js';
 import { extraHeaderRows } from './header.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import { currentListPage, type State } from '../state/state.js';
@@ -21,9 +23,13 @@ export type Layout = {
   readonly columns: number;
   readonly rows: number;
   readonly headerRows: number;
+  /** Height of the pane that shows the nodes, including its frame; 0 if it is hidden. */
+  readonly nodePaneRows: number;
+  /** The places of the picture's cards; null if the pane shows the table. */
+  readonly picture: Arrangement | null;
   readonly nodeTable: {
     readonly shape: NodeTableShape;
-    /** Height of the table, not counting its title. At 0, the title is hidden too. */
+    /** Height of the table, not counting its frame and the titles of its columns; 0 if it is hidden. */
     readonly rows: number;
     /** Number of small node cells that are placed side by side in one row. */
     readonly cellsPerRow: number;
@@ -33,19 +39,22 @@ export type Layout = {
    * room.
    */
   readonly statisticsRows: number;
-  /** Number of rows for the panes, including their titles, and how the panes share these rows. */
   readonly livePanes: {
+    /** Height of the lists, including their frame; 0 if they are hidden. */
     readonly rows: number;
-    readonly arrangement: 'beside' | 'stacked' | 'one';
-    /** Width of the event log. This is less than the full width only if the message pane is beside the log. */
+    readonly arrangement: 'beside' | 'one';
+    /** Width of the event log with its frame. This is less than the full width if the messages are beside it. */
     readonly eventLogColumns: number;
-    /** Height of the event log, including its title. Equals `rows`, unless the message pane is below the log. */
-    readonly eventLogRows: number;
   };
 };
 
-/** The node table is hidden if it would leave the diagram fewer rows than this. */
+/** The nodes are hidden if they would leave the diagram fewer rows than this. */
 const diagramRowsWanted = 28;
+/** A shorter screen shows only the pane that has the focus. */
+const twoPanesRowsMin = 16;
+const besideColumnsMin = 150;
+/** The upper and lower edge of a frame. */
+const frameRows = 2;
 
 /** Minimum width of a cell. */
 const nodeCellWidthMin = 26;
@@ -68,57 +77,71 @@ export function screenLayoutOf(options: {
   readonly statisticsRows: number;
   /**
    * Whether the diagram is open. The diagram replaces the event log and the message pane. On a short screen, the
-   * diagram also replaces the node table.
+   * diagram also replaces the nodes.
    */
   readonly isDiagramShown: boolean;
+  readonly areNodesFocused: boolean;
+  /** The picture, if it is wanted. Where it does not fit, the table takes its place. */
+  readonly picture: Picture | null;
 }): Layout {
-  const { columns, rows, nodeCount, voterCount, footerRows } = options;
-  const statisticsRows = rows >= 24 ? options.statisticsRows : rows >= 20 ? Math.min(1, options.statisticsRows) : 0;
-  const headerRows = headerRowsFor(rows) + (rows >= 18 ? options.extraHeaderRows : 0);
-  const between = rows - headerRows - footerRows - statisticsRows;
-  const cellsPerRow = Math.max(1, Math.floor(columns / nodeCellWidthMin));
-  const table = nodeTableLayout({
-    columns,
-    nodeCount,
-    voterCount,
-    cellsPerRow,
-    rowsMax: between - 1 - livePaneRowsWanted(rows),
-  });
-  // If the table mixes full rows and small cells, the cells need a title row of their own.
-  const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
-  const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
-  if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {
-    const room = rows - headerRows - footerRows;
-    const alone = { shape: table.shape, rows: 0, cellsPerRow: cellsPerRow };
-    return {
-      columns,
-      rows,
-      headerRows,
-      nodeTable: alone,
-      statisticsRows: 0,
-      livePanes: { rows: room, ...arrangeLivePanes(columns, room) },
-    };
-  }
-  const live = between - 1 - tableRows;
-  const cellCount = table.shape === 'all-cells' ? nodeCount : nodeCount - voterCount;
+  const { columns, rows, footerRows, isDiagramShown } = options;
+  const ownHeaderRows = rows >= 14 ? 2 : 1;
+  const headerRows = ownHeaderRows + (rows >= 18 ? options.extraHeaderRows : 0);
+  const between = rows - headerRows - footerRows;
+  const hasTwoPanes = rows >= twoPanesRowsMin;
+  // The lists make room for a longer header or footer as long as they can, so that the nodes keep their shape.
+  const usualRoom = rows - ownHeaderRows - 1 - livePaneRowsWanted(rows);
+  const room = hasTwoPanes ? Math.min(usualRoom, between - livePaneRowsMin) : between;
+  const picture = options.picture && arrange(options.picture, columns - 2, room - frameRows);
+  const table = tableWithin(picture === null ? room : 0, options);
+  const usedRows =
+    picture === null ? frameRows + 1 + table.nodeTable.rows + table.statisticsRows : frameRows + picture.height;
+  const isHidden = isDiagramShown ? between - usedRows < diagramRowsWanted : !hasTwoPanes && !options.areNodesFocused;
+  const nodePaneRows = isHidden ? 0 : hasTwoPanes ? usedRows : between;
+  const isBeside = columns >= besideColumnsMin;
+  const hasTable = !isHidden && picture === null;
   return {
     columns,
     rows,
     headerRows,
-    nodeTable: { shape: table.shape, rows: tableRows, cellsPerRow: evenCellsPerRow(cellCount, cellsPerRow) },
-    statisticsRows,
-    livePanes: { rows: live, ...arrangeLivePanes(columns, live) },
+    nodePaneRows,
+    picture: isHidden ? null : picture,
+    nodeTable: { ...table.nodeTable, rows: hasTable ? nodePaneRows - frameRows - 1 - table.statisticsRows : 0 },
+    statisticsRows: hasTable ? table.statisticsRows : 0,
+    livePanes: {
+      rows: between - nodePaneRows,
+      arrangement: isBeside ? 'beside' : 'one',
+      eventLogColumns: isBeside ? columns - Math.min(92, Math.floor(columns * 0.47)) : columns,
+    },
   };
 }
 
-function headerRowsFor(rows: number): number {
-  if (rows >= 18) return 3;
-  return rows >= 14 ? 2 : 1;
-}
+/** Preferred height of the lists below the nodes, with their frame. */
+const livePaneRowsWanted = (rows: number): number => (rows < 20 ? 4 : rows < 30 ? 6 : Math.floor(rows / 4));
+const livePaneRowsMin = 3;
 
-/** Preferred height of the panes below the node table. */
-const livePaneRowsWanted = (rows: number): number => Math.max(livePaneRowsMin(rows), Math.floor(rows / 3));
-const livePaneRowsMin = (rows: number): number => (rows >= 20 ? 6 : Math.max(3, Math.floor(rows / 3)));
+/** Lays out the table and the statistics in a pane of at most `paneRows` rows. */
+function tableWithin(
+  paneRows: number,
+  options: Parameters<typeof screenLayoutOf>[0],
+): Pick<Layout, 'nodeTable' | 'statisticsRows'> {
+  const { columns, nodeCount, voterCount } = options;
+  const statisticsRows = Math.min(options.statisticsRows, paneRows >= 14 ? Infinity : paneRows >= 10 ? 1 : 0);
+  const rowsMax = paneRows - frameRows - 1 - statisticsRows;
+  const cellsPerRow = Math.max(1, Math.floor(columns / nodeCellWidthMin));
+  const { shape, rows } = nodeTableLayout({ columns, nodeCount, voterCount, cellsPerRow, rowsMax });
+  // If the table mixes full rows and small cells, the cells need a title row of their own.
+  const cellTitleRows = shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
+  const cellCount = shape === 'all-cells' ? nodeCount : nodeCount - voterCount;
+  return {
+    nodeTable: {
+      shape,
+      rows: Math.max(1, Math.min(rows + cellTitleRows, rowsMax)),
+      cellsPerRow: evenCellsPerRow(cellCount, cellsPerRow),
+    },
+    statisticsRows,
+  };
+}
 
 /** Chooses the most detailed node table that fits. If no table fits, the least detailed one scrolls. */
 function nodeTableLayout(options: {
@@ -141,18 +164,6 @@ function nodeTableLayout(options: {
 const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
   Math.ceil(cellCount / Math.max(1, Math.ceil(cellCount / cellsPerRowMax))) || cellsPerRowMax;
 
-function arrangeLivePanes(
-  columns: number,
-  rows: number,
-): Pick<Layout['livePanes'], 'arrangement' | 'eventLogColumns' | 'eventLogRows'> {
-  if (columns >= 100) {
-    const messageColumns = Math.min(90, Math.floor(columns * 0.45));
-    return { arrangement: 'beside', eventLogColumns: columns - messageColumns - 1, eventLogRows: rows };
-  }
-  if (rows >= 16) return { arrangement: 'stacked', eventLogColumns: columns, eventLogRows: Math.ceil(rows * 0.6) };
-  return { arrangement: 'one', eventLogColumns: columns, eventLogRows: rows };
-}
-
 export function currentLayout(state: State, facts: RunFacts): Layout {
   const nodes = tableOrder(facts.cluster.nodes.values());
   return screenLayoutOf({
@@ -163,6 +174,8 @@ export function currentLayout(state: State, facts: RunFacts): Layout {
     footerRows: footerRowsFor(state),
     extraHeaderRows: extraHeaderRows(state, facts),
     isDiagramShown: state.diagram.isShown,
+    areNodesFocused: state.focus === 'nodes',
+    picture: state.nodeView === 'picture' && nodes.length > 0 ? protocolScreenOf(facts).picture(facts) : null,
     statisticsRows: protocolScreenOf(facts).statisticsRowsWanted,
   });
 }

@@ -1,6 +1,6 @@
 /**
- * The panes between the node table and the footer. The log and the messages are side by side or stacked, or only one of
- * them is shown. The panes are painted without React.
+ * The panes between the nodes and the footer. The log and the messages are side by side, or only one of them is shown.
+ * The panes are painted without React.
  */
 import type { EventLog, EventLogLine } from '../../views/sentences/event-log.js';
 import type { MessagesView, MessageView } from '../../views/trace/messages.js';
@@ -8,13 +8,16 @@ import type { RowSources } from '../../views/diagram/rows.js';
 import { diagramPageRows, paintDiagram } from './diagram-pane.js';
 import { DiagramView } from './diagram-view.js';
 import type { RunFacts } from '../state/facts.js';
-import { type Glyphs, dim } from '../terminal/look.js';
+import type { Glyphs } from '../terminal/look.js';
+import { closeFrame, type FrameTab } from '../parts/frame.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { nodeTabs } from './node-pane.js';
 import type { Layout } from './layout.js';
 import { eventLogFilterKey, eventLogMatcher, paintEventLog } from './event-log-pane.js';
-import type { HighlightedEvent } from '../parts/list-pane.js';
+import type { HighlightedEvent, PaneOptions } from '../parts/list-pane.js';
 import { messageMatcher, messageFilterKey, paintMessages } from './message-pane.js';
 import { areSlotsShown, columnTitleRows, type ListedSlot, paintSlots, updateSlots } from './slot-pane.js';
-import type { LivePane, State } from '../state/state.js';
+import { isDiagramFocused, type LivePane, type State } from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { Row } from '../parts/rows.js';
@@ -89,57 +92,59 @@ export function paintLivePanes(
   glyphs: Glyphs,
 ): readonly string[] {
   const { livePanes, columns } = layout;
+  if (livePanes.rows === 0) return [];
+  const { highlightedEvent } = panes;
+  const framed = (width: number, isFocused: boolean, paint: (options: PaneOptions) => readonly string[]) => {
+    const [top = '', ...lines] = paint({ state, facts, glyphs, width: width - 2, rows: livePanes.rows - 1 });
+    return [top, ...closeFrame({ isFocused, width }, lines)];
+  };
   if (state.diagram.isShown) {
-    const { diagram: view, highlightedEvent } = panes;
-    return paintDiagram({ state, facts, view, highlightedEvent, width: columns, rows: livePanes.rows, glyphs });
+    const tabs = layout.nodePaneRows === 0 ? nodeTabs('diagram') : [{ key: '5', name: 'Diagram', isShown: true }];
+    const view = panes.diagram;
+    return framed(columns, isDiagramFocused(state), (pane) => paintDiagram({ ...pane, tabs, view, highlightedEvent }));
   }
   const isOnlyPane = livePanes.arrangement === 'one';
-  const log = (width: number, rows: number): readonly string[] => {
-    const common = { state, facts, width, rows, glyphs };
-    const hiddenPanes = isOnlyPane ? ['[3] Messages'] : [];
-    if (areSlotsShown(state, facts))
-      return paintSlots({ ...common, window: panes.slots, hiddenPanes: ['[2] Log', ...hiddenPanes] });
-    return paintEventLog({
-      ...common,
-      window: panes.eventLog,
-      droppedCount: panes.eventLogFold.dropped,
-      olderItems: panes.olderLines,
-      highlightedEvent: panes.highlightedEvent,
-      hiddenPanes,
-    });
-  };
-  const messages = (width: number, rows: number): readonly string[] =>
-    paintMessages({
-      state,
-      facts,
-      window: panes.messages,
-      droppedCount: panes.messagesFold.dropped,
-      olderItems: panes.olderMessages,
-      highlightedEvent: panes.highlightedEvent,
-      width,
-      rows,
-      glyphs,
-      hiddenPanes: isOnlyPane ? ['[2] Log'] : [],
-    });
-  if (isOnlyPane) return (state.focus === 'messages' ? messages : log)(columns, livePanes.rows);
-  if (livePanes.arrangement === 'stacked') {
-    return [...log(columns, livePanes.eventLogRows), ...messages(columns, livePanes.rows - livePanes.eventLogRows)];
-  }
-  const right = messages(columns - livePanes.eventLogColumns - 1, livePanes.rows);
-  const bar = dim(glyphs.verticalLine);
-  return log(livePanes.eventLogColumns, livePanes.rows).map((row, index) => `${row}${bar}${right[index] ?? ''}`);
+  const shown = isOnlyPane && state.focus === 'messages' ? 'Messages' : areSlotsShown(state, facts) ? 'Slots' : 'Log';
+  const tab = (key: string, name: string): FrameTab => ({ key, name, isShown: name === shown });
+  const tabs = [
+    ...(layout.nodePaneRows === 0 ? [tab('0', 'Cluster')] : []),
+    tab('2', 'Log'),
+    ...(isOnlyPane ? [tab('3', 'Messages')] : []),
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoSlots === null ? [tab('4', 'Slots')] : []),
+  ];
+  const messages = (width: number): readonly string[] =>
+    framed(width, state.focus === 'messages', (pane) =>
+      paintMessages({
+        ...pane,
+        tabs: isOnlyPane ? tabs : [{ key: '3', name: 'Messages', isShown: true }],
+        window: panes.messages,
+        droppedCount: panes.messagesFold.dropped,
+        olderItems: panes.olderMessages,
+        highlightedEvent,
+      }),
+    );
+  if (shown === 'Messages') return messages(columns);
+  const log = framed(livePanes.eventLogColumns, state.focus === 'eventLog', (pane) =>
+    shown === 'Slots'
+      ? paintSlots({ ...pane, tabs, window: panes.slots })
+      : paintEventLog({
+          ...pane,
+          tabs,
+          window: panes.eventLog,
+          droppedCount: panes.eventLogFold.dropped,
+          olderItems: panes.olderLines,
+          highlightedEvent,
+        }),
+  );
+  const right = isOnlyPane ? [] : messages(columns - livePanes.eventLogColumns);
+  return log.map((row, index) => row + (right[index] ?? ''));
 }
 
 /** Number of lines that PgUp and PgDn scroll in the pane. */
 export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
-  if (pane === 'diagram') return diagramPageRows(livePanes.rows, true);
-  const rows =
-    livePanes.arrangement === 'stacked'
-      ? pane === 'messages'
-        ? livePanes.rows - livePanes.eventLogRows
-        : livePanes.eventLogRows
-      : livePanes.rows;
-  return Math.max(1, rows - 1 - (pane === 'slots' ? columnTitleRows(rows - 1) : 0));
+  if (pane === 'diagram') return diagramPageRows(livePanes.rows - 1, true);
+  const rows = livePanes.rows - 2;
+  return Math.max(1, rows - (pane === 'slots' ? columnTitleRows(rows) : 0));
 }
 
 // The event log, messages, slots and diagram change with every trace record. Ink (React for terminals) is too slow for
@@ -149,7 +154,13 @@ export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
 // so after every Ink frame, and whenever new records arrive between frames.
 
 /** The data for painting the rows at one moment. */
-type PaintInput = { readonly state: State; readonly facts: RunFacts; readonly panes: LivePanes };
+type PaintInput = {
+  readonly state: State;
+  readonly facts: RunFacts;
+  readonly panes: LivePanes;
+  /** The time of the run that the picture shows. Between two records, it is ahead of `facts.elapsedMs`. */
+  readonly momentMs?: number;
+};
 
 /** Marks where the painted rows go in Ink's output. It is a Unicode private-use character, which no text contains. */
 const paintedRowsPlaceholder = '\ue000';

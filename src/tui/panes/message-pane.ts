@@ -63,8 +63,7 @@ export const messageHasWords = (message: MessageView, words: string, facts: RunF
 
 /** Paints the messages with their delivery states. If a past event is shown, its message is highlighted. */
 export function paintMessages(options: WindowPaneOptions<MessageView>): readonly string[] {
-  const { state, facts, window, highlightedEvent, droppedCount, olderItems, width, rows, glyphs, hiddenPanes } =
-    options;
+  const { state, facts, window, highlightedEvent, droppedCount, olderItems, width, rows, glyphs, tabs } = options;
   const page = window.page(rows - 1);
   const { wrap } = state.messages;
   const { chosen } = window;
@@ -97,8 +96,9 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   const notes = heldCount === 0 ? [] : [{ text: `${formatThousands(heldCount)} held (h)`, paint: warn }];
   return listPaneRows({
     name: 'Messages',
+    tabs,
     isFocused: state.focus === 'messages',
-    parts: listTitleParts(view, { hiddenPanes, notes, hint }),
+    parts: listTitleParts(view, { notes, hint }),
     countText: listCountText(view, facts),
     lines,
     emptyReason: emptyListReason(view, noMessagesText(facts)),

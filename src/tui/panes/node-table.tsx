@@ -5,7 +5,9 @@ import { memo } from 'react';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { printable } from '../../views/words/printable.js';
 import type { RunFacts } from '../state/facts.js';
-import { Backdrop } from '../parts/rows.js';
+import { frameTop } from '../parts/frame.js';
+import { nodePaneTitle } from './node-pane.js';
+import { Backdrop, Row } from '../parts/rows.js';
 import type { Layout } from './layout.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import type { State } from '../state/state.js';
@@ -42,17 +44,32 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
     columns.map((column) => (
       <Cell key={column.title} column={column} nameWidth={nameWidth} text={column.title} {...looks.dim} />
     ));
+  const title = nodePaneTitle(state, 'table', layout.livePanes.rows === 0);
+  const range =
+    visibleLines.length < lineCount
+      ? `lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} of ${lineCount}`
+      : '';
+  const side = title.isFocused ? looks.accent : looks.faint;
+  const sides = (
+    <Text {...side}>
+      {Array<string>(1 + nodeTable.rows)
+        .fill('│')
+        .join('\n')}
+    </Text>
+  );
+  // The rows begin on the frame's left side, where the pointer stands. So the frame costs the table only one column.
   return (
-    <Box flexDirection="column" height={1 + nodeTable.rows}>
-      <Box paddingLeft={marginWidth}>
+    <Box flexDirection="column" height={2 + nodeTable.rows}>
+      <Row text={frameTop(title)} />
+      <Box position="absolute" marginTop={1} width={width} justifyContent="space-between">
+        {sides}
+        {sides}
+      </Box>
+      <Box paddingLeft={marginWidth} width={width - 1}>
         <Box flexGrow={1} flexBasis={0} overflow="hidden">
           {titles(nodeTable.shape === 'all-cells' ? [nodesTitle] : rowColumns)}
         </Box>
-        {visibleLines.length < lineCount && (
-          <Text {...looks.dim}>
-            {` lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} of ${lineCount}`}
-          </Text>
-        )}
+        {range !== '' && <Text {...looks.dim}>{` ${range}`}</Text>}
       </Box>
       {visibleLines.map((line, index) => (
         <Box key={line[0]?.node ?? 'titles'}>
@@ -72,8 +89,8 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
                 facts={facts}
                 columns={isWhole ? wholeColumns : cellColumns(cellWidth)}
                 nameWidth={nameWidth}
-                width={isWhole ? width : cellWidth}
-                pointer={node.node === state.selected ? glyphs.pointer : ' '}
+                width={isWhole ? width - 1 : cellWidth}
+                pointer={node.node === state.selected ? glyphs.pointer : ''}
                 isInverse={node.node === state.selected && state.focus === 'nodes'}
               />
             );
@@ -91,7 +108,7 @@ const nameWidthMin = 5;
 
 const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () => looks.dim };
 
-const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
+const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor((columns - 1) / nodeTable.cellsPerRow);
 
 /**
  * In a large cluster, each node gets a small cell instead of a whole row. The cell has three columns: the node's name,
@@ -130,12 +147,17 @@ type RowProps = {
 function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }: RowProps) {
   const character = stateCharacter(node);
   const spareWidth = columns.reduce((left, column) => left - baseWidthOf(column, nameWidth), width - marginWidth);
+  // A dead node is red across its row, also when it is selected.
+  const isDead = character === 'x';
+  const rowLook = isInverse ? (isDead ? looks.badChip : looks.inverse) : isDead ? looks.bad : null;
   return (
-    <Box width={width}>
-      {isInverse && <Backdrop columns={width} {...looks.inverse} />}
-      <Box width={marginWidth} flexShrink={0}>
-        <Text {...(isInverse ? looks.inverse : looks.bold)}>{pointer}</Text>
-        <Text {...(isInverse ? looks.inverse : stateCharacterLook(character))}>{character}</Text>
+    <Box width={width} overflow="hidden">
+      {isInverse && <Backdrop columns={width} {...rowLook} />}
+      <Box width={1} flexShrink={0}>
+        {pointer !== '' && <Text {...(rowLook ?? looks.bold)}>{pointer}</Text>}
+      </Box>
+      <Box width={marginWidth - 1} flexShrink={0}>
+        <Text {...(rowLook ?? stateCharacterLook(character))}>{character}</Text>
       </Box>
       {columns.map((column) => (
         <Cell
@@ -143,7 +165,7 @@ function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }:
           column={column}
           nameWidth={nameWidth}
           text={column.text(node, facts, column.width + (column.grows ? spareWidth : 0))}
-          {...(isInverse ? looks.inverse : column.look(node))}
+          {...(rowLook ?? column.look(node))}
         />
       ))}
     </Box>
@@ -175,9 +197,8 @@ const Cell = memo(function Cell({ column, nameWidth, text, ...look }: CellProps)
   );
 });
 
-/** The text style for a result of `stateCharacter`, such as `x` (dead) or `z` (paused). */
+/** The text style for a result of `stateCharacter`, such as `z` (paused). */
 function stateCharacterLook(character: string): Look {
-  if (character === 'x') return looks.bad;
   return character === 'z' || character === '?' ? looks.warn : looks.bold;
 }
 

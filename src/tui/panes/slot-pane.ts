@@ -36,10 +36,8 @@ const pointerWidth = 2;
 export const columnTitleRows = (rows: number): number => (rows >= 5 ? 1 : 0);
 
 /** Paints the column titles and then the slots, oldest first. */
-export function paintSlots(
-  options: PaneOptions & { readonly window: ListWindow<ListedSlot>; readonly hiddenPanes: readonly string[] },
-): readonly string[] {
-  const { state, facts, window, width, rows, glyphs, hiddenPanes } = options;
+export function paintSlots(options: PaneOptions & { readonly window: ListWindow<ListedSlot> }): readonly string[] {
+  const { state, facts, window, width, rows, glyphs, tabs } = options;
   const head = columnTitleRows(rows - 1);
   const room = Math.max(1, rows - 1 - head);
   const columns = slotColumnsFor(width, facts);
@@ -61,8 +59,9 @@ export function paintSlots(
   };
   return listPaneRows({
     name: 'Slots',
+    tabs,
     isFocused: state.focus === 'eventLog',
-    parts: listTitleParts(view, { hiddenPanes }),
+    parts: listTitleParts(view, {}),
     countText: listCountText(view, facts),
     headRows: head === 1 ? [columnTitlesRow(columns, width, facts)] : [],
     lines,

@@ -118,7 +118,7 @@ export const lostMessagesLook = ({ lostMessages }: NodeView): Look => (lostMessa
 function processLook(node: NodeView): Look {
   switch (node.processState) {
     case 'up':
-      return node.mustAbstain || node.lossRatio > 0 || nodeTableFaultTexts(node).length > 0 ? looks.warn : looks.good;
+      return node.mustAbstain || node.lossRatio > 0 || nodeTableFaultTexts(node).length > 0 ? looks.warn : looks.plain;
     case 'paused':
       return looks.warn;
     case 'killed':

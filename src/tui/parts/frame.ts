@@ -22,9 +22,18 @@ export type FrameTitle = {
 };
 
 /** Returns `lines` with a frame around them. A line may be styled, and must not be wider than `width - 2`. */
-export function framedRows(title: FrameTitle, lines: readonly string[]): readonly string[] {
-  const side = borderPaint(title)('│');
-  return [frameTop(title), ...lines.map((line) => side + padStyled(line, title.width - 2) + side), frameBottom(title)];
+export const framedRows = (title: FrameTitle, lines: readonly string[]): readonly string[] => [
+  frameTop(title),
+  ...closeFrame(title, lines),
+];
+
+/** Returns the rows below the upper edge: `lines` between the sides, and the lower edge. */
+export function closeFrame(
+  frame: Pick<FrameTitle, 'isFocused' | 'width'>,
+  lines: readonly string[],
+): readonly string[] {
+  const side = borderPaint(frame)('│');
+  return [...lines.map((line) => side + padStyled(line, frame.width - 2) + side), frameBottom(frame)];
 }
 
 export function frameTop(title: FrameTitle): string {

@@ -7,8 +7,9 @@ import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import { formatThousands } from '../../views/words/words.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 import type { ListSettings, State } from '../state/state.js';
-import { type Glyphs, accent, dim, warn, bold, inverse, type Paint } from '../terminal/look.js';
+import { type Glyphs, accent, dim, warn, bold, inverse } from '../terminal/look.js';
 import { alignLeft, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
+import { type FrameTab, frameTop, type TitlePart } from './frame.js';
 import type { OlderItems } from '../state/whole-run.js';
 import type { ListWindow } from '../state/list-window.js';
 
@@ -19,6 +20,8 @@ export type PaneOptions = {
   readonly width: number;
   readonly rows: number;
   readonly glyphs: Glyphs;
+  /** The tabs of the pane's frame. Without them, the pane has a plain title and no frame. */
+  readonly tabs?: readonly FrameTab[] | undefined;
 };
 
 /** Options of a pane that uses a `ListWindow`. The pane highlights the items that belong to `highlightedEvent`. */
@@ -27,7 +30,6 @@ export type WindowPaneOptions<Item extends { readonly id: number }> = PaneOption
   readonly droppedCount: number;
   readonly olderItems: OlderItems<Item> | null;
   readonly highlightedEvent: HighlightedEvent | null;
-  readonly hiddenPanes: readonly string[];
 };
 
 /** The past event that the screen shows. */
@@ -68,10 +70,14 @@ export function listSettingsOf(
   return { filter, search, onlyNode, level: eventLog.level };
 }
 
-/** Returns exactly `rows` rows of exactly `width` columns. The first row is the title. */
+/**
+ * Returns exactly `rows` rows of exactly `width` columns. The first row is the title. With `tabs`, that row is the
+ * upper edge of a frame, and two columns wider; `closeFrame` adds the other edges.
+ */
 export function listPaneRows(options: {
   readonly name: string;
   readonly isFocused: boolean;
+  readonly tabs?: readonly FrameTab[] | undefined;
   readonly parts?: readonly TitlePart[];
   readonly countText?: string;
   /** The names of the columns, above the lines. */
@@ -84,7 +90,7 @@ export function listPaneRows(options: {
   readonly glyphs: Glyphs;
 }): readonly string[] {
   const { name, isFocused, parts = [], countText = '', headRows = [], lines, emptyReason = '' } = options;
-  const { width, rows, glyphs } = options;
+  const { tabs, width, rows, glyphs } = options;
   const reasonLines = emptyReason.split('\n').flatMap((text) => wrapText(text, width - 1));
   const shown = [
     ...headRows,
@@ -92,7 +98,9 @@ export function listPaneRows(options: {
   ];
   const blank = ' '.repeat(width);
   return [
-    titleRow({ name, focused: isFocused, parts, rightText: countText, width, glyphs }),
+    tabs === undefined
+      ? titleRow({ name, focused: isFocused, parts, rightText: countText, width, glyphs })
+      : frameTop({ tabs, isFocused, parts, rightText: countText, width: width + 2 }),
     ...Array.from({ length: rows - 1 }, (_, row) => shown[row] ?? blank),
   ];
 }
@@ -103,17 +111,15 @@ export function listPaneRows(options: {
 export function listTitleParts(
   view: ListView,
   own: {
-    readonly hiddenPanes?: readonly string[];
     readonly notes?: readonly TitlePart[];
     readonly hint?: string;
     readonly followKey?: string;
   },
 ): readonly TitlePart[] {
   const { itemNoun, filter, search, onlyNode, level, newerCount, olderItems } = view;
-  const { hiddenPanes = [], notes = [], hint = '', followKey = 'F' } = own;
+  const { notes = [], hint = '', followKey = 'F' } = own;
   const progress = olderItems?.progress ?? null;
   const parts: readonly (TitlePart | null)[] = [
-    ...hiddenPanes.map((text) => ({ text, paint: dim })),
     newerCount === null
       ? null
       : { text: `paused, ${formatThousands(newerCount)} newer (${followKey} follows)`, paint: warn },
@@ -166,8 +172,6 @@ export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
   (preset?.trace ?? 'steps') === 'steps' ? 'no message was sent yet' : 'to record messages, use --set trace=steps';
 
 // The title row of a pane: the pane's name, any non-default settings and, at the right end, the item counts.
-
-export type TitlePart = { readonly text: string; readonly paint: Paint };
 
 /**
  * Paints a title row. If the row is too wide, parts are shortened or dropped, starting from the right. The pane's name

@@ -11,7 +11,8 @@ import { type RunFacts, nodeNamed, nodesOf } from '../state/facts.js';
 import { type ParsedCommand, parsedCommands, type ScreenCommand } from '../state/state.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type Glyphs, accent, dim, good, warn } from '../terminal/look.js';
-import { type TitlePart, titleRow } from './list-pane.js';
+import type { TitlePart } from './frame.js';
+import { titleRow } from './list-pane.js';
 import { alignLeft, padStyled, truncate, widthOf } from '../terminal/width.js';
 
 export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 'load off'];
@@ -167,7 +168,7 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
  * Draws a one-row bar chart with one character per second, the newest on the right. The bars are scaled to the highest
  * value shown.
  */
-function sparkline(values: readonly number[], width: number, { sparkLevels }: Glyphs): string {
+export function sparkline(values: readonly number[], width: number, { sparkLevels }: Glyphs): string {
   const shown = values.slice(-width);
   const highest = Math.max(...shown, 0);
   if (highest === 0) return '';
@@ -183,7 +184,7 @@ export const rateText = (perSecond: number): string =>
   perSecond >= 100 || perSecond === 0 ? formatThousands(Math.round(perSecond)) : perSecond.toFixed(1);
 
 /** A latency with its unit, such as "640 us", "1.2 ms" or "2.5 s". */
-function latencyText(us: number): string {
+export function latencyText(us: number): string {
   if (us < 1_000) return `${us} us`;
   if (us < 1_000_000) return `${(us / 1_000).toFixed(us < 100_000 ? 1 : 0)} ms`;
   return `${(us / 1_000_000).toFixed(1)} s`;

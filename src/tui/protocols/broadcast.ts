@@ -45,6 +45,7 @@ import { type LearnerOutputCheck, learnerOutputChecks } from '../../views/cluste
 import { titleRow } from '../parts/list-pane.js';
 import { rateText } from '../parts/load-pane.js';
 import { alignLeft } from '../terminal/width.js';
+import { broadcastPicture } from './broadcast-cards.js';
 
 const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
   ...numberColumn(...column),
@@ -56,7 +57,7 @@ const columns = columnsByScreen(
   [40, 80, 86,   108,   132], [
   [[5,  5,  5,     5,     5], nameColumn],
   [[9,  9,  9,     9,     9], textColumn('role', leaderOrRole, leaderLook)],
-  [[9, 15, 15,     0,     0], stateAndFaultColumn(stateText)],
+  [[9, 14, 14,     0,     0], stateAndFaultColumn(stateText)],
   [[0,  0,  0,    15,    15], stateColumn(stateText)],
   [[0,  0,  0,     0,     8], pidColumn],
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
@@ -81,6 +82,7 @@ export const broadcastScreen: ProtocolScreen = {
   ...logScreen,
   columns,
   clientColumns: columns,
+  picture: broadcastPicture,
   cellText: nodeTables.broadcast.shortText,
   nodeRows,
   wipeWarning: ({ roles }) =>

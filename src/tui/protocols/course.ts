@@ -14,6 +14,7 @@ import { pageRow } from '../state/state.js';
 import { hostedColumns, noHostedDecisionsReason } from './hosted.js';
 import { logScreen } from './log.js';
 import type { FaultExample } from '../state/faults-in-force.js';
+import { coursePicture } from './program-cards.js';
 
 const columns = hostedColumns(courseProgramCells);
 
@@ -23,6 +24,7 @@ export const courseScreen: ProtocolScreen = {
   columns,
   clientColumns: columns,
   stateText: ({ processState }) => processState,
+  picture: coursePicture,
   cellText: nodeTables.course.shortText,
   nodeRows,
   wipeWarning: () => 'The program will start afresh.',

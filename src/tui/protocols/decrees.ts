@@ -32,6 +32,7 @@ import { lostVoteWarning, type NodePageRows, type ProtocolScreen } from './proto
 import { parseCurrentDecreeProposal, parseProposalInput, proposalHint, proposalPrompt } from './decree-proposal.js';
 import { logScreen } from './log.js';
 import type { FaultExample } from '../state/faults-in-force.js';
+import { decreePicture } from './decree-cards.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 const columnsAround = (middle: Parameters<typeof columnsByScreen>[1]) => columnsByScreen(
@@ -67,6 +68,7 @@ export const decreesScreen: ProtocolScreen = {
   columns,
   clientColumns,
   stateText,
+  picture: decreePicture,
   cellText: nodeTables.decrees.shortText,
   nodeRows,
   wipeWarning: () => lostVoteWarning,

@@ -31,6 +31,7 @@ import {
 import { dim, outcomeSegment, type Glyphs, looks, warn } from '../terminal/look.js';
 import { logScreen } from './log.js';
 import type { FaultExample } from '../state/faults-in-force.js';
+import { hostedPicture } from './program-cards.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
@@ -59,6 +60,7 @@ export const hostedScreen: ProtocolScreen = {
   columns: programColumns,
   clientColumns: programColumns,
   stateText: ({ processState }) => processState,
+  picture: hostedPicture,
   cellText: nodeTables.guests.shortText,
   nodeRows,
   wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',

@@ -58,6 +58,7 @@ import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '
 import { didYouMean } from '../../views/words/nearest.js';
 import { currentProposal } from '../../views/trace/slots.js';
 import type { FaultExample } from '../state/faults-in-force.js';
+import { logPicture } from './log-cards.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(stateText);
@@ -107,6 +108,7 @@ export const logScreen: ProtocolScreen = {
   columns,
   clientColumns,
   stateText,
+  picture: logPicture,
   cellText: nodeTables.log.shortText,
   nodeRows,
   wipeWarning: (node) =>

@@ -8,6 +8,7 @@ import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 import type { Segment } from '../parts/rows.js';
 import type { PageRow, ParsedCommand, ScreenCommand, State } from '../state/state.js';
+import type { Picture } from '../picture/model.js';
 import type { Column } from '../parts/column.js';
 import type { Glyphs } from '../terminal/look.js';
 
@@ -20,6 +21,9 @@ export type ProtocolScreen = {
   readonly isHosted: boolean;
   /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
   openDecree(facts: RunFacts): Decree | null;
+
+  /** The cards, cells and labels of the Cluster view, at the moment `facts.elapsedMs`. */
+  picture(facts: RunFacts): Picture;
 
   /** The columns of the node table for a screen of this width. Rows of clients use `clientColumns` instead. */
   columns(width: number): readonly Column[];

@@ -255,6 +255,8 @@ export type State = {
   /** The view of the playground; null on other screens. */
   readonly playView: PlayView | null;
   readonly focus: Pane;
+  /** How the upper pane shows the nodes. */
+  readonly nodeView: 'picture' | 'table';
   readonly selected: NodeId | null;
   /** The past event on the screen; null while the screen shows the present. */
   readonly atEvent: number | null;
@@ -411,6 +413,7 @@ export function initialState(options: {
     openedTarget: null,
     playView: null,
     focus: 'nodes',
+    nodeView: 'picture',
     selected: null,
     atEvent: null,
     playbackSpeed: null,

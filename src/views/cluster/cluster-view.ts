@@ -34,6 +34,7 @@ import {
   resetDecreeState,
   sentCopiesCount,
 } from './node-steps.js';
+import type { Activity } from '../trace/activity.js';
 import { LearnedValuesFold } from '../trace/learned.js';
 import { type ClusterView, isAlive, type MutableNode, type NodeView } from '../trace/node-view.js';
 import { addReplicaState, applyCounts, LogClusterFold } from './replica-steps.js';
@@ -53,8 +54,9 @@ export type UpdatableClusterView = ClusterView & {
   fork(): UpdatableClusterView;
 };
 
-export function createClusterView(): UpdatableClusterView {
-  return new ClusterFold();
+/** Only views that are drawn as a picture need an `activity`. */
+export function createClusterView(activity: Activity | null = null): UpdatableClusterView {
+  return Object.assign(new ClusterFold(), { activity });
 }
 
 class ClusterFold implements UpdatableClusterView {
@@ -74,6 +76,7 @@ class ClusterFold implements UpdatableClusterView {
   lastRecordAtMs = 0;
   logView: LogClusterFold | null = null;
   learnedValues: LearnedValuesFold | null = null;
+  activity: Activity | null = null;
   endReason: string | null = null;
   typedCommand: TypedCommand | null = null;
   private typedValues = new TypedValueFold();
@@ -106,6 +109,7 @@ class ClusterFold implements UpdatableClusterView {
   fold(record: TraceRecord): void {
     if (record.atMs > this.lastRecordAtMs) this.lastRecordAtMs = record.atMs;
     this.learnedValues?.fold(record);
+    this.activity?.fold(record, this);
     switch (record.kind) {
       case 'run':
         this.#foldRun(record);

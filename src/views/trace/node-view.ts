@@ -10,6 +10,7 @@ import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeFaults } from '../../schema/node-faults.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TypedCommand, TypedValue } from './typed-request.js';
+import type { Activity } from './activity.js';
 import type { LearnedValuesView } from './learned.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
@@ -150,6 +151,8 @@ export type ClusterView = {
   readonly typedValue: TypedValue | null;
   /** The newest command that was typed into a dashboard, in a replicated log or an atomic broadcast. */
   readonly typedCommand: TypedCommand | null;
+  /** Messages on their way, and what each node has counted; null if nobody draws this view as a picture. */
+  readonly activity: Activity | null;
   /** The reason why the run has ended; null while it continues. */
   readonly endReason: string | null;
 };

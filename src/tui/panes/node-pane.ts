@@ -1,0 +1,55 @@
+/** The upper pane, which shows the nodes as a picture or as a table. This file has its frame, and paints the picture. */
+import { currentWaits } from '../../views/cluster/waits.js';
+import { type FrameTab, type FrameTitle, framedRows } from '../parts/frame.js';
+import type { Arrangement } from '../picture/arrange.js';
+import { visibleFlights } from '../picture/lanes.js';
+import { paintPicture } from '../picture/paint.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
+import type { State } from '../state/state.js';
+import { warn } from '../terminal/look.js';
+
+export const nodeTabs = (shown: 'picture' | 'table' | 'diagram'): readonly FrameTab[] => [
+  { key: '0', name: 'Cluster', isShown: shown === 'picture' },
+  { key: '1', name: 'Table', isShown: shown === 'table' },
+  { key: '5', name: 'Diagram', isShown: shown === 'diagram' },
+];
+
+/** @param isAlone Whether the screen is too short for a second pane. The title then offers the log, too. */
+export function nodePaneTitle(state: State, shown: 'picture' | 'table', isAlone: boolean): FrameTitle {
+  const tabs = nodeTabs(shown);
+  return {
+    tabs: isAlone ? [...tabs.slice(0, 2), { key: '2', name: 'Log', isShown: false }] : tabs,
+    parts: shown === state.nodeView ? [] : [{ text: 'no room for the picture', paint: warn }],
+    isFocused: state.focus === 'nodes',
+    width: state.columns,
+  };
+}
+
+/** Paints the framed picture at the moment `facts.elapsedMs`. `rows` includes the frame. */
+export function paintPicturePane(
+  state: State,
+  facts: RunFacts,
+  {
+    arrangement,
+    rows,
+    isAlone,
+  }: { readonly arrangement: Arrangement; readonly rows: number; readonly isAlone: boolean },
+): readonly string[] {
+  const picture = protocolScreenOf(facts).picture(facts);
+  const lines = paintPicture(picture, arrangement, facts, state.selected);
+  const title = { ...nodePaneTitle(state, 'picture', isAlone), rightText: picture.cornerText };
+  return framedRows(
+    title,
+    Array.from({ length: rows - 2 }, (_, row) => lines[row] ?? ''),
+  );
+}
+
+/** What moves in the picture at the moment `facts.elapsedMs`. */
+export function pictureMotion(facts: RunFacts): 'messages' | 'timers' | 'nothing' {
+  const isMoving = visibleFlights(facts).some(
+    ({ state, sentAtMs, durationMs }) => state === 'lost' || facts.elapsedMs < sentAtMs + durationMs,
+  );
+  if (isMoving) return 'messages';
+  return nodesOf(facts).some((node) => currentWaits(node, facts).length > 0) ? 'timers' : 'nothing';
+}

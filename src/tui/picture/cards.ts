@@ -1,0 +1,94 @@
+/** The parts from which each protocol builds its cards. */
+import { paces } from '../../faults/pace.js';
+import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
+import type { Role } from '../../paxos/configuration.js';
+import type { Message } from '../../paxos/message.js';
+import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
+import { currentWaits } from '../../views/cluster/waits.js';
+import type { NodeView, ProcessState } from '../../views/trace/node-view.js';
+import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
+import { worstFaultText } from '../parts/column.js';
+import type { RunFacts } from '../state/facts.js';
+import type { LookName } from '../terminal/look.js';
+import { type Card, type CardRow, type MessageLabel, type Span, span } from './model.js';
+
+/** What a protocol says about a node. `cardOf` adds the name, and the state of the process. */
+export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> & Partial<Pick<Card, 'standing' | 'isLeader'>>;
+
+const presences: { readonly [State in ProcessState]: Card['presence'] } = {
+  up: 'up',
+  paused: 'paused',
+  stopped: 'dead',
+  killed: 'dead',
+  crashed: 'dead',
+  later: 'absent',
+  starting: 'absent',
+  unheard: 'absent',
+};
+
+export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): Card {
+  const presence = presences[node.processState];
+  const word = presence === 'up' ? worstFaultText(node, facts) : node.processState;
+  const look = presence === 'dead' ? 'bad' : presence === 'absent' ? 'dim' : 'warn';
+  const trouble = word === undefined ? null : span(word, look);
+  return { standing: null, isLeader: false, ...content, node: node.node, name: node.label, presence, trouble };
+}
+
+export const nodesWithRole = ({ cluster }: RunFacts, role: Role): readonly NodeView[] =>
+  tableOrder(cluster.nodes.values()).filter(({ roles }) => roles.includes(role));
+
+export const progressOf = ({ node }: Pick<NodeView, 'node'>, { cluster }: RunFacts): NodeProgress =>
+  cluster.activity?.progressOf(node) ?? new NodeProgress();
+
+export const nothing = span('–', 'dim');
+
+/** A row with a text. An empty text is shown as a dash. */
+export const textRow = (label: string, ...spans: readonly Span[]): CardRow => ({
+  type: 'text',
+  label,
+  spans: spans.some(({ text }) => text !== '') ? spans : [nothing],
+});
+
+export const minor = (row: CardRow): CardRow => ({ ...row, isMinor: true });
+
+/** A meter of the answers in `tally`. It is empty unless the tally is about this decree and ballot. */
+export function meterRow(
+  label: 'promises' | 'votes',
+  tally: Tally | null,
+  about: { readonly decree: number; readonly ballot: Ballot | null },
+  quorum: { readonly voters: readonly NodeId[]; readonly needed: number },
+): CardRow {
+  const isCurrent =
+    tally !== null &&
+    about.ballot !== null &&
+    tally.decree === about.decree &&
+    compareBallots(tally.ballot, about.ballot) === 0;
+  const answers = quorum.voters.map((voter) => isCurrent && tally.from.includes(voter));
+  return { type: 'meter', label, answers, needed: quorum.needed, look: label === 'votes' ? 'voted' : 'accent' };
+}
+
+/** The node's next timer as a bar; null if it waits for none. */
+export function timerRow(node: NodeView, facts: RunFacts): CardRow | null {
+  const [wait] = currentWaits(node, facts);
+  if (wait === undefined) return null;
+  const { words, leftMs, maxMs } = wait;
+  const leftRatio = Math.min(1, leftMs / (maxMs * paces[facts.cluster.pace].timeScale));
+  return { type: 'timer', label: words.replace(/ in$/, ''), leftRatio, leftMs };
+}
+
+const phaseLooks: { readonly [Phase in MessagePhase]: LookName } = {
+  request: 'plain',
+  'phase-1': 'accent',
+  'phase-2': 'voted',
+  rejected: 'warn',
+  decision: 'good',
+  other: 'plain',
+};
+
+/** A label with the message's usual name, in the colour of its phase. */
+export const namedLabel = ({ type }: Message, detail: string): MessageLabel => ({
+  name: messageName(type),
+  detail,
+  look: phaseLooks[messagePhase(type)],
+});

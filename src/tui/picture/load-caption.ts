@@ -1,0 +1,24 @@
+/** The row under the cards of a cluster that answers requests: small charts of throughput and latency. */
+import { latencyText, rateText, sparkline } from '../parts/load-pane.js';
+import type { RunFacts } from '../state/facts.js';
+import { unicodeGlyphs } from '../terminal/look.js';
+import { type Span, span } from './model.js';
+
+export function loadCaptions({ traffic, elapsedMs, cluster }: RunFacts): readonly (readonly Span[])[] {
+  const { operationsPerSecond, p50Us } = traffic.currentTraffic(elapsedMs);
+  const level = cluster.preset?.trace ?? 'steps';
+  const unknown = level === 'steps' ? [] : [span(`   trace=${level}: values and single messages are unknown`, 'dim')];
+  const withCharts = (count: number): readonly Span[] => {
+    const seconds = traffic.lastSeconds(elapsedMs, count);
+    const chart = (values: readonly number[]): string => sparkline(values, count, unicodeGlyphs).padStart(count);
+    return [
+      span('answers/s ', 'dim'),
+      span(chart(seconds.map(({ answered }) => answered)), 'good'),
+      span(` ${rateText(operationsPerSecond)}`.padEnd(8)),
+      span(' latency ', 'dim'),
+      span(chart(seconds.map((second) => second.p50Us ?? 0)), 'warn'),
+      span(` ${p50Us === null ? '–' : latencyText(p50Us)}`),
+    ];
+  };
+  return [[...withCharts(16), ...unknown], [...withCharts(0), ...unknown], withCharts(0)];
+}

@@ -1,0 +1,89 @@
+/**
+ * The picture of a cluster, as data. A protocol makes it from the trace and a moment (see `protocols/*-cards.ts`). The
+ * other files of this folder name no protocol: `arrange.ts` finds a place for each card, `lanes.ts` puts the messages
+ * on lanes, and `paint.ts` draws the result.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { Message } from '../../paxos/message.js';
+import type { LookName } from '../terminal/look.js';
+
+/** A piece of text in one look. The text may come from users and workers; painting makes it printable. */
+export type Span = { readonly text: string; readonly look: LookName };
+
+export const span = (text: string, look: LookName = 'plain'): Span => ({ text, look });
+
+/** A row of a card: a label, and a text, a quorum meter or a timer. A short card leaves out its minor rows first. */
+export type CardRow = { readonly label: string; readonly isMinor?: boolean } & (
+  | { readonly type: 'text'; readonly spans: readonly Span[] }
+  /** One entry in `answers` for each acceptor. */
+  | { readonly type: 'meter'; readonly answers: readonly boolean[]; readonly needed: number; readonly look: LookName }
+  | { readonly type: 'timer'; readonly leftRatio: number; readonly leftMs: number }
+);
+
+export type Card = {
+  readonly node: NodeId;
+  readonly name: string;
+  /** 'absent' is a node that has not started, or does not report. */
+  readonly presence: 'up' | 'paused' | 'dead' | 'absent';
+  /** What is wrong with the node, such as "killed" or "loss 20%". */
+  readonly trouble: Span | null;
+  /** The node's part at the moment, such as "leader" or "phase 2". */
+  readonly standing: Span | null;
+  /** Whether the node talks to all others of its group. Its messages are drawn on their lanes, where they are apart. */
+  readonly isLeader: boolean;
+  readonly rows: readonly CardRow[];
+  /** The one row of a card that has room for no more. */
+  readonly summary: CardRow;
+  /** A word or two, for a card that has shrunk to a cell. */
+  readonly brief: Span;
+};
+
+/** The cards of one role. Sizes depend on the cluster alone, so that nothing jumps while the run goes on. */
+export type CardGroup = {
+  readonly title: string;
+  readonly cards: readonly Card[];
+  /** The most rows that a card of this group has. At 0, its cards are single lines without a frame. */
+  readonly bodyRows: number;
+  /** The room for the text of a row, and for a `brief`. */
+  readonly textWidth: number;
+  readonly briefWidth: number;
+  /**
+   * A message is drawn on a lane of the sender or of the receiver: the one whose group ranks higher. The group with the
+   * highest rank is the middle of the picture.
+   */
+  readonly laneRank: number;
+  /** If room is short, the groups that have this number leave their columns for a strip of cells, the lowest first. */
+  readonly stripOrder?: number;
+  /** Whether the nodes of the group mainly talk to each other. */
+  readonly hasInnerLinks?: boolean;
+};
+
+export type LogCell =
+  | { readonly state: 'empty' | 'snapshot' }
+  | { readonly state: 'voted'; readonly text: string; readonly ballot: string }
+  /** `text` is empty if the trace does not say which value was decided. */
+  | { readonly state: 'decided'; readonly text: string };
+
+/** A row of cells for each of some nodes, with aligned positions. */
+export type CellLog = {
+  readonly title: string;
+  readonly nodes: readonly NodeId[];
+  /** One above the highest position that any node has filled. */
+  readonly end: number;
+  readonly cellWidth: number;
+  cellAt(node: NodeId, position: number): LogCell;
+};
+
+/** How a message reads on a lane: `name` such as "accept", `detail` such as its value. */
+export type MessageLabel = { readonly name: string; readonly detail: string; readonly look: LookName };
+
+export type Picture = {
+  /** From left to right, in the order in which a value travels. */
+  readonly groups: readonly CardGroup[];
+  readonly log: CellLog | null;
+  /** The row under the cards, in several lengths, the longest first. */
+  readonly captions: readonly (readonly Span[])[];
+  /** A few words for the corner of the frame. */
+  readonly cornerText: string;
+  labelOf(message: Message): MessageLabel;
+};

@@ -1,0 +1,63 @@
+/** What the dashboard's picture needs beyond the node table: messages on their way, quorums, recent slots and rates. */
+import { paces } from '../../faults/pace.js';
+import type { PaceName } from '../../faults/pace.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { getOrAdd } from '../../paxos/update.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { forkInto } from './fork.js';
+import { type Flight, FlightsFold } from './flights.js';
+import { NodeProgress } from './node-progress.js';
+
+/** Numbers of messages of one node, including heartbeats. */
+type MessageCounts = {
+  readonly receivedMessages: number;
+  readonly sentMessages: number;
+  readonly lostMessages: number;
+};
+
+type Cluster = { readonly pace: PaceName; readonly nodes: ReadonlyMap<NodeId, MessageCounts> };
+
+type Sample = { readonly atMs: number; readonly counts: ReadonlyMap<NodeId, MessageCounts> };
+
+const sampleSpacingMs = 1_000;
+const noProgress = new NodeProgress();
+
+export class Activity {
+  private readonly wire = new FlightsFold();
+  private readonly progress = new Map<NodeId, NodeProgress>();
+  /** The counters of all nodes at the two latest sampling times. */
+  private older: Sample | null = null;
+  private newer: Sample | null = null;
+
+  fork(): Activity {
+    return forkInto(new Activity(), this);
+  }
+
+  /** @param cluster The cluster before the record. */
+  fold(record: TraceRecord, { pace, nodes }: Cluster): void {
+    this.wire.fold(record, paces[pace]);
+    if (record.kind === 'step' || record.kind === 'facts')
+      getOrAdd(this.progress, record.node, () => new NodeProgress()).fold(record);
+    if (this.newer !== null && record.atMs < this.newer.atMs + sampleSpacingMs) return;
+    const counts = new Map<NodeId, MessageCounts>();
+    for (const [node, { receivedMessages, sentMessages, lostMessages }] of nodes)
+      counts.set(node, { receivedMessages, sentMessages, lostMessages });
+    [this.older, this.newer] = [this.newer, { atMs: record.atMs, counts }];
+  }
+
+  flights(): Iterable<Flight> {
+    return this.wire.flights.values();
+  }
+
+  progressOf(node: NodeId): NodeProgress {
+    return this.progress.get(node) ?? noProgress;
+  }
+
+  /** Messages a second, between the two latest samples. It is 0 once the trace has been silent for a while. */
+  rateOf(node: NodeId, counter: keyof MessageCounts, atMs: number): number {
+    const { older, newer } = this;
+    if (older === null || newer === null || atMs > newer.atMs + 2 * sampleSpacingMs) return 0;
+    const count = (newer.counts.get(node)?.[counter] ?? 0) - (older.counts.get(node)?.[counter] ?? 0);
+    return (Math.max(0, count) * 1_000) / (newer.atMs - older.atMs);
+  }
+}
