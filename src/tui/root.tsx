@@ -71,7 +71,7 @@ function Content({ rows, ...props }: Props & { readonly rows: number }) {
   const page = currentPage(state, facts);
   switch (activeViewOf(state)) {
     case 'home':
-      return <HomeScreen home={state.home} {...size} />;
+      return <HomeScreen home={state.home} columns={state.columns} rows={rows} />;
     case 'run':
       return <RunScreen {...props} />;
     case 'play':

@@ -7,7 +7,7 @@ import { builtInEntries } from '../../src/cli/dashboard/home-entries.js';
 import { createTourPlayground, openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
 import { bugNames } from '../../src/paxos/bugs.js';
 import { brokenVersionOf } from '../../src/sim/gallery/broken-versions.js';
-import { createHome, shownEntries } from '../../src/tui/state/menu.js';
+import { createHome, searchHome } from '../../src/tui/state/menu.js';
 
 const installation = installationAt(pathToFileURL(path.join(import.meta.dirname, '../../src/main.tsx')).href);
 
@@ -58,6 +58,6 @@ test('a proposer whose own promise is a quorum is told so', () => {
 });
 
 test('the home screen finds a challenge by its name', () => {
-  const [first] = shownEntries({ ...createHome(builtInEntries([])), filter: 'endless-duel' });
+  const [first] = searchHome({ ...createHome(builtInEntries([])), filter: 'endless-duel' }).entries;
   expect(first?.target).toEqual({ type: 'step', name: 'endless-duel' });
 });

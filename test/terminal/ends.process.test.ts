@@ -77,7 +77,7 @@ describe('the terminal is restored', () => {
       until [ "$(stty -g)" = "$before" ]; do sleep 0.05; done
       echo given back`;
     const terminal = kept(openInShell(`${script}; read _`, size));
-    await terminal.until(/\d+ clusters/);
+    await terminal.until(/the smallest cluster/);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');
     // If raw mode was not on yet, the shell has no reason to wait for the guard process to restore the terminal. It
     // then prints on the alternate screen.

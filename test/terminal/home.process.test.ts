@@ -26,13 +26,15 @@ function open(words: string): void {
 }
 
 async function isHome(): Promise<void> {
-  await terminal.until(/\[paxos-tui\][\s\S]*Enter open/);
+  await terminal.until(/ paxos-tui {2}[\s\S]*Enter open/);
 }
 
 describe.each(sizes)('at $columns x $rows', (size) => {
   beforeAll(async () => {
     terminal = openInShell(`cd ${folder} && PAXOS_TUI; echo "left with $?"; read _`, size);
-    await terminal.until(/Break it +\d+ broken versions/);
+    await terminal.until(/\[Run\][\s\S]*› run +the smallest cluster/);
+    terminal.press('b');
+    await terminal.until(/\[Break\][\s\S]*Broken single-decree Paxos +\d+/);
   });
   afterAll(() => terminal.close());
 
@@ -41,6 +43,15 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     await terminal.until(/play case-2[\s\S]*next › Amy submits/);
     terminal.press('P');
     await isHome();
+  });
+
+  test('t starts the tour, and a lists the questions', async () => {
+    terminal.press('t');
+    await terminal.until(/Tour 1/);
+    terminal.press('P');
+    await isHome();
+    terminal.press('a');
+    await terminal.until(/\[Ask\][\s\S]*› +What is Paxos for/);
   });
 
   test('s runs a preset as a simulation', async () => {
@@ -74,7 +85,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('a recording of this folder is opened', async () => {
     terminal.press('/kept.ndjson');
-    await terminal.until(/Recordings +› run3, today/);
+    await terminal.until(/› run3, today.* Recordings/);
     terminal.press('\r');
     await terminal.until(/kept\.ndjson · replay/);
     terminal.press('P');
@@ -99,7 +110,7 @@ test('attach finds a running cluster without its address, and the cluster surviv
     terminal = openProgram(['attach'], size, env);
     await terminal.until(/decided 210/);
     terminal.press('P');
-    await terminal.until(/Running now +run, since today/);
+    await terminal.until(/Running now +run /);
     terminal.press('q');
     expect(await terminal.exited).toBe(0);
     await first.until(/4 of 4 up/);

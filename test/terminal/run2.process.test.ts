@@ -25,10 +25,9 @@ describe.each(sizes)('run2 at $columns x $rows', (size) => {
 
 function startsAndDecides(): void {
   test('the home screen lists the presets, each with a description', async () => {
-    terminal.press('\t');
-    await terminal.until(/Run +─ basic Paxos/);
+    await terminal.until(/\[Run\][\s\S]*Enter open/);
     const text = terminal.screen().join('\n');
-    for (const name of ['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1']) {
+    for (const name of ['run', 'run2', 'run3', 'multicast', 'replicas']) {
       expect(text).toMatch(new RegExp(` ${name} +\\S`));
     }
   });

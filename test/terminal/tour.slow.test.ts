@@ -61,7 +61,7 @@ describe.each([
     await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|r0 \S+ LEADER)/);
     terminal.press('P');
     await terminal.until(/Enter open/);
-    expect(terminal.screen()[0]).toContain('[paxos-tui]');
+    expect(terminal.screen()[0]).toMatch(/^ paxos-tui {2}/);
     terminal.press('q');
     expect(await terminal.exited).toBe(0);
     expectRestored(terminal);

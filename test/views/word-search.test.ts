@@ -3,14 +3,7 @@ import { expect, test } from 'vitest';
 import { loadAllEntries } from '../../src/cli/dashboard/home-entries.js';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { listPresets } from '../../src/preset/list.js';
-import {
-  chosenEntry,
-  createHome,
-  searchHome,
-  shownEntries,
-  withHomeEntries,
-  withHomeFilter,
-} from '../../src/tui/state/menu.js';
+import { chosenEntry, createHome, searchHome, withHomeEntries, withHomeFilter } from '../../src/tui/state/menu.js';
 
 const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 const home = withHomeEntries(
@@ -241,7 +234,7 @@ test('the entry of a term refers to a question that demonstrates it', () => {
 });
 
 test('the last word of a search may be incomplete', () => {
-  const titles = shownEntries(withHomeFilter(home, 'major')).map((entry) => entry.title);
+  const titles = searchHome(withHomeFilter(home, 'major')).entries.map((entry) => entry.title);
   expect(titles).toContain('Why is a majority enough? Why not wait for all?');
 });
 

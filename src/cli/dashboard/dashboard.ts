@@ -11,6 +11,8 @@ import type { Installation } from '../basics/installation.js';
 import { createTargetOpener } from './dashboard-targets.js';
 import { overridesOf, type RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { mainPresets } from '../basics/main-presets.js';
+import { sketchPresets } from './preset-sketches.js';
 import { guardTerminal } from './terminal-guard.js';
 
 /**
@@ -73,10 +75,12 @@ async function startDashboard(
     import('../../tui/dashboard.js'),
     listPresets(installation.presetsFolder, installation.parsedPresetsFile),
   ]);
+  // The first screen of the home shows only the main presets. The other sketches come with the other entries.
+  const sketches = await sketchPresets('search' in initialContent ? mainPresets : [], installation);
   const targets = createTargetOpener(named, options, installation);
   const code = await showDashboard({
     initialContent,
-    homeEntries: builtInEntries(presets),
+    homeEntries: builtInEntries(presets, sketches),
     loadHomeEntries: () => loadAllEntries(presets, installation),
     openTarget: targets.open,
     runSaver: async (wish, run) =>

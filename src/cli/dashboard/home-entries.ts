@@ -2,6 +2,8 @@
 import path from 'node:path';
 import type { PresetEntry } from '../../preset/list.js';
 import type { Question } from '../../sim/play/questions.js';
+import { mainPresets } from '../basics/main-presets.js';
+import { type PresetSketches, sketchPresets } from './preset-sketches.js';
 import type { HomeEntry } from '../../tui/state/menu.js';
 import { type GlossaryTerm, glossary, questionAbout } from '../../views/words/glossary.js';
 import { searchByWords } from '../../views/words/word-search.js';
@@ -45,20 +47,37 @@ const lectures = [
   { file: 'disk', title: 'A disk that forgets' },
 ] as const;
 
-const presetFamilyTitles = {
-  decrees: 'basic Paxos: agree on one value',
-  log: 'replicated logs: agree on many commands',
-  multicast: 'atomic broadcast over multicast',
+const presetFolders = {
+  decrees: 'More single decisions',
+  log: 'More replica scenarios',
+  multicast: 'More multicast runs',
 } as const;
 
 const playByHandText =
   'Five friends use Paxos to choose a film. You deliver, drop or duplicate each message, and can undo any step.';
 
 /** Returns the entries that can be listed without reading any file, so that the first frame can show them. */
-export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEntry[] {
-  const opens = (name: string) => ({ type: 'preset', name, isSimulated: false }) as const;
-  const lessons = lessonPresets.flatMap((name) => presets.find((preset) => preset.name === name) ?? []);
+export function builtInEntries(
+  presets: readonly PresetEntry[],
+  sketches: PresetSketches = new Map(),
+): readonly HomeEntry[] {
+  const entryOf = ({ name, title, teaches }: PresetEntry, section: 'Run' | 'Learn', group: string): HomeEntry => {
+    const sketch = sketches.get(name);
+    return {
+      ...{ section, group, name, title, teaches: [teaches] },
+      ...mainPresets.find((main) => main.name === name),
+      ...(sketch === undefined ? {} : { sketch }),
+      target: { type: 'preset', name, isSimulated: false },
+    };
+  };
+  const named = (names: readonly string[]) => names.flatMap((name) => presets.filter((preset) => preset.name === name));
+  const main = named(mainPresets.map(({ name }) => name));
   return [
+    ...main.map((preset) => entryOf(preset, 'Run', '')),
+    ...presets
+      .filter((preset) => !main.includes(preset))
+      .toSorted((a, b) => familyIndex(a) - familyIndex(b))
+      .map((preset) => entryOf(preset, 'Run', presetFolders[preset.family])),
     {
       section: 'Learn',
       group: '',
@@ -85,7 +104,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     },
     ...tutorialScenarios.map(({ scenario, title, who }) => ({
       section: 'Learn' as const,
-      group: 'you deliver the messages',
+      group: 'Three cases, step by step',
       name: '',
       title,
       teaches: [who, playByHandText],
@@ -93,30 +112,13 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lectures.map(({ file, title }) => ({
       section: 'Learn' as const,
-      group: 'lectures, to present or to read',
+      group: 'Lectures, to present or to read',
       name: '',
       title,
       teaches: ['Press Space to continue, Backspace to go back, and q to end the lecture.'],
       target: { type: 'lecture', file, step: 0 } as const,
     })),
-    ...lessons.map(({ name, title, teaches }) => ({
-      section: 'Learn' as const,
-      group: 'real clusters (try them in order)',
-      name,
-      title,
-      teaches: [teaches],
-      target: opens(name),
-    })),
-    ...presets
-      .toSorted((a, b) => familyIndex(a) - familyIndex(b))
-      .map(({ name, title, teaches, family }) => ({
-        section: 'Run' as const,
-        group: presetFamilyTitles[family],
-        name,
-        title,
-        teaches: [teaches],
-        target: opens(name),
-      })),
+    ...named(lessonPresets).map((preset) => entryOf(preset, 'Learn', 'Real clusters, in teaching order')),
     {
       section: 'Play by hand',
       group: '',
@@ -127,7 +129,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     },
     ...challengeTitles.map(({ name, title }) => ({
       section: 'Play by hand' as const,
-      group: '',
+      group: 'Challenges',
       name,
       title,
       teaches: ['A challenge with three nodes and no hints.', 'Press ctrl-s to save your solution.'],
@@ -136,7 +138,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
   ];
 }
 
-const familyIndex = ({ family }: PresetEntry): number => Object.keys(presetFamilyTitles).indexOf(family);
+const familyIndex = ({ family }: PresetEntry): number => Object.keys(presetFolders).indexOf(family);
 
 /** Returns all entries of the home screen, including the user's files and the running clusters. */
 export async function loadAllEntries(
@@ -160,19 +162,20 @@ export async function loadAllEntries(
     import('./saved-files.js').then(({ listLocalFiles }) => listLocalFiles(process.cwd())),
     runningClusterEntries(),
   ]);
-  const [questions, scenarios, recordings] = await Promise.all([
+  const [questions, scenarios, recordings, sketches] = await Promise.all([
     readQuestions(installation),
     listShippedScenarios(installation.scenariosFolder),
     listSavedRecordings(process.cwd()),
+    sketchPresets(presets, installation),
   ]);
   const galleries = [
-    { group: 'broken versions of single-decree Paxos', exhibits: brokenSingleDecreeVersions },
-    { group: 'broken versions of the replicated log', exhibits: brokenLogVersions },
-    { group: 'broken versions of atomic broadcast', exhibits: brokenBroadcastVersions },
+    { group: 'Broken single-decree Paxos', exhibits: brokenSingleDecreeVersions },
+    { group: 'Broken replicated logs', exhibits: brokenLogVersions },
+    { group: 'Broken atomic broadcasts', exhibits: brokenBroadcastVersions },
   ];
   const now = new Date();
   return [
-    ...builtInEntries(presets),
+    ...builtInEntries(presets, sketches),
     ...questions.map(({ number, topic, question, words, answer }) => ({
       section: 'Questions' as const,
       group: topic,
@@ -201,7 +204,7 @@ export async function loadAllEntries(
     ),
     ...scenarios.map(({ topic, name, rule }) => ({
       section: 'Scenarios' as const,
-      group: topic,
+      group: `Scenarios: ${topic}`,
       name,
       title: '',
       teaches: [rule],
@@ -210,7 +213,7 @@ export async function loadAllEntries(
     ...clusters,
     ...own.map(({ name, savedAt, kind, description }) => ({
       section: 'Saved here' as const,
-      group: '',
+      group: 'Files in this folder',
       name: '',
       title: `${path.basename(name)}, ${timeText(savedAt, now)}`,
       teaches: [description, `This ${kind} file is in the current folder.`].filter((text) => text !== ''),
@@ -264,7 +267,7 @@ async function runningClusterEntries(): Promise<readonly HomeEntry[]> {
     if (run === null) return [];
     return {
       section: 'Running now' as const,
-      group: '',
+      group: 'Running now',
       name: '',
       title: `${run.preset.name}, since ${timeText(new Date(run.startedAt), now)}`,
       teaches: [

@@ -1,9 +1,20 @@
 /** Keys of the home screen, and keys that mean the same on every screen. */
 import type { RunFacts } from '../state/facts.js';
-import { chooseNextSection, chosenEntry, withoutHomeFilter } from '../state/menu.js';
+import {
+  chooseNextSection,
+  chosenEntry,
+  chosenRow,
+  type HomeTab,
+  isSearching,
+  toggleFolder,
+  withChosenEntry,
+  withoutHomeFilter,
+  withTab,
+} from '../state/menu.js';
 import {
   focusedList,
   followAllPanes,
+  type KeyEffect,
   type State,
   type Transition,
   transitionTo,
@@ -17,8 +28,17 @@ import { ask, type KeySection, perform, type Permission } from './key-row.js';
 import { interruptDashboard, quitDashboard } from './run-keys.js';
 import { goToEvent } from './time-keys.js';
 
-const mayOpenChosenEntry: Permission = (state) =>
-  chosenEntry(state.home) === undefined ? 'No entry is selected. Press Esc to clear the search.' : null;
+const mayOpenChosenEntry: Permission = ({ home }) => {
+  if (chosenRow(home) !== undefined) return null;
+  return isSearching(home)
+    ? 'No entry is selected. Press Esc to clear the search.'
+    : 'This section is empty. Press Tab for the next one.';
+};
+
+const showTab =
+  (tab: HomeTab): KeyEffect =>
+  (state) =>
+    transitionTo({ ...state, home: withTab(state.home, tab) });
 
 const maySimulateChosenEntry: Permission = (state, facts) => {
   const refusal = mayOpenChosenEntry(state, facts);
@@ -35,7 +55,7 @@ export const homeKeys: KeySection = {
     {
       keys: 'enter',
       hint: 'open',
-      label: 'open the selected entry',
+      label: 'open the selected entry, or open or close the selected folder',
       effect: (state) => openChosenEntry(state, false),
       whyUnavailable: mayOpenChosenEntry,
     },
@@ -63,6 +83,10 @@ export const homeKeys: KeySection = {
       label: 'previous section',
       effect: (state) => transitionTo({ ...state, home: chooseNextSection(state.home, -1) }),
     },
+    { keys: 't', label: 'start the tour, or go on with it', effect: openTour },
+    { keys: 'a', label: 'list the questions about Paxos', effect: showTab('Ask') },
+    { keys: 'b', label: 'list the broken versions of Paxos', effect: showTab('Break') },
+    { keys: 'r', label: 'list the recordings', effect: showTab('Recordings') },
   ],
 };
 
@@ -71,11 +95,19 @@ export const homeKeys: KeySection = {
  * when the user returns.
  */
 export function openChosenEntry(before: State, isSimulated: boolean): Transition {
-  const to = chosenEntry(before.home)?.target;
-  if (to === undefined) return { state: before, commands: [] };
+  const row = chosenRow(before.home);
+  if (row === undefined) return transitionTo(before);
+  if (row.type === 'folder') return transitionTo({ ...before, home: toggleFolder(before.home, row.name) });
+  const to = row.entry.target;
   // Switch to the 'opening' screen immediately, so that a quick second Enter does not open the entry again.
   const state: State = { ...before, home: withoutHomeFilter(before.home), screen: 'opening' };
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
+}
+
+function openTour(state: State): Transition {
+  const tour = state.home.entries.find(({ target }) => target.type === 'step');
+  if (tour === undefined) return transitionTo(state);
+  return openChosenEntry({ ...state, home: withChosenEntry({ ...state.home, filter: '' }, tour) }, false);
 }
 
 const leaveKeyLabel = 'close the page, and jump to the event that it describes, if any';

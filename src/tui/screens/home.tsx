@@ -1,277 +1,182 @@
-/** The home screen: its entries on the left, and details of the chosen one on the right or below. */
-import { Box, Text } from 'ink';
-import { Backdrop, Line, Paragraph, Rows, Title } from '../parts/rows.js';
-import { type Glyphs, looks } from '../terminal/look.js';
-import { truncate, widthOf, wrapText } from '../terminal/width.js';
+/** The home screen: a framed list with a tab for each kind of entry, and a preview beside or below it. */
+import { printable } from '../../views/words/printable.js';
+import { type FrameTitle, framedRows } from '../parts/frame.js';
+import { Rows } from '../parts/rows.js';
+import { firstVisibleLine } from '../state/list-window.js';
 import {
-  shellCommandOf,
-  chosenEntry,
   type Home,
   type HomeEntry,
-  type SectionName,
+  type HomeRow,
+  homeRows,
+  type HomeTab,
+  homeTabs,
+  isSearching,
   searchHome,
-  sectionNames,
   type ShownEntries,
+  tabOf,
 } from '../state/menu.js';
-import { firstVisibleLine } from '../state/list-window.js';
+import { accent, bold, dim, paintAs, plainPaint } from '../terminal/look.js';
+import { alignLeft, padStyled, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
+import { previewLines } from './home-preview.js';
 
-const sectionColumnWidth = 14;
-const nameColumnWidthMin = 15;
-const homeIntroText = 'Learn how computers agree even if some crash. New here? Open the first entry.';
+type ScreenSize = { readonly columns: number; readonly rows: number };
+
+const homeIntroText = 'Run a real Paxos cluster, break it, and see why it stays safe.';
 
 /** The hint above the search results, depending on how well they match the user's words. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
-  close: 'The best match is at the top. Press Enter to watch an example run.',
-  near: 'These answers match only some of your words. The closest is at the top.',
+  close: 'The best match is at the top. Enter opens it.',
+  near: 'These match only some of your words. The closest is at the top.',
   none: 'Nothing matches your search. Does one of these questions help?',
 };
 
-type Props = { readonly home: Home; readonly columns: number; readonly rows: number; readonly glyphs: Glyphs };
-
-export function HomeScreen({ home, columns, rows, glyphs }: Props) {
-  const { isBeside, headRows, detailRows, listRows, listColumns } = homeLayoutOf(columns, rows);
-  const chosen = chosenEntry(home);
-  const rightText = home.filter === '' ? '' : `results for "${home.filter}"; Esc clears`;
-  const lines = homeLines(home, listRows);
+export function HomeScreen({ home, ...size }: ScreenSize & { readonly home: Home }) {
+  const layout = homeLayoutOf(home, size);
+  const rows = homeRows(home);
   const { match } = searchHome(home);
-  return (
-    <Box flexDirection="column" height={rows}>
-      <Title name="paxos-tui" rightText={rightText} columns={columns} glyphs={glyphs} />
-      {headRows > 1 && <Line text={` ${match === null ? homeIntroText : matchTexts[match]}`} {...looks.dim} />}
-      <Box flexGrow={1} paddingTop={headRows > 1 ? 1 : 0}>
-        <Box flexDirection="column" width={listColumns} paddingRight={1}>
-          {lines.length === 0 && (
-            <Box paddingLeft={1}>
-              <Paragraph text={`Searching for "${home.filter}" ...`} columns={listColumns - 2} {...looks.dim} />
-            </Box>
-          )}
-          {lines.map((line, index) => (
-            <HomeRow
-              // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
-              key={index}
-              line={line}
-              columns={listColumns - 1}
-              nameColumns={nameColumnWidth(lines, index, listColumns)}
-              glyphs={glyphs}
-            />
-          ))}
-        </Box>
-        {isBeside && chosen !== undefined && (
-          <Box borderStyle="single" borderDimColor borderTop={false} borderRight={false} borderBottom={false}>
-            <EntryDetails entry={chosen} columns={columns - listColumns - 1} rows={listRows} />
-          </Box>
-        )}
-      </Box>
-      {detailRows > 0 && chosen !== undefined && <EntryDetails entry={chosen} columns={columns} rows={detailRows} />}
-    </Box>
-  );
+  const intro = shorten(match === null ? homeIntroText : matchTexts[match], size.columns - 12);
+  const head = [` ${paintAs('key', 'paxos-tui')}  ${dim(intro)}`, ''].slice(0, layout.headRows);
+  const list = framedRows(listTitle(home, layout.list.columns), listLines(home, rows, layout));
+  const preview = layout.preview === null ? [] : previewFrame(rows[home.chosenIndex], layout.preview);
+  const body = layout.isBeside ? list.map((line, index) => line + preview[index]) : [...list, ...preview];
+  return <Rows rows={[...head, ...body]} />;
 }
 
-/**
- * Returns the width of the name column at line `index`. Each group of entries under a heading has its own width, which
- * fits the group's longest visible name. Names wider than half the available room are ignored, and overflow.
- */
-function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
-  const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;
-  const to = lines.findIndex(({ type }, at) => type === 'group' && at > index);
-  const group = lines.slice(from, to < 0 ? undefined : to);
-  const widths = group.map((line) => (line.type === 'entry' ? widthOf(line.entry.name) : 0));
-  return Math.max(nameColumnWidthMin, ...widths.filter((width) => width <= (columns - sectionColumnWidth) / 2));
-}
-
-type ColumnProps = { readonly columns: number; readonly nameColumns: number };
-type HomeRowProps = ColumnProps & { readonly line: HomeLine; readonly glyphs: Glyphs };
-
-function HomeRow({ line, columns, nameColumns, glyphs }: HomeRowProps) {
-  const textColumns = columns - sectionColumnWidth - 2;
-  const isChosen = line.type === 'entry' && line.isChosen;
-  return (
-    <Box>
-      <Box width={sectionColumnWidth} paddingLeft={1} flexShrink={0}>
-        <Line text={line.section} {...looks.bold} />
-      </Box>
-      <Box width={2} flexShrink={0}>
-        {line.type === 'group' ? (
-          <Text {...looks.accent}>{glyphs.horizontalLine}</Text>
-        ) : (
-          <Text>{isChosen ? glyphs.pointer : ' '}</Text>
-        )}
-      </Box>
-      {line.type === 'closed' && <Line text={fitWholeNames(line.text, textColumns)} {...looks.dim} />}
-      {line.type === 'group' && <Line text={ruledText(line.text, textColumns, glyphs)} {...looks.accent} />}
-      {line.type === 'entry' && (
-        <EntryName entry={line.entry} isChosen={isChosen} columns={textColumns} nameColumns={nameColumns} />
-      )}
-    </Box>
-  );
-}
-
-/** A group heading, padded with a horizontal line so that it stands out from the entries even without colour. */
-const ruledText = (text: string, columns: number, { horizontalLine }: Glyphs): string =>
-  `${text} ${horizontalLine.repeat(Math.max(0, columns - widthOf(text) - 1))}`.trimEnd();
-
-type EntryNameProps = ColumnProps & { readonly entry: HomeEntry; readonly isChosen: boolean };
-
-/** The name and title of an entry. Some entries have only a title. */
-function EntryName({ entry: { name, title }, isChosen, columns, nameColumns }: EntryNameProps) {
-  const titleLook = name === '' ? looks.plain : looks.dim;
-  return (
-    <Box width={columns} columnGap={1}>
-      {isChosen && <Backdrop columns={columns} {...looks.inverse} />}
-      {name !== '' && (
-        <Box minWidth={nameColumns + 1} paddingRight={1} flexShrink={0}>
-          <Line text={name} {...(isChosen ? looks.inverse : looks.plain)} />
-        </Box>
-      )}
-      <Line text={title} {...(isChosen ? looks.inverse : titleLook)} />
-    </Box>
-  );
-}
-
-/** Shortens a comma-separated list to fit `room` by dropping whole names from the end. */
-function fitWholeNames(text: string, room: number): string {
-  if (widthOf(text) <= room) return text;
-  const ends = [...text.matchAll(/, /g)].map(({ index }) => index).filter((index) => index + 3 <= room);
-  const end = ends.at(-1);
-  return end === undefined ? text : `${text.slice(0, end)}, …`;
-}
-
-type DetailsProps = { readonly entry: HomeEntry; readonly columns: number; readonly rows: number };
-
-/** Shows the details of an entry. If space is short, the description is cut so that the shell command still fits. */
-function EntryDetails({ entry, columns, rows }: DetailsProps) {
-  const width = columns - 2;
-  const isLow = rows < 12;
-  const title = isLow ? [] : wrapText(entry.title, width);
-  const typed = shellCommandOf(entry.target);
-  const oneRow = `In a shell: ${typed}`;
-  const command = widthOf(oneRow) <= width ? [oneRow] : ['In a shell:', ...wrapText(typed, width)];
-  const all = entry.teaches.flatMap((text) => [...(isLow ? [] : ['']), ...wrapText(text, width)]);
-  const shown = all.slice(0, Math.max(0, rows - 1 - title.length - command.length));
-  if (shown.length > 0 && shown.length < all.length) shown.push(truncate(`${shown.pop()} …`.trimStart(), width));
-  return (
-    <Box flexDirection="column" height={rows} paddingLeft={1} paddingTop={isLow ? 1 : 0}>
-      {!isLow && <Text {...looks.bold}>{title.join('\n')}</Text>}
-      <Rows rows={isLow ? shown : [...shown, '']} />
-      <Text {...looks.dim}>{command.join('\n')}</Text>
-    </Box>
-  );
-}
-
-// Lines of the home screen's list. The section with the selected entry is expanded; every other section is collapsed to
-// one line.
-
-type HomeLine = {
-  /** The section's name if this is the section's first line, else empty. */
-  readonly section: SectionName | '';
-} & (
-  | { readonly type: 'entry'; readonly entry: HomeEntry; readonly isChosen: boolean }
-  | { readonly type: 'group'; readonly text: string }
-  | { readonly type: 'closed'; readonly text: string }
-);
-
-/** The one-line summary of each collapsed section. An empty string means: show the section's first entry. */
-const sectionSummaries: { readonly [name in SectionName]: string } = {
-  Learn: '',
-  Questions: 'Paxos questions and terms: press / to search',
-  Run: 'clusters',
-  'Play by hand': '',
-  'Break it': 'broken versions of Paxos, each with a run that fails',
-  Scenarios: 'short runs that each show one rule, step by step',
-  'Running now': '',
-  'Saved here': '',
-  Recordings: '',
-};
-
-/** Sections that are listed even while they are empty. */
-const alwaysShownSections: readonly SectionName[] = ['Questions', 'Break it', 'Scenarios', 'Recordings'];
-
-/** Returns at most `rows` lines, which always include the chosen entry. */
-export function homeLines(home: Home, rows: number): readonly HomeLine[] {
-  const { entries: shown, match } = searchHome(home);
-  const chosen = shown[home.chosenIndex];
-  const isSearching = home.filter.trim() !== '';
-  const sections = sectionNames.filter(
-    (name) => shown.some(({ section }) => section === name) || (!isSearching && alwaysShownSections.includes(name)),
-  );
-  if (isSearching) {
-    const isSection =
-      chosen !== undefined && match === null && shown.every(({ section }) => section === chosen.section);
-    const lines = isSection ? expandedSectionLines(chosen.section, shown, chosen) : searchResultLines(shown, chosen);
-    return visibleHomeLines(lines, rows);
+/** Returns what a click at a cell of the screen means. Rows and columns count from 0. */
+export function homeItemAt(
+  home: Home,
+  size: ScreenSize,
+  { row, column }: { readonly row: number; readonly column: number },
+): HomeRow | { readonly type: 'tab'; readonly tab: HomeTab } | null {
+  const layout = homeLayoutOf(home, size);
+  if (column >= layout.list.columns) return null;
+  if (row === layout.headRows) {
+    // The tabs follow the frame's corner, and each has a blank or a bracket on both sides.
+    const tab = homeTabs.find((_, index) => column < 2 + homeTabs.slice(0, index + 1).join('  ').length + 2);
+    return tab === undefined || isSearching(home) ? null : { type: 'tab', tab };
   }
-  const closed = (name: SectionName): HomeLine => ({
-    type: 'closed',
-    section: name,
-    text: sectionSummary(name, shown, home.isLoaded),
+  const index = row - layout.headRows - 1 - layout.marginRows;
+  return visibleRows(home, homeRows(home), layout.entryRows)[index] ?? null;
+}
+
+type HomeLayout = ReturnType<typeof homeLayoutOf>;
+
+function homeLayoutOf(home: Home, { columns, rows }: ScreenSize) {
+  // Questions and the names of scenarios are long, so their list needs more room than that of the presets.
+  const isPresetList = home.tab === 'Run' && !isSearching(home);
+  const isBeside = columns >= (isPresetList ? 80 : 100);
+  const headRows = rows >= 26 ? 2 : 1;
+  const bodyRows = rows - headRows;
+  const besideColumns = isPresetList
+    ? Math.max(42, Math.min(72, Math.floor(columns * 0.46)))
+    : Math.min(96, Math.floor(columns * 0.58));
+  const belowRows = isBeside || rows < 16 ? 0 : Math.min(10, Math.floor(rows * 0.4));
+  const list = { columns: isBeside ? besideColumns : columns, rows: bodyRows - belowRows };
+  const below = belowRows === 0 ? null : { columns, rows: belowRows };
+  const preview = isBeside ? { columns: columns - besideColumns, rows: bodyRows } : below;
+  const marginRows = list.rows >= 20 ? 1 : 0;
+  const hintRows = isPresetList && list.rows >= 13 ? 2 : 0;
+  return {
+    isBeside,
+    headRows,
+    list,
+    preview,
+    marginRows,
+    hintRows,
+    entryRows: list.rows - 2 - 2 * marginRows - hintRows,
+  };
+}
+
+function listTitle(home: Home, width: number): FrameTitle {
+  if (!isSearching(home))
+    return { tabs: homeTabs.map((name) => ({ key: '', name, isShown: name === home.tab })), isFocused: true, width };
+  const tabs = [{ key: '', name: 'Search', isShown: true }];
+  const parts = [{ text: printable(home.filter), paint: plainPaint }];
+  return { tabs, parts, rightText: 'Esc clears', isFocused: true, width };
+}
+
+/** Returns the rows that fit. A null is an empty line, which sets the folders off from the entries above them. */
+function visibleRows(home: Home, rows: readonly HomeRow[], count: number): readonly (HomeRow | null)[] {
+  const firstFolder = rows.findIndex(({ type }) => type === 'folder');
+  const lines = rows.flatMap((row, index) => (index > 0 && index === firstFolder ? [null, row] : [row]));
+  const start = firstVisibleLine(lines.length, count, lines.indexOf(rows[home.chosenIndex] ?? null));
+  return lines.slice(start, start + count);
+}
+
+function listLines(
+  home: Home,
+  rows: readonly HomeRow[],
+  { list, marginRows, hintRows, entryRows }: HomeLayout,
+): string[] {
+  const columns = list.columns - 6;
+  const visible = visibleRows(home, rows, entryRows);
+  const lines = visible.map((row) => {
+    if (row === null) return '';
+    const isChosen = row === rows[home.chosenIndex];
+    const text =
+      row.type === 'folder' ? folderText(row, columns, isChosen) : entryText(row.entry, home, columns, isChosen);
+    return ` ${isChosen ? accent('›') : ' '} ${text}`;
   });
-  const room = rows - (sections.length - 1);
-  // If there is no room for all sections, only the open section is shown.
-  const isAlone = room < 3;
-  return sections.flatMap((name) => {
-    if (name === chosen?.section)
-      return visibleHomeLines(expandedSectionLines(name, shown, chosen), isAlone ? rows : room);
-    return isAlone ? [] : [closed(name)];
-  });
+  if (rows.length === 0) lines.push(...wrapText(emptyListText(home), columns).map((line) => `   ${dim(line)}`));
+  const key = (name: string): string => paintAs('key', name);
+  const hints = [
+    ` ${dim('New to Paxos?')} ${key('t')} ${dim('starts the tour.')}`,
+    ` ${key('a')} ${dim('ask')}  ${key('b')} ${dim('broken Paxos')}  ${key('r')} ${dim('recordings')}`,
+  ];
+  const margin = marginRows === 0 ? [] : [''];
+  const entries = Array.from({ length: entryRows }, (_, index) => lines[index] ?? '');
+  return [...margin, ...entries, ...hints.slice(0, hintRows), ...margin];
 }
 
-/**
- * Returns the lines for the search results, the best first. When consecutive results are from the same section, only
- * the first one shows the section's name.
- */
-const searchResultLines = (shown: readonly HomeEntry[], chosen: HomeEntry | undefined): readonly HomeLine[] =>
-  shown.map((entry, index) => ({
-    type: 'entry',
-    section: entry.section === shown[index - 1]?.section ? '' : entry.section,
-    entry,
-    isChosen: entry === chosen,
-  }));
-
-function expandedSectionLines(
-  section: SectionName,
-  shown: readonly HomeEntry[],
-  chosen: HomeEntry | undefined,
-): readonly HomeLine[] {
-  const entries = shown.filter((entry) => entry.section === section);
-  const lines = entries.flatMap((entry, index): readonly HomeLine[] => {
-    const line = { type: 'entry', section: '', entry, isChosen: entry === chosen } as const;
-    const isNewGroup = entry.group !== '' && entry.group !== entries[index - 1]?.group;
-    return isNewGroup ? [{ type: 'group', section: '', text: entry.group }, line] : [line];
-  });
-  return lines.map((line, index) => (index === 0 ? { ...line, section } : line));
+function emptyListText(home: Home): string {
+  if (isSearching(home)) return `Searching for "${home.filter}" ...`;
+  return home.isLoaded ? 'None yet. Press W during a run to save one.' : 'Searching ...';
 }
 
-/** Returns the lines around the chosen one. The first visible line always names the section. */
-function visibleHomeLines(lines: readonly HomeLine[], rows: number): readonly HomeLine[] {
-  const at = lines.findIndex((line) => line.type === 'entry' && line.isChosen);
-  const start = firstVisibleLine(lines.length, rows, at);
-  const window = lines.slice(start, start + rows);
-  const [first, ...others] = window;
-  if (first === undefined || first.section !== '') return window;
-  const section = lines.slice(0, start).findLast((line) => line.section !== '')?.section ?? '';
-  return [{ ...first, section }, ...others];
+/** A folder shows on its right how many entries it has, or its only entry if that fits. */
+function folderText(
+  { name, entries, isOpen }: HomeRow & { type: 'folder' },
+  columns: number,
+  isChosen: boolean,
+): string {
+  const only = entries.length === 1 ? printable(entries[0]?.title.split(',')[0] ?? '') : '';
+  const right = only !== '' && widthOf(`${name}${only}`) + 4 <= columns ? only : String(entries.length);
+  const left = alignLeft(`${isOpen ? '▾' : '▸'} ${name}`, columns - widthOf(right) - 1);
+  return `${isChosen ? paintAs('key', left) : left} ${dim(right)}`;
 }
 
-function sectionSummary(name: SectionName, shown: readonly HomeEntry[], isWhole: boolean): string {
-  const entries = shown.filter(({ section }) => section === name);
-  const about = sectionSummaries[name];
-  const [first] = entries;
-  if (first === undefined && about !== '') return about;
-  if (first === undefined) return isWhole ? 'none yet: press W during a run to save one' : 'searching ...';
-  if (name === 'Run') return `${entries.length} ${about}: ${entries.map((entry) => entry.name).join(', ')}`;
-  if (about !== '') return `${entries.length} ${about}`;
-  return entries.length === 1 ? first.title : `${first.title} (${entries.length} entries in this section)`;
+/** The width to which short names are padded, so that the words after them line up. */
+const nameColumns = 9;
+
+function entryText(entry: HomeEntry, home: Home, columns: number, isChosen: boolean): string {
+  const tag = isSearching(home) && columns >= 50 ? ` ${tabOf(entry)}` : '';
+  const indent = entry.group === '' || isSearching(home) ? '' : '  ';
+  const room = columns - indent.length - tag.length;
+  const name = entry.name === '' ? '' : truncate(printable(entry.name).padEnd(nameColumns), room);
+  const words = printable(entry.summary ?? entry.title);
+  const [paintName, paintWords] = isChosen ? [(text: string) => paintAs('key', text), plainPaint] : [bold, dim];
+  // Words that do not fit beside a name are left to the preview.
+  const text =
+    name === ''
+      ? (isChosen ? paintName : plainPaint)(truncate(words, room))
+      : paintName(name) + (widthOf(`${name}  ${words}`) <= room ? `  ${paintWords(words)}` : '');
+  return indent + padStyled(text, room) + dim(tag);
 }
 
-/** Minimum width of the list when the details are beside it. Most entries of the "Questions" section fit into it. */
-const listColumnsMin = 80;
-const detailColumnsMin = 44;
-
-/** Lays out the home screen: a title, the list below it, and the chosen entry's details beside or below the list. */
-export function homeLayoutOf(columns: number, rows: number) {
-  const isBeside = columns >= listColumnsMin + detailColumnsMin;
-  const listColumns = isBeside ? Math.max(listColumnsMin, Math.floor(columns * 0.58)) : columns;
-  const headRows = rows >= 14 ? 3 : 1;
-  const detailRows = isBeside || rows < 16 ? 0 : Math.min(7, Math.floor(rows / 3));
-  return { isBeside, headRows, detailRows, listRows: rows - headRows - detailRows, listColumns };
+function previewFrame(row: HomeRow | undefined, { columns, rows }: ScreenSize): readonly string[] {
+  const entry = row?.type === 'entry' ? row.entry : undefined;
+  const name = row?.type === 'folder' ? row.name : entry?.name || entry?.group || entry?.section;
+  const processes = entry?.sketch?.reduce((sum, { labels }) => sum + labels.length, 0);
+  const title: FrameTitle = {
+    tabs: [],
+    parts: name === undefined ? [] : [{ text: printable(name), paint: bold }],
+    rightText: processes === undefined ? '' : `${processes} processes`,
+    isFocused: false,
+    width: columns,
+  };
+  const margin = rows >= 24 ? [''] : [];
+  const padding = columns >= 50 ? '  ' : ' ';
+  const inner = { columns: columns - 2 - 2 * padding.length, rows: rows - 2 - 2 * margin.length };
+  const lines = row === undefined ? Array.from({ length: inner.rows }, () => '') : previewLines(row, inner);
+  return framedRows(title, [...margin, ...lines.map((line) => padding + line), ...margin]);
 }

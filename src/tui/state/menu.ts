@@ -6,23 +6,29 @@ import { type Direction, indexAfterMove, type MoveUnit } from './list-window.js'
 import { type SearchedText, searchByWords } from '../../views/words/word-search.js';
 import { shellQuoted } from '../../views/words/words.js';
 
-/** Names of the sections, in display order. */
-export const sectionNames = [
-  'Learn',
-  'Questions',
-  'Run',
-  'Play by hand',
-  'Break it',
-  'Scenarios',
-  'Running now',
-  'Saved here',
-  'Recordings',
-] as const;
-export type SectionName = (typeof sectionNames)[number];
+/** The tabs of the home screen, and the sections that each lists, in display order. */
+const sectionsByTab = {
+  Run: ['Run', 'Running now', 'Saved here'],
+  Learn: ['Learn', 'Play by hand', 'Scenarios'],
+  Break: ['Break it'],
+  Ask: ['Questions'],
+  Recordings: ['Recordings'],
+} as const;
+export type HomeTab = keyof typeof sectionsByTab;
+type SectionName = (typeof sectionsByTab)[HomeTab][number];
+
+export const homeTabs = Object.keys(sectionsByTab) as readonly HomeTab[];
+const sectionNames: readonly SectionName[] = Object.values(sectionsByTab).flat();
+
+export const tabOf = ({ section }: HomeEntry): HomeTab =>
+  homeTabs.find((tab) => sectionsByTab[tab].some((name) => name === section)) ?? 'Run';
+
+/** The nodes of a preset by role, in the order in which a value travels. */
+export type ClusterSketch = readonly { readonly role: string; readonly labels: readonly string[] }[];
 
 export type HomeEntry = {
   readonly section: SectionName;
-  /** The subheading under which the entry is listed, or empty if there is none. */
+  /** The folder in which the entry is listed, or empty if it stands at the top of its tab. */
   readonly group: string;
   /** The name of the entry on the command line; empty if the home screen shows only the title. */
   readonly name: string;
@@ -31,12 +37,30 @@ export type HomeEntry = {
   readonly words?: string;
   /** Paragraphs that describe the entry. */
   readonly teaches: readonly string[];
+  /** A few words that stand in the list instead of the title. */
+  readonly summary?: string;
+  readonly sketch?: ClusterSketch;
+  /** Experiments for a first run, one sentence each. */
+  readonly thingsToTry?: readonly string[];
   readonly target: HomeTarget;
 };
 
+/** A row of the list: an entry, or a folder of entries. */
+export type HomeRow =
+  | { readonly type: 'entry'; readonly entry: HomeEntry }
+  | {
+      readonly type: 'folder';
+      readonly name: string;
+      readonly entries: readonly HomeEntry[];
+      readonly isOpen: boolean;
+    };
+
 export type Home = {
   readonly entries: readonly HomeEntry[];
-  /** Index of the chosen entry among the shown entries. */
+  readonly tab: HomeTab;
+  /** The one folder whose entries are listed, or null. */
+  readonly openFolder: string | null;
+  /** Index of the chosen row in `homeRows`. */
   readonly chosenIndex: number;
   readonly filter: string;
   /** Whether scenarios, recordings and other files have been listed yet. */
@@ -45,6 +69,8 @@ export type Home = {
 
 export const createHome = (entries: readonly HomeEntry[]): Home => ({
   entries,
+  tab: 'Run',
+  openFolder: null,
   chosenIndex: 0,
   filter: '',
   isLoaded: false,
@@ -98,7 +124,21 @@ export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   };
 }
 
-export const shownEntries = (home: Home): readonly HomeEntry[] => searchHome(home).entries;
+export const isSearching = ({ filter }: Home): boolean => filter.trim() !== '';
+
+/** Returns the rows of the list: the results of the search, or else the entries and folders of the current tab. */
+export function homeRows(home: Home): readonly HomeRow[] {
+  const { entries } = searchHome(home);
+  const rowOf = (entry: HomeEntry): HomeRow => ({ type: 'entry', entry });
+  if (isSearching(home)) return entries.map(rowOf);
+  const listed = entries.filter((entry) => tabOf(entry) === home.tab);
+  return [...new Set(listed.map(({ group }) => group))].flatMap((name) => {
+    const inside = listed.filter(({ group }) => group === name);
+    if (name === '') return inside.map(rowOf);
+    const isOpen = name === home.openFolder;
+    return [{ type: 'folder', name, entries: inside, isOpen }, ...(isOpen ? inside.map(rowOf) : [])];
+  });
+}
 
 const searchedTextOf = ({ section, group, name, title, words = '', teaches }: HomeEntry): SearchedText => ({
   title: `${name} ${title}`,
@@ -119,7 +159,12 @@ const searchWeights: { readonly [name in SectionName]?: number } = {
   Recordings: 0.6,
 };
 
-export const chosenEntry = (home: Home): HomeEntry | undefined => shownEntries(home)[home.chosenIndex];
+export const chosenRow = (home: Home): HomeRow | undefined => homeRows(home)[home.chosenIndex];
+
+export function chosenEntry(home: Home): HomeEntry | undefined {
+  const row = chosenRow(home);
+  return row?.type === 'entry' ? row.entry : undefined;
+}
 
 export const withHomeFilter = (home: Home, filter: string): Home => ({ ...home, filter, chosenIndex: 0 });
 
@@ -132,33 +177,45 @@ export function withoutHomeFilter(home: Home): Home {
 export const withHomeEntries = (home: Home, entries: readonly HomeEntry[]): Home =>
   withChosenEntry({ ...home, entries, isLoaded: true }, chosenEntry(home));
 
-export function withChosenEntry(home: Home, chosen: HomeEntry | undefined): Home {
-  const shown = shownEntries(home);
-  const at = shown.findIndex(
-    ({ section, title, target }) =>
-      section === chosen?.section && title === chosen.title && isSameTarget(target, chosen.target),
-  );
-  return { ...home, chosenIndex: at >= 0 ? at : Math.max(0, Math.min(home.chosenIndex, shown.length - 1)) };
+/** Selects an entry, and shows its tab and its folder. */
+export function withChosenEntry(before: Home, chosen: HomeEntry | undefined): Home {
+  const home =
+    chosen === undefined || isSearching(before)
+      ? before
+      : { ...before, tab: tabOf(chosen), openFolder: chosen.group === '' ? before.openFolder : chosen.group };
+  const rows = homeRows(home);
+  const isChosen = ({ section, title, target }: HomeEntry): boolean =>
+    section === chosen?.section && title === chosen.title && isSameTarget(target, chosen.target);
+  const at = rows.findIndex((row) => row.type === 'entry' && isChosen(row.entry));
+  return { ...home, chosenIndex: at >= 0 ? at : Math.max(0, Math.min(home.chosenIndex, rows.length - 1)) };
 }
 
 export const moveChosenEntry = (home: Home, by: MoveUnit, direction: Direction): Home => ({
   ...home,
-  chosenIndex: indexAfterMove(home.chosenIndex, shownEntries(home).length, by, direction),
+  chosenIndex: indexAfterMove(home.chosenIndex, homeRows(home).length, by, direction),
 });
 
-/** Selects the first entry of the next section that is not empty. After the last section comes the first one. */
+/** Opens a folder and selects its first entry, or closes it and selects the folder. */
+export function toggleFolder(before: Home, name: string): Home {
+  const home = { ...before, openFolder: before.openFolder === name ? null : name };
+  const at = homeRows(home).findIndex((row) => row.type === 'folder' && row.name === name);
+  return { ...home, chosenIndex: Math.max(0, at) + (home.openFolder === null ? 0 : 1) };
+}
+
+/** Shows a tab from its top. A tab that begins with a folder opens this folder. */
+export function withTab(before: Home, tab: HomeTab): Home {
+  const home = { ...before, tab, filter: '', openFolder: null, chosenIndex: 0 };
+  const [first] = homeRows(home);
+  return first?.type === 'folder' ? toggleFolder(home, first.name) : home;
+}
+
+/** Shows the next tab, or in a search selects the best result of the next tab. After the last comes the first. */
 export function chooseNextSection(home: Home, direction: Direction): Home {
-  const shown = shownEntries(home);
-  const sections = [...new Set(shown.map(({ section }) => section))];
-  const now = sections.indexOf(shown[home.chosenIndex]?.section ?? 'Learn');
-  const next = sections[(now + direction + sections.length) % sections.length];
-  return {
-    ...home,
-    chosenIndex: Math.max(
-      0,
-      shown.findIndex(({ section }) => section === next),
-    ),
-  };
+  const next = (tabs: readonly HomeTab[], now: HomeTab | undefined): HomeTab =>
+    tabs[(tabs.indexOf(now ?? home.tab) + direction + tabs.length) % tabs.length] ?? home.tab;
+  if (!isSearching(home)) return withTab(home, next(homeTabs, home.tab));
+  const tabs = searchHome(home).entries.map(tabOf);
+  return { ...home, chosenIndex: Math.max(0, tabs.indexOf(next([...new Set(tabs)], tabs[home.chosenIndex]))) };
 }
 
 // A target is what an entry opens. Every target can also be opened from the shell (see `shellCommandOf`).

@@ -9,7 +9,7 @@ const asciiPattern = /^[\x20-\x7e]*$/;
  * Characters that are exactly one column wide: ASCII, and the symbols that the dashboard draws. The string is meant to
  * go between the brackets of a regular expression.
  */
-export const singleWidthCharacters = '\\x20-\\x7e─│→…–·›▁-█●○►◄▷◁✕┼░┊═╭╮╰╯┏┓┗┛━┃▶◀▸✓»«';
+export const singleWidthCharacters = '\\x20-\\x7e─│→…–·›▁-█●○►◄▷◁✕┼░┊═╭╮╰╯┏┓┗┛━┃▶◀▸▾✓»«';
 const singleWidthPattern = new RegExp(`^[${singleWidthCharacters}]*$`);
 /** Matches escape sequences for colours and styles. */
 export const stylePattern = /\u001b\[[\d;]*m/g;

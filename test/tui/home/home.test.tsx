@@ -3,7 +3,7 @@ import { renderToString } from 'ink';
 import { describe, expect, test } from 'vitest';
 import { builtInEntries } from '../../../src/cli/dashboard/home-entries.js';
 import { listPresets } from '../../../src/preset/list.js';
-import { unicodeGlyphs } from '../../../src/tui/terminal/look.js';
+import { sketchPresets } from '../../../src/cli/dashboard/preset-sketches.js';
 import {
   shellCommandOf,
   chosenEntry,
@@ -11,17 +11,23 @@ import {
   type Home,
   type HomeEntry,
   createHome,
+  homeRows,
+  homeTabs,
   moveChosenEntry,
-  shownEntries,
+  toggleFolder,
+  withChosenEntry,
+  withTab,
+  searchHome,
   chooseNextSection,
   withoutHomeFilter,
   withHomeEntries,
 } from '../../../src/tui/state/menu.js';
-import { HomeScreen } from '../../../src/tui/screens/home.js';
+import { HomeScreen, homeItemAt } from '../../../src/tui/screens/home.js';
 import { adjacentTarget } from '../../../src/tui/keys/run-keys.js';
 import { stylePattern, widthOf } from '../../../src/tui/terminal/width.js';
 
 const presets = await listPresets('presets');
+const sketches = await sketchPresets(presets, { presetsFolder: 'presets' });
 const recording: HomeEntry = {
   section: 'Recordings',
   group: '',
@@ -30,10 +36,10 @@ const recording: HomeEntry = {
   teaches: ['Three proposers'],
   target: { type: 'recording', file: 'a b.ndjson' },
 };
-const home = withHomeEntries(createHome([]), [recording, ...builtInEntries(presets)]);
+const home = withHomeEntries(createHome([]), [recording, ...builtInEntries(presets, sketches)]);
 
 const draw = (shown: Home, columns: number, rows: number): readonly string[] =>
-  renderToString(<HomeScreen home={shown} columns={columns} rows={rows} glyphs={unicodeGlyphs} />, { columns })
+  renderToString(<HomeScreen home={shown} columns={columns} rows={rows} />, { columns })
     .split('\n')
     .map((row) => row.replace(stylePattern, ''));
 
@@ -46,14 +52,17 @@ describe('the screen', () => {
   test.each([
     [40, 9],
     [80, 23],
-    [120, 35],
+    [100, 27],
     [160, 47],
   ])('at %i x %i is filled exactly, and the selected line is always visible', (columns, rows) => {
     const step = process.env.PAXOS_TUI_LONG === undefined ? 5 : 1;
-    for (let chosenIndex = shownEntries(home).length - 1; chosenIndex >= 0; chosenIndex -= step) {
-      const frame = draw({ ...home, chosenIndex }, columns, rows);
+    const entries = home.entries.filter((_, index) => index % step === 0).map((entry) => withChosenEntry(home, entry));
+    const folder = moveChosenEntry(home, 'end', 1);
+    for (const shown of [...entries, folder, withHomeFilter(home, 'leader')]) {
+      const frame = draw(shown, columns, rows);
       expect(frame.length).toBe(rows);
       expect(Math.max(...frame.map(widthOf))).toBeLessThanOrEqual(columns);
+      expect(frame.slice(2).filter((row) => !/[│╮╯]$/.test(row))).toEqual([]);
       expect(frame.filter((row) => row.slice(0, 16).includes('›')).length).toBe(1);
     }
   });
@@ -66,17 +75,39 @@ describe('the screen', () => {
     }
   });
 
-  test('aligns the titles of a group, and draws a line in its heading', () => {
-    const rows = draw(chooseNextSection(home, 1), 160, 47);
-    const columnOf = (title: string) => rows.find((row) => row.includes(title))?.indexOf(title) ?? NaN;
-    expect(columnOf('Replica 0 fails after')).toBe(columnOf('A hole in the log'));
-    expect(rows.join('\n')).toMatch(/─ atomic broadcast over multicast ─+ /);
+  test('opens on the five main presets, and every other preset is in one folder', () => {
+    const rows = homeRows(home);
+    const names = rows.flatMap((row) => (row.type === 'entry' ? row.entry.name : []));
+    expect(names).toEqual(['run', 'run2', 'run3', 'multicast', 'replicas']);
+    const others = rows.flatMap((row) => (row.type === 'folder' ? row.entries.map(({ name }) => name) : []));
+    expect([...names, ...others].sort()).toEqual(presets.map(({ name }) => name).sort());
+  });
+
+  test.each([0, 1, 2, 3, 4])(
+    'previews main preset %i at 80 columns with its nodes and things to try',
+    (chosenIndex) => {
+      const text = draw({ ...home, chosenIndex }, 80, 23).join('\n');
+      expect(text).toMatch(/\d+ processes[\s\S]* client[\s\S]* c\d[\s\S]*Try this[\s\S]* 3\. /);
+    },
+  );
+
+  test('a click finds the tab, the folder or the entry that is drawn there', () => {
+    const size = { columns: 100, rows: 27 };
+    const rows = draw(home, size.columns, size.rows);
+    const at = (text: string) => {
+      const row = rows.findIndex((line, index) => index > 0 && line.slice(0, 46).includes(text));
+      return homeItemAt(home, size, { row, column: rows[row]?.indexOf(text) ?? -1 });
+    };
+    expect(homeTabs.map(at)).toEqual(homeTabs.map((tab) => ({ type: 'tab', tab })));
+    expect(at('run3')).toMatchObject({ entry: { name: 'run3' } });
+    expect(at('More multicast')).toMatchObject({ type: 'folder', name: 'More multicast runs' });
+    expect(at('New to Paxos')).toBeNull();
   });
 
   test('details that do not fit end with an ellipsis, above the command for a shell', () => {
-    const long = createHome([{ ...recording, teaches: ['Three proposers. '.repeat(200)] }]);
+    const long = withTab(createHome([{ ...recording, teaches: ['Three proposers. '.repeat(200)] }]), 'Recordings');
     for (const columns of [80, 160])
-      expect(draw(long, columns, 23).join('\n')).toMatch(/…[\s│]+In a shell: paxos-tui replay 'a b.ndjson'/);
+      expect(draw(long, columns, 23).join('\n')).toMatch(/…[\s│]+\$ paxos-tui replay 'a b.ndjson'/);
   });
 
   test('an entry without a name is found by the beginning of its title', () => {
@@ -84,33 +115,36 @@ describe('the screen', () => {
     expect(chosenName(withHomeFilter(home, 'case 2'))).toMatch(/^Case 2/);
   });
 
-  test('a collapsed section has one line that summarises its entries', () => {
-    const text = draw(home, 160, 47).join('\n');
-    expect(text).toMatch(/Run +30 clusters: run, run2, run3/);
-    expect(text).toMatch(/Recordings +run2, today 14:02/);
-    expect(draw(createHome([]), 80, 23).join('\n')).toMatch(/Recordings +searching \.\.\./);
-    expect(draw({ ...createHome([]), isLoaded: true }, 80, 23).join('\n')).toMatch(
-      /Recordings +none yet: press W during a run/,
-    );
+  test('an empty tab says whether it is still being filled', () => {
+    const empty = withTab(createHome([]), 'Recordings');
+    expect(draw(empty, 80, 23).join('\n')).toContain('Searching ...');
+    expect(draw({ ...empty, isLoaded: true }, 80, 23).join('\n')).toContain('Press W during a run');
   });
 });
 
 describe('moving', () => {
-  test('reaches the last line, and Tab cycles through the sections', () => {
-    expect(chosenName(moveChosenEntry(home, 'end', 1))).toBe('run2, today 14:02');
-    const sections = [1, 2, 3, 4].map((steps) => {
-      let now = home;
-      for (let step = 0; step < steps; step++) now = chooseNextSection(now, 1);
-      return chosenEntry(now)?.section;
+  test('Tab cycles through the tabs', () => {
+    let now = home;
+    const tabs = homeTabs.map(() => {
+      now = chooseNextSection(now, 1);
+      return now.tab;
     });
-    expect(sections).toEqual(['Run', 'Play by hand', 'Recordings', 'Learn']);
-    expect(chosenEntry(chooseNextSection(home, -1))?.section).toBe('Recordings');
+    expect(tabs).toEqual(['Learn', 'Break', 'Ask', 'Recordings', 'Run']);
+    expect(chosenName(chooseNextSection(home, -1))).toBe('run2, today 14:02');
+  });
+
+  test('a folder opens on its first entry, and closes on itself', () => {
+    const open = toggleFolder(home, 'More single decisions');
+    expect(chosenName(open)).toBe('duel');
+    const closed = toggleFolder(open, 'More single decisions');
+    expect(homeRows(closed)[closed.chosenIndex]).toMatchObject({ name: 'More single decisions', isOpen: false });
   });
 
   test('the selection stays when entries are added, and when the filter is cleared', () => {
     const onRun3 = withHomeFilter(home, 'run3');
     expect(chosenName(withoutHomeFilter(onRun3))).toBe('run3');
-    const later = withHomeEntries(chooseNextSection(home, 1), [...home.entries, { ...recording, section: 'Learn' }]);
+    expect(chosenName(withoutHomeFilter(withHomeFilter(home, 'stress')))).toBe('stress');
+    const later = withHomeEntries(home, [{ ...recording, section: 'Run' }, ...home.entries]);
     expect(chosenName(later)).toBe('run');
   });
 });
@@ -123,9 +157,9 @@ describe('the search', () => {
   });
 
   test('matches all words in any position, and lists no entry twice', () => {
-    const found = shownEntries(withHomeFilter(home, 'duel'));
+    const found = searchHome(withHomeFilter(home, 'duel')).entries;
     expect(found.filter(({ name }) => name === 'duel')).toHaveLength(1);
-    expect(shownEntries(withHomeFilter(home, 'leader hole')).map(({ name }) => name)).toContain('skip-slot');
+    expect(searchHome(withHomeFilter(home, 'leader hole')).entries.map(({ name }) => name)).toContain('skip-slot');
     const first = withHomeFilter(createHome(home.entries), 'qwertz');
     expect(draw(first, 80, 23).join('\n')).toContain('Searching for "qwertz" ...');
     expect(draw(withHomeEntries(first, home.entries), 80, 23).join('\n')).toContain('Nothing matches your search.');
@@ -145,10 +179,9 @@ test('each target has a shell command', () => {
 test('] and [ follow the order of the home screen, starting in the current section', () => {
   const run3 = { type: 'preset', name: 'run3', isSimulated: true } as const;
   const nextOf = (shown: Home, direction: 1 | -1 = 1) => adjacentTarget(shown, run3, direction);
-  expect(nextOf(home)).toEqual({ ...run3, name: 'run2' });
-  const inRun = chooseNextSection(home, 1);
-  expect(nextOf(inRun)).toEqual({ ...run3, name: 'duel' });
-  expect(nextOf(inRun, -1)).toEqual({ ...run3, name: 'run2' });
+  expect(nextOf(home)).toEqual({ ...run3, name: 'multicast' });
+  expect(nextOf(home, -1)).toEqual({ ...run3, name: 'run2' });
+  expect(nextOf(withTab(home, 'Learn'))).toEqual({ ...run3, name: 'run2' });
   // The preset `stress` is not in the Learn section, so its neighbour comes from the list of all presets.
   expect(adjacentTarget(home, { ...run3, name: 'stress' }, 1)).toEqual({ ...run3, name: 'join' });
 });
