@@ -40,7 +40,8 @@ export async function openMulticastSocket(options: MulticastSocketOptions): Prom
   if (receiveBytes < receiveBufferBytesMin) note(smallBufferText(receiveBytes));
   let received = 0;
   receiver.on('error', () => {});
-  noteSendFailures(sender, note);
+  const onSent = createSendFailureNoter(note);
+  sender.on('error', onSent);
   return {
     port: group.port,
     listen(onDatagram) {
@@ -54,7 +55,7 @@ export async function openMulticastSocket(options: MulticastSocketOptions): Prom
         'cannot send a message to just one node: in an atomic broadcast, a message goes to all nodes of a role',
       );
     },
-    cast: (bytes, { address, port }) => sender.send(bytes, port, address),
+    cast: (bytes, { address, port }) => sender.send(bytes, port, address, onSent),
     drain: createSocketDrain(() => received),
     close() {
       receiver.close();
@@ -81,15 +82,19 @@ async function openReceiver(group: MulticastGroup, multicast: MulticastSocketOpt
   );
 }
 
-/** Reports the first failure of each kind. A datagram that cannot be sent counts as lost. */
-function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']): void {
+/**
+ * Returns the callback for `send`, which reports the first failure of each kind. Without a callback, Node.js drops the
+ * error and emits no event. A datagram that cannot be sent counts as lost.
+ */
+function createSendFailureNoter(note: MulticastSocketOptions['note']): (error: Error | null) => void {
   const told = new Set<string>();
-  sender.on('error', (error) => {
+  return (error) => {
+    if (error === null) return;
     const code = errorCodeOf(error);
     if (told.has(code)) return;
     told.add(code);
     note(`a message could not be sent, so it is lost: ${errorReasons[code] ?? errorReason(error)}`);
-  });
+  };
 }
 
 const noInterfaceText =
@@ -106,6 +111,7 @@ const errorReasons: { readonly [code: string]: string } = {
   ENETUNREACH: noRouteText,
   EHOSTUNREACH: noRouteText,
   ENETDOWN: 'the network interface is switched off',
+  EMSGSIZE: 'the message is too large for one datagram',
   ENOBUFS: 'the network buffers of the operating system are full',
   EOPNOTSUPP: 'the network interface does not support multicast',
   ENOPROTOOPT: 'this system does not support multicast',

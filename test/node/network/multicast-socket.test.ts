@@ -59,6 +59,18 @@ test('the longest datagram arrives whole', async () => {
   expect((await next()).length).toBe(datagramBytesMax);
 });
 
+test('a datagram that cannot be sent is noted once, and later datagrams still arrive', async () => {
+  const group = await freeGroup();
+  const notes: string[] = [];
+  const { socket, next } = await hear(group, notes);
+  const before = notes.length;
+  for (const bytes of [Buffer.alloc(70_000), Buffer.alloc(70_000), Buffer.from('fits')]) socket.cast(bytes, group);
+  expect(await next()).toBe('fits');
+  expect(notes.slice(before)).toEqual([
+    'a message could not be sent, so it is lost: the message is too large for one datagram',
+  ]);
+});
+
 test('draining reads a burst of thousands', async () => {
   const group = await freeGroup();
   const { socket, all } = await hear(group);
