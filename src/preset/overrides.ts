@@ -1,6 +1,6 @@
 /** Applies `--set key=value`, which changes a setting of a preset for one run. */
 import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './shapes/problem.js';
-import { parsePlainYaml } from './yaml-file.js';
+import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
 import { logSettingNames } from './shapes/log-shape.js';
 import { sectionsByShortName } from './shapes/multicast-shape.js';
@@ -52,6 +52,7 @@ function parseOverride(text: string): Override | string {
   const document = parsePlainYaml(written);
   if (document === null || document.errors.length > 0)
     return 'the value after "=" is not valid YAML; check its brackets and quotation marks';
+  keepSubmissionsAsText(document.contents, path);
   return { text, path, value: document.toJS() };
 }
 

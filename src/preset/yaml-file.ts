@@ -9,7 +9,6 @@ import {
   isScalar,
   isSeq,
   LineCounter,
-  type Node,
   parseDocument,
   type Scalar,
   visit,
@@ -90,7 +89,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     );
 
   if (document.contents === null) return { ok: false, reason: `${file}: is empty` };
-  keepClientValuesAsText(document.contents);
+  keepSubmissionsAsText(document.contents);
   return {
     ok: true,
     uncheckedPreset: {
@@ -119,17 +118,27 @@ function duplicateKeyIn(document: Document.Parsed): Scalar | null {
   return twin;
 }
 
-/** Keeps a client's value as the text in the file, so that `value: 007` proposes 007, and `value: yes` proposes yes. */
-function keepClientValuesAsText(root: unknown): void {
-  visit(root as Node, {
-    Pair: (_, pair) => {
-      const isValue = isScalar(pair.key) && pair.key.value === 'value' && isScalar(pair.value);
-      if (isValue && isScalar(pair.value) && pair.value.value !== null && pair.value.source !== undefined) {
-        pair.value.value = pair.value.source;
-      }
-    },
-  });
+/**
+ * Keeps what a client submits as the text in the file, so that `value: 007` proposes 007, and `values: [1.10, true]`
+ * submits 1.10 and true. `pathOfRoot` is the place of `root` in the preset.
+ */
+export function keepSubmissionsAsText(root: unknown, pathOfRoot: DataPath = []): void {
+  if (isScalar(root)) {
+    if (isSubmission(pathOfRoot) && root.value !== null && root.source !== undefined) root.value = root.source;
+  } else if (isSeq(root)) {
+    for (const [index, item] of root.items.entries()) keepSubmissionsAsText(item, [...pathOfRoot, index]);
+  } else if (isMap(root)) {
+    for (const { key, value } of root.items)
+      if (isScalar(key)) keepSubmissionsAsText(value, [...pathOfRoot, String(key.value)]);
+  }
 }
+
+/** The keys of lists whose items a client submits. `values: 100` is no list, and stays a count. */
+const submissionListKeys: ReadonlySet<unknown> = new Set(['values', 'lanes', 'keys']);
+
+const isSubmission = (path: DataPath): boolean =>
+  path.at(-1) === 'value' ||
+  (typeof path.at(-1) === 'number' && submissionListKeys.has(path.findLast((part) => typeof part === 'string')));
 
 /**
  * Returns the offset in the file of the entry at `path`, or of its closest ancestor if the entry is missing. For a
