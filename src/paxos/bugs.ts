@@ -68,6 +68,7 @@ export const logBugNames = [
   'claims-above-its-ballot',
   'leads-after-snapshot',
   'proposes-over-decision',
+  'gives-up-too-soon',
   // Bugs of learners and replicas:
   'decides-across-ballots',
   'applies-over-holes',
@@ -78,10 +79,12 @@ export const logBugNames = [
   'reads-unconfirmed',
   'snapshot-without-clients',
   'answers-end-once',
+  'trusts-its-session-id',
   // Bugs of membership:
   'counts-old-members',
   'changes-at-once',
   'founds-twice',
+  'founds-on-timeout',
   'believes-any-run',
 ] as const;
 
@@ -104,6 +107,7 @@ export const broadcastBugNames = [
   // Bugs of learners:
   'counts-votes-without-digest',
   'tells-each-value-once',
+  'keeps-losing-table',
 ] as const;
 
 /** All bugs, in the order in which users see them listed. */

@@ -315,6 +315,16 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
     'To detect duplicates, replicas keep a list of the commands that they have executed. Bug: snapshots leave out ' +
       'this list. After loading a snapshot, a replica executes a resent command a second time.',
   ),
+  'gives-up-too-soon': describeLogBug(
+    'progress',
+    'On slow links, a promise takes several seconds to come back. Bug: a candidate always gives up after ten ' +
+      'prepares, however slow the links are. So no leader is ever elected.',
+  ),
+  'trusts-its-session-id': describeLogBug(
+    'acknowledged-not-lost',
+    'A new client happens to pick the session id of an earlier client. Bug: it does not ask whether the id is ' +
+      "taken. Its command looks like a repetition, gets the earlier client's answer, and is never executed.",
+  ),
   'answers-end-once': describeLogBug(
     'progress',
     'A client asks to end its session, but the answer is lost, so the client asks again. Bug: the replicas ignore ' +
@@ -333,6 +343,11 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   'founds-twice': describeLogBug(
     'membership',
     'Bug: a replica that lost its disk forms a new cluster, although the other replicas still have the old one.',
+  ),
+  'founds-on-timeout': describeLogBug(
+    'membership',
+    'The only first member loses its disk while it is cut off from the members that joined later. Bug: it takes ' +
+      'their silence to mean that no cluster exists, and forms a second one.',
   ),
   'believes-any-run': describeLogBug(
     'agreement',
@@ -416,6 +431,13 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
     sentence:
       'If clients submit two equal values, a learner must print both. Bug: if both copies are decided together in ' +
       'one slot, the learner prints only one.',
+    known: null,
+  },
+  'keeps-losing-table': {
+    breaks: 'progress',
+    sentence:
+      'A learner adopts a list of acceptors that was saved but never came into force. Bug: it keeps this list, and ' +
+      'ignores the list that won. Once the acceptors of the old list are gone, it prints nothing more.',
     known: null,
   },
 };
