@@ -31,11 +31,11 @@ const settings: LogSettings = {
 const ids: { readonly [node: number]: NodeId } = { 1: nodeId(1), 2: nodeId(2), 3: nodeId(3), 4: nodeId(4) };
 const node = (number: number): NodeId => ids[number] ?? nodeId(number);
 const session = 70;
-const start = (self: number, { seated: canVote = true, hasMembers = false, of = settings } = {}) => {
+const start = (self: number, { seated: canVote = true, hasMembers = false, of = settings, isByHand = false } = {}) => {
   const bootstrap = createBootstrap(node(self), of, noBugs);
   return {
     initializer: bootstrap,
-    ...startBootstrap(bootstrap, { disk: `disk${self}`, canVote, session, hasMembers }),
+    ...startBootstrap(bootstrap, { disk: `disk${self}`, canVote, session, hasMembers, isByHand }),
   };
 };
 const told = (effects: readonly Effect[]) =>
@@ -133,15 +133,22 @@ test('a cluster of one replica is created at once', () => {
   expect(configurations).toHaveLength(1);
 });
 
-test('a seed that is the only initial member creates the cluster after two joins without a reply', () => {
-  const { initializer, effects, configurations } = start(1, { of: { ...settings, members: [node(1)] } });
-  expect(configurations).toBeNull();
-  expect(told(effects)).toEqual(['join to 4', 'set-timer']);
-  expect(told(handleJoinTimer(initializer, { attempt: 0 }).effects)).toEqual(['join to 4', 'set-timer']);
-  expect(handleJoinTimer(initializer, { attempt: 1 }).configurations).toHaveLength(1);
-  const other = start(1, { of: { ...settings, members: [node(1)] } }).initializer;
-  expect(told(hear(other, 4, 'heartbeat').effects)).toEqual(['blocked 4']);
-  expect(handleJoinTimer(other, { attempt: 1 }).configurations).toBeNull();
+const alone: LogSettings = { ...settings, members: [node(1)], joiners: [node(3), node(4)] };
+
+test('the only initial member waits for two answers of every joiner, and never creates the cluster on a timeout', () => {
+  const { initializer, effects } = start(1, { of: alone, isByHand: true });
+  expect(told(effects)).toEqual(['blocked 3,4', 'join to 3,4', 'bootstrap-probe 1 to 3,4', 'set-timer']);
+  for (const round of [1, 2]) {
+    expect(hear(initializer, 3, 'bootstrap-empty', { round }).configurations).toBeNull();
+    for (const attempt of [0, 1, 100]) expect(handleJoinTimer(initializer, { attempt }).configurations).toBeNull();
+    const { configurations } = hear(initializer, 4, 'bootstrap-empty', { round });
+    expect(configurations?.[0]?.members.map((member) => member.node)).toEqual(round === 1 ? undefined : [1]);
+  }
+});
+
+test('under a supervisor, the only initial member creates the cluster at once, but only with its first disk', () => {
+  expect(start(1, { of: alone }).configurations).toHaveLength(1);
+  expect(start(1, { of: alone, seated: false }).configurations).toBeNull();
 });
 
 test('any other replica keeps sending join to all replicas, and reports that it waits for the seed', () => {

@@ -14,9 +14,10 @@
  * disk either: the message may be old.
  *
  * Two special cases:
- * - A seed node that is the only initial member has nobody to probe. But the other replicas (`joiners`) may still have
- *   the log. So it sends them `join` twice, and creates the cluster only if none answers in time.
- * - The probes reach only the initial members. An older log may survive on another replica, or be announced by a
+ * - If the seed node is the only initial member, only the other replicas (`joiners`) can still have the log. So it
+ *   probes them instead, and waits for all: silence proves nothing. Under a supervisor it need not ask, because the
+ *   supervisor tells it whether it has ever had another disk.
+ * - Otherwise the probes reach only the initial members. An older log may survive on another replica, or be announced by a
  *   delayed `join-reply`. See "Log identity" below.
  *
  * The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message from a replica, and a
@@ -34,7 +35,7 @@ import { memberOf } from './membership.js';
 import { ignoreMessage, type Replica } from '../state.js';
 
 /**
- * A round of probes. Before a node creates the cluster, it asks all other initial members whether their disks are
+ * A round of probes. Before a node creates the cluster, it asks all `witnessesOf` the log whether their disks are
  * empty.
  */
 type BootstrapProbe = {
@@ -85,17 +86,21 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
-  boot: { readonly disk: string; readonly canVote: boolean; readonly session: number; readonly hasMembers: boolean },
+  boot: {
+    readonly disk: string;
+    readonly canVote: boolean;
+    readonly session: number;
+    readonly hasMembers: boolean;
+    readonly isByHand: boolean;
+  },
 ): BootstrapResult {
   const { self, logSettings, bugs } = bootstrap;
   bootstrap.ownDiskId = boot.disk;
   bootstrap.mayBootstrap = logSettings.members[0] === self && (boot.canVote || bugs.has('founds-twice'));
   bootstrap.probe = { startNonce: boot.session, round: 1, emptyDiskByNode: new Map(), previousEmptyDiskByNode: null };
   if (boot.hasMembers) return emptyBootstrapResult();
-  if (bootstrap.mayBootstrap && logSettings.members.length === 1) {
-    if (logSettings.joiners.length === 0) return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-    return { effects: sendJoin(bootstrap, 0), configurations: null };
-  }
+  const needsNoProbe = logSettings.members.length === 1 && (logSettings.joiners.length === 0 || !boot.isByHand);
+  if (bootstrap.mayBootstrap && needsNoProbe) return bootstrapCluster(bootstrap, bootstrap.diskByNode);
   return { effects: [reportBlocked(bootstrap), ...sendJoin(bootstrap, 0)], configurations: null };
 }
 
@@ -156,8 +161,8 @@ export function handleJoinReply(configurations: readonly MemberConfiguration[]):
 
 /** Asks for the member list again. Call it only while this replica does not know the members. */
 export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly attempt: number }): BootstrapResult {
-  const { mayBootstrap, logSettings, probe } = bootstrap;
-  if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
+  const { mayBootstrap, logSettings, probe, bugs } = bootstrap;
+  if (bugs.has('founds-on-timeout') && mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
   // From the second round of probes on, this timer tells the user which members have not answered. In the first round,
   // `handleBootstrapEmpty` tells the user.
@@ -194,9 +199,13 @@ export function observeReplicaMessage(
   return { effects: [reportBlocked(bootstrap)], configurations: null };
 }
 
-/** Returns the other initial members that have not answered in this round. */
+/** Returns the replicas whose disks must be empty before the cluster is created. */
+const witnessesOf = ({ members, joiners }: LogSettings): readonly NodeId[] =>
+  members.length === 1 ? joiners : members;
+
+/** Returns the other witnesses that have not answered in this round. */
 const membersWithoutReply = ({ self, logSettings, probe }: Bootstrap): NodeId[] =>
-  logSettings.members.filter((member) => member !== self && !probe.emptyDiskByNode.has(member));
+  witnessesOf(logSettings).filter((node) => node !== self && !probe.emptyDiskByNode.has(node));
 
 /**
  * Implements the deliberate bug `founds-twice` (the cluster is founded twice). Creates the cluster once all initial
