@@ -41,7 +41,7 @@ import {
   hasPromisesFor,
   currentAndLaterConfigurations,
 } from './state.js';
-import { logTimerWaits } from './timing.js';
+import { electionTimeoutAt, logTimerWaits, prepareSendsAt, prepareSendsMax } from './timing.js';
 import { update } from '../update.js';
 
 // Election step 1: following a leader, and the election timeout.
@@ -79,13 +79,8 @@ export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]
 export function resetElectionTimer({ leadership }: Replica, effects: Effect[]): void {
   leadership.electionTimerNumber++;
   leadership.hasHeardLeader = false;
-  effects.push(
-    setTimer(
-      { type: 'election-timeout', heard: leadership.electionTimerNumber },
-      logTimerWaits.electionTimeout,
-      leadership.electionBackoff,
-    ),
-  );
+  const timer = { type: 'election-timeout', heard: leadership.electionTimerNumber } as const;
+  effects.push({ type: 'set-timer', timer, ...electionTimeoutAt(leadership.electionBackoff) });
 }
 
 export function handleElectionTimeout(replica: Replica, heard: number, effects: Effect[]): void {
@@ -126,6 +121,7 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   leadership.preVote = {
     nonce: preVoteNonce,
     electionBackoff,
+    attemptCount: (leadership.preVote?.attemptCount ?? 0) + 1,
     isAwaitingReplies: true,
     preVoteRepliers,
     preVoteGranters,
@@ -158,7 +154,8 @@ export function handlePreVoteReply(
   const { preVote, suspendedLeader } = leadership;
   if (preVote === null || member === null) return;
   // A reply to one of our earlier pre-votes shows that the network is slow. So we lengthen the election timeout.
-  if ((preVote.nonce - nonce) >>> 0 < preVoteReplyAgeMax && preVote.nonce !== nonce)
+  const age = (preVote.nonce - nonce) >>> 0;
+  if (age > 0 && age < Math.max(preVoteReplyAgeMax, preVote.attemptCount))
     leadership.electionBackoff = preVote.electionBackoff + 1;
   if (preVote.nonce !== nonce) return;
   preVote.preVoteRepliers.add(member.seat);
@@ -171,7 +168,7 @@ export function handlePreVoteReply(
 
 /**
  * Limits which late replies lengthen the election timeout. Example: we are at pre-vote number 500. A reply to number
- * 401 lengthens the timeout, but a reply to number 400 is ignored.
+ * 401 lengthens the timeout. A reply to number 400 does so only if we have been asking in vain ever since.
  */
 const preVoteReplyAgeMax = 100;
 
@@ -243,6 +240,34 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
   effects.push(send([...asked], { type: 'slot-prepare', ballot, from: prepareFromSlot }));
   effects.push(setTimer({ type: 'scout-resend', ballot, attempt }, logTimerWaits.scoutResend, attempt));
   return true;
+}
+
+/**
+ * Resends the prepare. A candidate gives up once it has waited long enough for the speed of its network. Its election
+ * timer is still set, and will start the next pre-vote.
+ */
+export function handlePrepareTimer(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): void {
+  const { leadership, leader, bugs } = replica;
+  const { electionBackoff } = leadership;
+  const sendsMax = bugs.has('gives-up-too-soon') ? prepareSendsMax : prepareSendsAt(electionBackoff);
+  if (leader !== null || attempt < sendsMax) {
+    sendPrepare(replica, scout, attempt, effects);
+    return;
+  }
+  leadership.abandonedCampaign = { ballot: scout.ballot, electionBackoff };
+  stepDown(replica);
+  effects.push({ type: 'leader-changed', ballot: null });
+}
+
+/**
+ * Handles a promise for an earlier ballot of this replica. If we gave up waiting for it, the next campaign waits
+ * longer. Pre-votes alone would not show this: they write nothing, so a slow disk delays only the promise.
+ */
+export function recordLatePromise({ leadership }: Replica, ballot: Ballot): void {
+  const { abandonedCampaign: abandoned } = leadership;
+  if (abandoned === null || compareBallots(ballot, abandoned.ballot) > 0) return;
+  leadership.electionBackoff = Math.max(leadership.electionBackoff, abandoned.electionBackoff + 1);
+  leadership.abandonedCampaign = null;
 }
 
 type PromiseMessage = LogMessage & { type: 'slot-promise' };

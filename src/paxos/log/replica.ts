@@ -49,7 +49,8 @@ import {
   handleElectionTimeout,
   handlePreVoteTimeout,
   sendHeartbeats,
-  stepDown,
+  handlePrepareTimer,
+  recordLatePromise,
   sendPrepare,
   followLeader,
   handleHeartbeat,
@@ -66,7 +67,7 @@ import { dumpReplicaState, pendingWorkOfReplica, recoverReplica } from './recove
 import { isLogMessage, stateVersionsPerStart, type LogMessage } from '../message.js';
 import { createReplica, hasMembers, ownsBallot, type Replica } from './state.js';
 import { type LogSettings, replicasOf } from '../settings/log-settings.js';
-import { logTimerWaits, prepareSendsMax } from './timing.js';
+import { logTimerWaits } from './timing.js';
 import { acceptProposal, handlePrepare, sendRejection } from './acceptor.js';
 import { completeChanges, recordFollowerStatus } from './membership/membership-change.js';
 import type { MemberConfiguration } from '../members.js';
@@ -102,7 +103,7 @@ export function createReplicaMachine({ self, client, bugs = noBugs }: MachineOpt
   }
   const { app, batchMax } = log;
   const { workload = null, afterMs: startDelayMs = 0 } = client ?? {};
-  const logClient = createLogClient({ self, replicas, app, workload, startDelayMs, batchMax });
+  const logClient = createLogClient({ self, replicas, app, workload, startDelayMs, batchMax, bugs });
   return { step: (input) => stepLogClient(logClient, input), pendingWork: () => pendingWorkOfClient(logClient) };
 }
 
@@ -163,12 +164,13 @@ function handleBoot(node: LogNode, input: Input & { type: 'boot' }, effects: Eff
   const { replica, bootstrap } = node;
   const { disk = '', canVote, session, incarnation, recovered } = input;
   replica.ownDiskId = disk;
-  if (input.byHand === true) replica.snapshots.sameLogByDisk = new Map();
+  const isByHand = input.byHand === true;
+  if (isByHand) replica.snapshots.sameLogByDisk = new Map();
   replica.leadership.preVoteNonce = session;
   replica.acceptor.stateVersion = (incarnation & 0x7ff) * stateVersionsPerStart;
   recoverReplica(replica, recovered, effects);
   const hasMembers = replica.membership !== null;
-  applyBootstrapResult(node, startBootstrap(bootstrap, { disk, canVote, session, hasMembers }), effects);
+  applyBootstrapResult(node, startBootstrap(bootstrap, { disk, canVote, session, hasMembers, isByHand }), effects);
   if (hasMembers) startReplica(replica, effects);
 }
 
@@ -182,18 +184,10 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
   const { replica, bootstrap } = node;
   const { scout, leader } = replica;
   switch (timer.type) {
-    case 'scout-resend': {
-      if (scout === null || !isSameBallot(scout.ballot, timer.ballot)) break;
-      const attempt = timer.attempt + 1;
-      if (leader !== null || attempt < prepareSendsMax) sendPrepare(replica, scout, attempt, effects);
-      else {
-        // The candidate gives up, as no quorum has promised. Its election timer is still set, and will start the next
-        // pre-vote.
-        stepDown(replica);
-        effects.push({ type: 'leader-changed', ballot: null });
-      }
+    case 'scout-resend':
+      if (scout !== null && isSameBallot(scout.ballot, timer.ballot))
+        handlePrepareTimer(replica, scout, timer.attempt + 1, effects);
       break;
-    }
     case 'commander-resend': {
       const activeOrSuspended = leader ?? replica.leadership.suspendedLeader?.leader ?? null;
       if (activeOrSuspended === null || !isSameBallot(activeOrSuspended.ballot, timer.ballot)) break;
@@ -362,8 +356,10 @@ function handlePromise(
   effects: Effect[],
 ): void {
   const { scout, learner } = replica;
-  // Ignore a promise for an earlier ballot of this replica.
-  if (scout === null || compareBallots(scout.ballot, message.ballot) !== 0) return;
+  if (scout === null || compareBallots(scout.ballot, message.ballot) !== 0) {
+    recordLatePromise(replica, message.ballot);
+    return;
+  }
   const outcome = recordPromisePart(replica, scout, from, disk, message);
   if (outcome === false) return;
   if (outcome !== true) {

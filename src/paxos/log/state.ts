@@ -157,8 +157,10 @@ type Leadership = {
    * is unlikely to match.
    */
   preVoteNonce: number;
-  /** Number of times that the election timeout was extended, because pre-vote replies arrived too late. */
+  /** Number of times that the election timeout was extended, because pre-vote replies or promises arrived too late. */
   electionBackoff: number;
+  /** The latest campaign that this replica gave up for lack of promises, and its `electionBackoff` at that time. */
+  abandonedCampaign: { readonly ballot: Ballot; readonly electionBackoff: number } | null;
 };
 
 /** The state that a leader keeps when it steps down for lack of replies, so that it can resume without an election. */
@@ -169,6 +171,8 @@ type PreVote = {
   readonly nonce: number;
   /** How many times the election timeout had been extended when the pre-vote started. */
   readonly electionBackoff: number;
+  /** Number of pre-votes in a row, including this one, that led neither to a campaign nor to a leader. */
+  readonly attemptCount: number;
   /**
    * True until the pre-vote times out. This flag is only for diagnostics (`pendingWork`). The election ignores the
    * flag, and counts late replies too.
@@ -194,6 +198,7 @@ function createLeadership(): Leadership {
     suspendedLeader: null,
     preVoteNonce: 0,
     electionBackoff: 0,
+    abandonedCampaign: null,
   };
 }
 
@@ -389,6 +394,8 @@ type RedirectedClient = {
 type SnapshotState = {
   readonly storedSnapshots: StoredSnapshots;
   snapshotFetch: SnapshotFetch | null;
+  /** A transfer that timed out. If its parts were only slow, it goes on where it stopped. */
+  abandonedFetch: SnapshotFetch | null;
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
@@ -418,6 +425,7 @@ export type DurableSnapshots = Map<NodeId, { readonly disk: string; readonly dur
 const createSnapshotState = (): SnapshotState => ({
   storedSnapshots: createStoredSnapshots(),
   snapshotFetch: null,
+  abandonedFetch: null,
   durableSnapshots: new Map(),
   stateHashes: new Map(),
   sameLogByDisk: null,

@@ -2,7 +2,7 @@
  * Timeouts and limits of the replicated log. Times are in milliseconds, before any slow motion is applied. The safety
  * of a log never depends on these times: they only decide when a node sends, retries or gives up.
  */
-import type { TimerWait } from '../settings/timing.js';
+import { patientRangeOf, type TimerWait } from '../settings/timing.js';
 
 export const logTimerWaits = {
   scoutResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 600 },
@@ -19,8 +19,23 @@ export const logTimerWaits = {
   catchUp: { minMs: 150, maxMs: 250, growthPercent: 150, ceilingMs: 1000 },
 } as const satisfies { readonly [name: string]: TimerWait };
 
-/** Number of times that a candidate sends its prepare before it gives up. */
+/** The election timeout reaches its ceiling at this back-off. Only replies that are later still raise it further. */
+const backoffAtCeiling = 7;
+
+export const electionTimeoutAt = (backoff: number): { readonly minMs: number; readonly maxMs: number } =>
+  patientRangeOf(logTimerWaits.electionTimeout, backoff, backoffAtCeiling);
+
+/** Number of times that a candidate sends its prepare before it gives up, on a network that needs no back-off. */
 export const prepareSendsMax = 10;
+
+/**
+ * Returns how often a candidate sends its prepare before it gives up. A pre-vote has made the round trip within one
+ * election timeout, so the campaign lasts longer by twice as much as that timeout has grown.
+ */
+export function prepareSendsAt(backoff: number): number {
+  const grownMs = electionTimeoutAt(backoff).maxMs - logTimerWaits.electionTimeout.maxMs;
+  return prepareSendsMax + Math.ceil((2 * grownMs) / logTimerWaits.scoutResend.ceilingMs);
+}
 
 /** Maximum number of reads that wait at a leader. Further reads are dropped, and clients resend them. */
 export const pendingReadsMax = 20_000;

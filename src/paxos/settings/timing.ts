@@ -25,6 +25,22 @@ export function delayRangeOf(wait: TimerWait, attempt: number): { readonly minMs
 }
 
 /**
+ * Like `delayRangeOf`, for a wait that must come to outlast any round trip. From attempt `lastAttemptAtCeiling` on,
+ * each further attempt makes the range half as long again.
+ */
+export function patientRangeOf(
+  wait: TimerWait,
+  attempt: number,
+  lastAttemptAtCeiling: number,
+): { readonly minMs: number; readonly maxMs: number } {
+  const beyond = { ...delayRangeOf(wait, attempt), growthPercent: 150, ceilingMs: patienceMaxMs };
+  return delayRangeOf(beyond, attempt - lastAttemptAtCeiling);
+}
+
+/** An hour. Even in slow motion, such a timer stays within the 24 days that Node.js can wait. */
+const patienceMaxMs = 3_600_000;
+
+/**
  * Maximum number of datagrams to resend each time a timer fires. It is small because a large burst could be lost as a
  * whole.
  */

@@ -151,17 +151,24 @@ const partsInFlightMax = 4;
 /** After this number of requests without a new part, the replica abandons the transfer and asks other replicas. */
 const unansweredRequestsMax = 6;
 
-/** Records a received part of a snapshot. This replica has applied all slots below `applied`. */
+/**
+ * Records a received part of a snapshot. This replica has applied all slots below `applied`. A part of the `abandoned`
+ * transfer resumes it. Starting over would never end on links that are slower than the transfer's timeout.
+ */
 export function recordSnapshotPart(
   fetch: SnapshotFetch | null,
   applied: Slot,
   from: NodeId,
   message: SnapshotPart,
+  abandoned: SnapshotFetch | null = null,
 ): SnapshotFetchResult {
-  const { slot, digest, part, parts, text } = message;
+  const { slot, part, parts, text } = message;
   if (slot <= applied || part >= parts) return unchangedFetchResult(fetch);
-  if (fetch === null || fetch.slot <= applied) return addPart(startFetch(from, message), part, text, true);
-  if (fetch.slot === slot && fetch.digest === digest && fetch.partCount === parts) {
+  if (fetch === null || fetch.slot <= applied) {
+    const isResumed = abandoned !== null && isPartOf(abandoned, message);
+    return addPart(isResumed ? { ...abandoned, from } : startFetch(from, message), part, text, true);
+  }
+  if (isPartOf(fetch, message)) {
     fetch.from = from;
     return addPart(fetch, part, text, false);
   }
@@ -195,6 +202,9 @@ export function resendSnapshotRequest(
     text: null,
   };
 }
+
+const isPartOf = (fetch: SnapshotFetch, { slot, digest, parts }: SnapshotPart): boolean =>
+  fetch.slot === slot && fetch.digest === digest && fetch.partCount === parts;
 
 const startFetch = (from: NodeId, { slot, digest, part, parts: partCount }: SnapshotPart): SnapshotFetch => ({
   from,

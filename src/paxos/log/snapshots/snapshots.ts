@@ -79,12 +79,11 @@ export function handleSnapshotPart(
 ): boolean {
   // A joining node ignores snapshots until it has received a `join-reply`.
   if (replica.membership === null) return false;
-  return continueSnapshotFetch(
-    replica,
-    from,
-    recordSnapshotPart(replica.snapshots.snapshotFetch, replica.learner.appliedBelow, from, message),
-    effects,
-  );
+  const { snapshotFetch, abandonedFetch } = replica.snapshots;
+  const result = recordSnapshotPart(snapshotFetch, replica.learner.appliedBelow, from, message, abandonedFetch);
+  if (result.fetch !== null || result.text !== null || result.effects.length > 0)
+    replica.snapshots.abandonedFetch = null;
+  return continueSnapshotFetch(replica, from, result, effects);
 }
 
 export function handleSnapshotTimer(
@@ -93,12 +92,11 @@ export function handleSnapshotTimer(
   effects: Effect[],
 ): void {
   const { snapshots, learner, self } = replica;
-  continueSnapshotFetch(
-    replica,
-    self,
-    resendSnapshotRequest(snapshots.snapshotFetch, learner.appliedBelow, timer),
-    effects,
-  );
+  const { snapshotFetch } = snapshots;
+  const result = resendSnapshotRequest(snapshotFetch, learner.appliedBelow, timer);
+  if (result.fetch === null && snapshotFetch !== null && snapshotFetch.slot > learner.appliedBelow)
+    snapshots.abandonedFetch = snapshotFetch;
+  continueSnapshotFetch(replica, self, result, effects);
 }
 
 export function handleSnapshotRequest(
