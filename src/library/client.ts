@@ -218,7 +218,10 @@ type Request = { readonly client: NodeId; readonly operation: string; readonly r
 class AnswerFinder {
   /** Requests that the cluster's client nodes have queued but not yet started, oldest first. */
   #waiting: readonly Request[] = [];
-  /** Our requests that a client node has started but not finished. The key is `${client} ${session} ${sequence}`. */
+  /**
+   * Our requests that a client node has started but not finished. The key is `${client} ${sequence}`. It omits the
+   * session, because a client moves its requests to a new session if its id was taken.
+   */
   readonly #started = new Map<string, Request & { readonly requestId: string }>();
   readonly #decisions = new Map<Decree, string>();
   readonly #requestsByDecree = new Map<Decree, string[]>();
@@ -258,7 +261,7 @@ class AnswerFinder {
   #observeEffect(client: NodeId, effect: Effect): void {
     if (effect.type === 'invoke') this.#start(client, effect);
     else if (effect.type === 'respond') {
-      const id = `${client} ${effect.session} ${effect.sequence}`;
+      const id = `${client} ${effect.sequence}`;
       const request = this.#started.get(id);
       this.#started.delete(id);
       if (request !== undefined) this.listener.onAnswered(request.requestId, effect.result);
@@ -272,14 +275,15 @@ class AnswerFinder {
    * Called when a client node starts an operation. Finds the request with the same text, and moves it from `#waiting`
    * to `#started`. The node may have rewritten the text: "hello" as "say hello", or "add r3" as "add 3".
    */
-  #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
+  #start(client: NodeId, { sequence, operation }: Effect & { type: 'invoke' }): void {
+    if (this.#started.has(`${client} ${sequence}`)) return;
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);
     const request = this.#waiting.find((each) => each.client === client && wasTypedAs(each.operation));
     // If no request matches, the client node generated this operation itself.
     if (request === undefined) return;
     this.#waiting = this.#waiting.filter((each) => each !== request);
     const { requestId } = request;
-    if (requestId !== null) this.#started.set(`${client} ${session} ${sequence}`, { ...request, requestId });
+    if (requestId !== null) this.#started.set(`${client} ${sequence}`, { ...request, requestId });
   }
 
   #loseClient(client: NodeId): void {

@@ -162,7 +162,8 @@ async function startVirtualClient(
     report(record: NodeRecord) {
       if (record.kind !== 'step') return;
       for (const effect of record.effects) {
-        if (effect.type === 'invoke') {
+        // A client whose session id was taken invokes its requests again, with the same sequence numbers.
+        if (effect.type === 'invoke' && !pendingRequests.has(effect.sequence)) {
           const [asked] = queuedRequests.splice(
             queuedRequests.findIndex(({ operation }) => operation === effect.operation),
             1,

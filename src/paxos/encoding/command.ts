@@ -265,7 +265,8 @@ export const createAnswerPosition = (): AnswerPosition => ({ sequence: 0, start:
 /** Moves `place` to the next answer in `text`. Returns false if there is none, or if it is malformed. */
 export function moveToNextAnswer(place: AnswerPosition, text: string): boolean {
   place.sequence = parseBase36Until(colon, text, place.end);
-  if (!(place.sequence >= 1 && place.sequence <= 0xffff_ffff)) return false;
+  // Sequence number 0 is the answer to a session check. A malformed number is NaN.
+  if (!(place.sequence <= 0xffff_ffff)) return false;
   const length = parseBase36Until(colon, text, lastParsedNumber.end + 1);
   place.start = lastParsedNumber.end + 1;
   place.end = place.start + length;

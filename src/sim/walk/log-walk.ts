@@ -6,7 +6,7 @@
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
-import { generateOperation } from '../../paxos/log/client/client.js';
+import { generateOperation } from '../../paxos/log/client/load-generator.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { deliverDelayedMessages, processNamesOf, type RandomWalk } from './random-walk.js';
 import type { ManualProcess, InFlightMessage } from './manual-cluster.js';

@@ -55,7 +55,7 @@ test('answersOf() never throws, and the answers that it parses survive a round t
 test.each([
   ['a missing colon after the length', '1:2'],
   ['a truncated result', '1:3:ok'],
-  ['a sequence number 0', '0:2:ok'],
+  ['a missing sequence number', ':2:ok'],
   ['a number with a sign', '-1:2:ok'],
   ['a number of nine digits', '000000001:2:ok'],
   ['a length that is not a number', '1:!:ok'],

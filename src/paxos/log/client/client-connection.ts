@@ -6,6 +6,7 @@ import { decreeNumber, type NodeId } from '../../ballot.js';
 import { type Effect, send, setTimer } from '../../effect.js';
 import type { TimerWait } from '../../settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
+import { sessionCheckSequence } from '../session-check.js';
 
 /**
  * Time between ticks of the resend timer. The time starts to grow after `roundsBeforeBroadcast` unanswered rounds of
@@ -25,6 +26,14 @@ const resentDatagramsPerRound = 8;
  * keep the client busy forever.
  */
 const redirectsPerTickMax = 4;
+/**
+ * If the app has no reads, an older leader ignores the session check. So the client goes on unchecked after this many
+ * rounds of resends, not counting the time in which the replicas say that they have no leader.
+ */
+const roundsBeforeSkippingCheck = 6;
+
+/** A session check that the leader has not answered yet. */
+type SessionCheck = { readonly read: string | null; silentRounds: number };
 
 export type Connection = {
   readonly replicas: readonly NodeId[];
@@ -40,6 +49,8 @@ export type Connection = {
   /** Rounds of resends since the last result. */
   unansweredRounds: number;
   redirectsInTick: number;
+  /** While this is set, the client sends the check in place of its operations (see ../session-check.ts). */
+  sessionCheck: SessionCheck | null;
 };
 
 export function createConnection(replicas: readonly NodeId[], batchMax: number): Connection {
@@ -54,6 +65,7 @@ export function createConnection(replicas: readonly NodeId[], batchMax: number):
     isTimerSet: false,
     unansweredRounds: 0,
     redirectsInTick: 0,
+    sessionCheck: null,
   };
 }
 
@@ -68,6 +80,14 @@ export function sendOperations(
   operations: readonly Operation[],
   effects: Effect[],
 ): void {
+  if (connection.sessionCheck !== null) {
+    // The check goes wherever the first operation would go, and is resent and redirected in its place.
+    const operation = connection.sessionCheck.read ?? 'session-check';
+    const check = { type: 'read', session, sequence: sessionCheckSequence, operation } as const;
+    if (operations[0]?.sequence === 1) effects.push(send([operations[0].sentTo], check));
+    startRetryTimer(connection, effects);
+    return;
+  }
   const write = createCommandFormatter(session, acknowledgedUpTo);
   let commands = '';
   let to: readonly NodeId[] = [];
@@ -132,6 +152,18 @@ export function recordReply(connection: Connection, from: NodeId): void {
   connection.redirectsInTick = 0;
 }
 
+/** Handles the answer to a session check. Returns the operations that have waited for it, now addressed to `from`. */
+export function recordCheckReply(
+  connection: Connection,
+  from: NodeId,
+  outstanding: OutstandingOperations,
+): Operation[] {
+  recordReply(connection, from);
+  const waiting = [...unansweredOperations(outstanding)];
+  for (const operation of waiting) setReceiver(operation, from, connection.tick);
+  return waiting;
+}
+
 /**
  * Handles a redirect: the replica `from` says that `leader` leads. Returns the operations that the caller should resend
  * to `leader`, if any.
@@ -159,6 +191,7 @@ export function followRedirect(
  * tick then resends them.
  */
 function recordNoLeader(connection: Connection, from: NodeId, outstanding: OutstandingOperations): void {
+  if (connection.sessionCheck !== null) connection.sessionCheck.silentRounds = 0;
   for (const operation of unansweredOperations(outstanding)) {
     if (operation.sentTo === from)
       operation.sentInTick = Math.min(operation.sentInTick, connection.tick + 1 - ticksBeforeResend);
@@ -181,6 +214,9 @@ export function resendUnanswered(
   const overdue = overdueOperations(connection, outstanding);
   if (overdue.length > 0) {
     connection.unansweredRounds++;
+    const { sessionCheck } = connection;
+    if (sessionCheck?.read === null && ++sessionCheck.silentRounds >= roundsBeforeSkippingCheck)
+      connection.sessionCheck = null;
     if (connection.unansweredRounds % roundsBeforeFailover === 0) tryNextReplica(connection, effects);
     for (const operation of overdue) setReceiver(operation, connection.leader, connection.tick);
     const again: Effect[] = [];

@@ -6,7 +6,7 @@ import type { NodeId } from '../../ballot.js';
 import { type Effect, type Input, unreachable } from '../../effect.js';
 import type { Message } from '../../message.js';
 import type { AppName } from '../../settings/app.js';
-import { customApp } from '../apps/custom.js';
+import type { Bugs } from '../../bugs.js';
 import { type RunningApp, startApp, endSessionCommand } from '../state-machine.js';
 import {
   addOperation,
@@ -18,6 +18,7 @@ import {
   mayAddOperation,
   type Operation,
   type OutstandingOperations,
+  recordCheckReply,
   recordReply,
   type Requester,
   resendUnanswered,
@@ -32,8 +33,8 @@ import {
 } from '../../encoding/command.js';
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../membership/membership.js';
 import type { Workload } from '../../settings/workload.js';
-import { formatBase36 } from '../../encoding/base-36.js';
-import { detachedCopy } from '../apps/words.js';
+import { nextSessionId, sessionCheckReads, sessionCheckResult, sessionCheckSequence } from '../session-check.js';
+import { generateOperation } from './load-generator.js';
 import { trueSentences } from '../../machine-options.js';
 
 type LogClientOptions = {
@@ -46,6 +47,7 @@ type LogClientOptions = {
   readonly startDelayMs: number;
   /** Maximum number of commands in one datagram. */
   readonly batchMax: number;
+  readonly bugs?: Bugs;
 };
 
 /** A requested operation that has not started yet. */
@@ -63,6 +65,7 @@ export type LogClient = {
    * The session id. It is chosen at random at each start, so that the client can ignore replies from before a restart.
    */
   session: number;
+  disk: string;
   /** Whether the user has ended the session. No operation can start after that. */
   hasSessionEnded: boolean;
   readonly pendingRequests: PendingRequest[];
@@ -80,6 +83,7 @@ export function createLogClient(options: LogClientOptions): LogClient {
     connection: createConnection(options.replicas, options.batchMax),
     outstanding: createOutstandingOperations(),
     session: 0,
+    disk: '',
     hasSessionEnded: false,
     pendingRequests: [],
     workload: null,
@@ -93,6 +97,9 @@ export function stepLogClient(client: LogClient, input: Input): Effect[] {
   switch (input.type) {
     case 'boot':
       client.session = input.session;
+      client.disk = input.disk ?? '';
+      if (input.byHand === true && client.options.bugs?.has('trusts-its-session-id') !== true)
+        client.connection.sessionCheck = { read: sessionCheckReads[client.options.app], silentRounds: 0 };
       return startWorkload(client, client.options.workload, client.options.startDelayMs);
     case 'load':
       return startWorkload(client, input.workload, 0);
@@ -281,6 +288,9 @@ function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] 
   const place = createAnswerPosition();
   while (place.end < text.length && moveToNextAnswer(place, text)) {
     const { sequence } = place;
+    if (sequence === sessionCheckSequence && client.connection.sessionCheck !== null)
+      return handleCheckReply(client, from, resultAt(place, text));
+    if (client.connection.sessionCheck !== null) continue; // We have sent no operation, so this result is not ours.
     const operation = completeOperation(client.outstanding, sequence);
     if (operation === null) continue; // This operation is already answered.
     recordReply(client.connection, from);
@@ -289,6 +299,24 @@ function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] 
     else if (operation.requester !== 'user') effects.push(...scheduleLane(client, operation.requester, 0));
   }
   return effects.length > 0 ? startOperations(client, effects) : effects;
+}
+
+/**
+ * Sends the operations that have waited for the session check. If the id is taken, they move to a new session, where
+ * they are invoked again with the same sequence numbers, and wait for the check of the new id.
+ */
+function handleCheckReply(client: LogClient, from: NodeId, result: string): Effect[] {
+  const { connection, outstanding } = client;
+  const waiting = recordCheckReply(connection, from, outstanding);
+  if (waiting.length === 0) return []; // We have not asked yet, so the answer is not ours.
+  const effects: Effect[] = [];
+  if (result === sessionCheckResult(client.session, true)) {
+    client.session = nextSessionId(client.session, client.disk);
+    for (const { sequence, operation } of waiting)
+      effects.push({ type: 'invoke', session: client.session, sequence, operation });
+  } else connection.sessionCheck = null;
+  sendOperations(connection, client.session, outstanding.answeredUpTo, waiting, effects);
+  return effects;
 }
 
 export function pendingWorkOfClient({
@@ -303,98 +331,4 @@ export function pendingWorkOfClient({
     [pendingRequests.length > 0, `${pendingRequests.length} operations have not been sent yet`],
     [unansweredLoadOperations !== 0, `${unansweredLoadOperations} operations of the workload are pending`],
   ]);
-}
-
-// The load generator. Operations are derived from the app, the session and the sequence number, so they are
-// reproducible. Each written value is unique, so a read's result shows which write the read saw.
-
-type GeneratedOperation = { readonly operation: string; readonly isRead: boolean };
-
-type LoadOptions = { readonly app: AppName; readonly bytes: number; readonly readsPercent: number };
-
-const keyCount = 64;
-
-const accountCount = 8;
-
-export function generateOperation(
-  { app, bytes, readsPercent }: LoadOptions,
-  session: number,
-  sequence: number,
-): GeneratedOperation {
-  const chance = pseudoRandomNumber(session, sequence);
-  const isRead = chance % 100 < readsPercent;
-  const choice = Math.floor(chance / 100);
-  const number = formatBase36(sequence);
-  const { tag: first, puts } = operationPartsOf(session);
-  switch (app) {
-    case 'kv': {
-      const key = choice % keyCount;
-      return isRead
-        ? { operation: `get k${key}`, isRead }
-        : { operation: padOperation((puts[key] ?? '') + number, bytes, '.'), isRead };
-    }
-    case 'register':
-      return isRead
-        ? { operation: 'read', isRead }
-        : { operation: padOperation(`write ${first}${number}`, bytes, '.'), isRead };
-    case 'chat':
-      return isRead
-        ? { operation: 'history 1', isRead }
-        : { operation: padOperation(`${first}${number}: hello `, bytes, '.'), isRead };
-    case 'bank':
-      return isRead
-        ? { operation: 'total', isRead }
-        : { operation: padOperation(bankOperation(choice, sequence), bytes, ' '), isRead };
-    case 'custom': {
-      const { commands = [] } = customApp()?.stateMachine ?? {};
-      return { operation: commands[choice % commands.length] ?? `command ${number}`, isRead: false };
-    }
-  }
-}
-
-/** Caches the prefixes of generated operations (`put k0 TAG`, ...) for the most recently used session. */
-let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
-
-function operationPartsOf(session: number): typeof cachedOperationParts {
-  if (session === cachedOperationParts.session) return cachedOperationParts;
-  const tag = `${session.toString(36)}.`;
-  cachedOperationParts = {
-    session,
-    tag,
-    puts: Array.from({ length: keyCount }, (_, key) => detachedCopy(`put k${key} ${tag}`)),
-  };
-  return cachedOperationParts;
-}
-
-/** Padding strings, cached by length. Without the cache, padding would double the time to generate an operation. */
-const cachedPaddings = { '.': [''], ' ': [''] };
-
-const cachedPaddingLengthMax = 1024;
-
-function padOperation(operation: string, bytes: number, filler: keyof typeof cachedPaddings): string {
-  const missing = bytes - operation.length;
-  if (missing <= 0 || missing >= cachedPaddingLengthMax) return operation.padEnd(bytes, filler);
-  const known = cachedPaddings[filler];
-  while (known.length <= missing) known.push(filler.repeat(known.length));
-  return operation + (known[missing] ?? '');
-}
-
-/**
- * Generates a bank operation. Each session first opens the accounts and deposits money, then makes transfers. It does
- * no harm if another client has already opened the accounts.
- */
-function bankOperation(choice: number, sequence: number): string {
-  if (sequence <= accountCount) return `open a${sequence}`;
-  if (sequence <= 2 * accountCount) return `deposit a${sequence - accountCount} 1000`;
-  const from = choice % accountCount;
-  const to = (from + 1 + (Math.floor(choice / accountCount) % (accountCount - 1))) % accountCount;
-  return `transfer a${from + 1} a${to + 1} ${1 + (Math.floor(choice / 64) % 50)}`;
-}
-
-/** Returns an unsigned 32-bit number that looks random (the final step of MurmurHash3). */
-function pseudoRandomNumber(session: number, sequence: number): number {
-  let hash = session ^ Math.imul(sequence, 0x9e3779b1);
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
 }
