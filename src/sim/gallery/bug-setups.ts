@@ -36,6 +36,7 @@ const lostDecisions: SingleDecreeFaultProfile = {
   storageChoices: ['disk'],
   fixedRules: [lossRule(['decision'], 1)],
   decreesMax: 1000,
+  runsPerSlowLinks: 0,
 };
 
 /** Causes many ballots, each accepted by only a few acceptors. No node crashes, but many messages are lost. */
@@ -235,6 +236,7 @@ const changingLeaders: LogFaultProfile = {
   runsPerHighLoad: 0,
   runsPerPermanentFault: 0,
   runsPerMinimalQuorum: 0,
+  runsPerSlowLinks: 0,
 };
 
 /** Like `changingLeaders`, but many messages of phase 2 are lost, so only a few replicas accept each slot. */
@@ -314,6 +316,7 @@ const logSetupsByBug: { readonly [name in LogBugName]?: Partial<LogBugSetup> } =
   'recomputes-batch': { logProfile: lossyPhase2 },
   'counts-refusals': { logProfile: partitionedLeaders },
   'counts-votes-of-other-ballots': { members: 4, logProfile: delayedVotes },
+  'gives-up-too-soon': { workloadRepeats: 1, logProfile: { ...changingLeaders, faultsMax: 4, runsPerSlowLinks: 1 } },
   'decides-across-ballots': { logProfile: lossyPhase2 },
   'applies-over-holes': { logProfile: lossyPhase2 },
   'remembers-last-sequence': { logProfile: lostReplies },

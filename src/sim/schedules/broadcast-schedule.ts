@@ -137,14 +137,15 @@ function cutLinkPermanently(broadcastFaultContext: BroadcastFaultContext, random
   if (proposers.length < 2) return;
   const [client, proposer] = [pick(random, clients), pick(random, proposers)];
   const [from, to] = random.between(0, 1) === 0 ? [client, proposer] : [proposer, client];
-  setRules(broadcastFaultContext, [{ ...noFault, from, to, lossRatio: 1 }]);
+  setRules(broadcastFaultContext, [...broadcastFaultContext.rules, { ...noFault, from, to, lossRatio: 1 }]);
 }
 
-function awaitRecovery({ world, preset }: BroadcastFaultContext, view: ClusterView): ScheduleOutcome {
+function awaitRecovery(faultContext: BroadcastFaultContext, view: ClusterView): ScheduleOutcome {
+  const { world, preset } = faultContext;
   const { configuration } = preset;
   const mustLearnValues = configuration.acceptors.length >= logSettingsOf(configuration).quorums.phase2;
   const sinceMs = world.nowMs();
-  const limits = recoveryLimits(world, mustLearnValues);
+  const limits = recoveryLimits(faultContext, mustLearnValues);
   world.runUntil(() => unfinishedWorkIn(view) === null, limits);
   return phaseOutcome(world, sinceMs, reportOf(view, mustLearnValues));
 }

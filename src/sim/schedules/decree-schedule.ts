@@ -191,10 +191,11 @@ function cutRandomLinks(
 }
 
 function awaitRecovery(
-  { world, preset }: SingleDecreeFaultContext,
+  faultContext: SingleDecreeFaultContext,
   healthyNodes: ReadonlySet<NodeId>,
   decisions: DecisionTracker,
 ): ScheduleOutcome {
+  const { world, preset } = faultContext;
   const { acceptors, proposers, learners, clients } = preset.configuration;
   const { currentDecree } = world.nodes;
   const sinceMs = world.nowMs();
@@ -202,7 +203,7 @@ function awaitRecovery(
   const canDecide =
     acceptors.filter(canServe).length >= majorityQuorums(acceptors.length).phase2 && proposers.some(canServe);
   const waiting = [...learners, ...clients].filter((node) => healthyNodes.has(node));
-  const limits = recoveryLimits(world, canDecide);
+  const limits = recoveryLimits(faultContext, canDecide);
   const isDecided = world.runUntil(() => waiting.every((node) => decisions.knows(node, currentDecree)), limits);
   const mustFinish = canDecide && isDecisionExpected(preset, healthyNodes, decisions, currentDecree);
   return phaseOutcome(world, sinceMs, reportOf(currentDecree, isDecided, mustFinish));

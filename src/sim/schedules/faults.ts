@@ -34,6 +34,8 @@ export type FaultContext = {
   /** The network fault rules in effect. Each temporary fault adds rules here, and removes them when it ends. */
   rules: readonly FaultRule[];
   partitionGroups: FaultSettings['groups'];
+  /** A fixed delay on every link, which stays when the cluster heals. */
+  linkDelayMs: number;
 };
 
 export function injectFault(decreeFaultContext: SingleDecreeFaultContext): void {
@@ -121,9 +123,10 @@ export function setFaults(
 
 /** Ends all network faults, restarts or resumes `healthyNodes`, and isolates every other node. */
 export function healCluster(faultContext: FaultContext, healthyNodes: ReadonlySet<NodeId>): void {
-  const { world, nodes } = faultContext;
+  const { world, nodes, linkDelayMs } = faultContext;
+  const delays = linkDelayMs === 0 ? [] : [{ ...noFault, delayMinMs: linkDelayMs, delayMaxMs: linkDelayMs }];
   const outsiders = nodes.filter((node) => !healthyNodes.has(node));
-  setFaults(faultContext, outsiders.flatMap(isolationRules), []);
+  setFaults(faultContext, [...outsiders.flatMap(isolationRules), ...delays], []);
   for (const node of healthyNodes) {
     if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
     else if (!isUp(world.nodes, node)) world.act({ type: 'resume', node });

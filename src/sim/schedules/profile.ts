@@ -41,6 +41,8 @@ export type NetworkFaultProfile = {
   readonly baseDelayMaxMsChoices: readonly number[];
   /** In 1 of n runs, every message is slow, as if the nodes were far apart. 0 means never. */
   readonly runsPerDistantNodes: number;
+  /** In 1 of n runs, a last round tests progress on links that take seconds. 0 means never. */
+  readonly runsPerSlowLinks: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */
   readonly fixedRules: readonly FaultRule[];
@@ -64,6 +66,7 @@ export const defaultProfile: SingleDecreeFaultProfile = {
   delayMaxMsChoices: [0, 0, 20, 100, 400],
   baseDelayMaxMsChoices: [2, 10, 40],
   runsPerDistantNodes: 12,
+  runsPerSlowLinks: 16,
   syncMaxMs: 6,
   storageChoices: ['memory', 'disk', 'disk', 'disk', 'disk'],
   fixedRules: [],

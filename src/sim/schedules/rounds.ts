@@ -7,6 +7,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
 import type { Pace } from '../../faults/pace.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
+import { noFault } from '../../faults/settings.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { formatThousands } from '../../views/words/words.js';
@@ -96,15 +97,19 @@ export const eventsMax = 200_000;
 
 /**
  * Returns the deadline for recovery, as a time and an event count. If the cluster can make progress (`canFinish`), it
- * gets 60 s, which is several times any protocol timeout. If not, it runs for 5 s to check safety only.
+ * gets 60 s, which is several times any protocol timeout, and time for many round trips on slow links. If not, it runs
+ * for 5 s to check safety only.
  */
 export const recoveryLimits = (
-  world: World,
+  { world, linkDelayMs }: FaultContext,
   canFinish: boolean,
 ): { readonly atMs: number; readonly events: number } => ({
-  atMs: world.nowMs() + (canFinish ? 60_000 : 5_000),
-  events: world.eventCount() + eventsMax,
+  atMs: world.nowMs() + (canFinish ? 60_000 + slowHopsMax * linkDelayMs : 5_000),
+  events: world.eventCount() + (linkDelayMs === 0 ? eventsMax : 5 * eventsMax),
 });
+
+/** Enough for a few elections, and for a restarted client to repeat its workload, one request after the other. */
+const slowHopsMax = 200;
 
 /**
  * Whether this run ends by stopping all nodes but a bare quorum. If `runsPerMinimalQuorum` is n, one run in n does so;
@@ -137,6 +142,7 @@ export function runFaultRounds<Context extends FaultContext>(
     nodes,
     rules: preset.rules,
     partitionGroups: [],
+    linkDelayMs: 0,
   });
   for (let round = 1; ; round++) {
     onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
@@ -151,7 +157,11 @@ export function runFaultRounds<Context extends FaultContext>(
     const outcome = schedule.awaitRecovery(faultContext, healthyNodes);
     const isOver = outcome.events >= (options.eventsMin ?? 0) || round === schedule.faultRoundsMax;
     const { finalPhase } = schedule;
-    if (hasFailed(outcome) || (isOver && finalPhase === undefined)) return outcome;
+    if (hasFailed(outcome)) return outcome;
+    if (isOver && finalPhase === undefined) {
+      const linkDelayMs = outcome.mustFinish ? slowLinkDelayOf(options.seed, profile) : null;
+      return linkDelayMs === null ? outcome : recoverOnSlowLinks(faultContext, schedule, healthyNodes, linkDelayMs);
+    }
     schedule.openNextDecree?.(faultContext);
     setRules(faultContext, drawFaultRules(random, profile));
     schedule.proposeMore?.(faultContext);
@@ -164,6 +174,39 @@ export function runFaultRounds<Context extends FaultContext>(
     };
     return survivors === null ? outcome : finalPhase.awaitSurvivorRecovery(faultContext, survivors);
   }
+}
+
+/**
+ * Returns the delay for a last round on slow links, or null if this run has none. We hash the seed, because a draw from
+ * the run's random generator would shift all of its later numbers.
+ */
+function slowLinkDelayOf(seed: number, { runsPerSlowLinks }: NetworkFaultProfile): number | null {
+  const random = seededRandom(hashNumbers(seed, 0x510e));
+  return runsPerSlowLinks > 0 && random.between(1, runsPerSlowLinks) === 1 ? pick(random, [2_500, 2_500, 6_000]) : null;
+}
+
+/** Long enough for every leader to step down. */
+const outageMs = 3_000;
+
+/**
+ * Tests that any fixed delay ends in a leader and in answers. The network fails until nobody leads, and comes back with
+ * links that are slower than all initial timeouts.
+ */
+function recoverOnSlowLinks<Context extends FaultContext>(
+  faultContext: Context,
+  schedule: ProtocolSchedule<Context>,
+  healthyNodes: ReadonlySet<NodeId>,
+  linkDelayMs: number,
+): ScheduleOutcome {
+  const { world } = faultContext;
+  setRules(faultContext, [{ ...noFault, lossRatio: 1 }]);
+  schedule.openNextDecree?.(faultContext);
+  schedule.proposeMore?.(faultContext);
+  world.runUntil(() => false, { atMs: world.nowMs() + outageMs, events: world.eventCount() + eventsMax });
+  faultContext.linkDelayMs = linkDelayMs;
+  healCluster(faultContext, healthyNodes);
+  const outcome = schedule.awaitRecovery(faultContext, healthyNodes);
+  return { ...outcome, whenText: `${outcome.whenText}, on links that take ${formatThousands(linkDelayMs)} ms` };
 }
 
 /** Chooses the network's base delays, which remain after the cluster has healed. In some runs, all links are slow. */

@@ -548,6 +548,44 @@ const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   walk.stepDescriptions.push(`${next.name} starts as the only proposer, and all links work`);
 };
 
+/**
+ * Tests a learner that has adopted a configuration that then loses. Call it before any node has started.
+ * 1. A bare quorum persists the first configuration, and the learners hear of it. It never comes into force.
+ * 2. One of these acceptors loses its disk, the others start, and a different configuration wins.
+ * 3. A value is decided, and the learners get time to fetch it.
+ *
+ * Returns the acceptors that are in both configurations. The cluster can spare them, and so must the learners.
+ */
+export function adoptLosingConfiguration(broadcastWalk: BroadcastWalk): readonly ManualProcess[] {
+  const { walk, proposers, acceptors, learners, clients } = broadcastWalk;
+  const founders = acceptors.slice(0, Math.floor(acceptors.length / 2) + 1);
+  const [wiped = walk.pick(founders), ...shared] = founders.toReversed();
+  const leader = walk.pick(proposers);
+  const fireAll = (nodes: readonly ManualProcess[], timer: 'learn' | 'acceptor-status'): void => {
+    for (const node of nodes) if (walk.expireTimer(node, timer)) walk.deliverAll();
+  };
+  for (const node of [leader, ...founders, ...learners, ...clients]) startIfDown(walk, node);
+  for (let turn = 0; turn < 6; turn++) {
+    walk.expireTimer(leader, 'acceptor-probe');
+    walk.deliverAll({ isDelivered: ({ message }) => message.type !== 'acceptor-probe' || !message.isActive });
+  }
+  fireAll(learners, 'learn');
+  walk.delayedMessages.length = 0;
+  walk.cluster.restartProcess(leader);
+  walk.cluster.restartProcess(wiped, true);
+  for (const node of acceptors) startIfDown(walk, node);
+  for (let turn = 0; turn < 3 && !walk.isLeader(leader); turn++) runCampaignOf(broadcastWalk, leader, {}, true);
+  walk.stepDescriptions.push(
+    `${processNamesOf(founders)} save a list of acceptors, which ${processNamesOf(learners)} adopt. Before the list ` +
+      `comes into force, ${wiped.name} loses its disk, and ${leader.name} sets up the cluster with another list`,
+    submitValueTo(broadcastWalk, leader, false, []),
+  );
+  continueLeadingAs(broadcastWalk, leader, []);
+  fireAll(acceptors, 'acceptor-status');
+  for (let turn = 0; turn < 3; turn++) fireAll(learners, 'learn');
+  return shared;
+}
+
 const rareSituations: readonly RareSituation[] = [
   leadAfterNewRun,
   addAcceptorsUnnoticed,

@@ -33,6 +33,60 @@ export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): b
 }
 
 /**
+ * Sets up one of the accidents that only nodes without a supervisor can have. Returns false if the cluster allows none.
+ */
+export function startLogInAccident(logWalk: LogWalk): boolean {
+  if (!logWalk.isStandalone) return false;
+  return logWalk.logSettings.members.length === 1 ? wipeOnlyFirstMember(logWalk) : repeatSessionId(logWalk);
+}
+
+function requestFrom({ walk }: LogWalk, client: ManualProcess, value: string, leader: ManualProcess): void {
+  walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value, proposer: leader.node });
+  walk.deliverAll();
+}
+
+/** A client runs a few commands and is killed. At its next start, it happens to draw the same session id. */
+function repeatSessionId(logWalk: LogWalk): boolean {
+  const { walk, replicas, clients } = logWalk;
+  const [leader] = replicas;
+  if (leader === undefined) return false;
+  if (!walk.isLeader(leader)) electLeader(logWalk, leader);
+  const client = walk.pick(clients);
+  const session = walk.random.next();
+  for (const commands of [walk.random.between(1, 3), 1]) {
+    walk.cluster.stopProcess(client);
+    // A client that draws an id again has another port, so no late message to the first client can reach it.
+    walk.delayedMessages.length = 0;
+    walk.cluster.startProcess(client, session);
+    for (let more = commands; more > 0; more--) requestFrom(logWalk, client, nextOperation(logWalk, 0), leader);
+  }
+  walk.stepDescriptions.push(`${client.name} restarts, and happens to draw the same session id as before`);
+  return true;
+}
+
+/** The only initial member adds all other replicas. Then it is cut off from them, and loses its disk. */
+function wipeOnlyFirstMember(logWalk: LogWalk): boolean {
+  const { walk, replicas, clients, logSettings } = logWalk;
+  const [first, ...others] = replicas;
+  // The others must form a quorum without the first member, and each must run as one process.
+  if (first === undefined || others.length < 2 || others.length > logSettings.joiners.length) return false;
+  const additions = others.map(({ node }) => `add ${node}`).join(' ');
+  if (walk.expireTimer(first, 'heartbeat')) walk.deliverAll();
+  requestFrom(logWalk, walk.pick(clients), `members ${additions}`, first);
+  for (let turn = 0; turn < 4; turn++) {
+    if (walk.expireTimer(first, 'heartbeat')) walk.deliverAll();
+    for (const node of others) if (walk.expireTimer(node, 'catch-up')) walk.deliverAll();
+  }
+  walk.setConnectivity((from, to) => (from === first) !== (to === first));
+  walk.cluster.restartProcess(first, true);
+  for (let turn = 0; turn < 4; turn++) if (walk.expireTimer(first, 'join-resend')) walk.deliverAll();
+  walk.stepDescriptions.push(
+    `${first.name} adds ${processNamesOf(others)} to the members. Then it is cut off from them, and loses its disk`,
+  );
+  return true;
+}
+
+/**
  * Sets up a situation in which a member knows decisions but never voted for them:
  *
  * 1. The member is cut off while the others decide the first slots.
@@ -42,6 +96,7 @@ export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): b
 function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas } = logWalk;
   const members = replicas.filter(({ node }) => logSettings.members.includes(node));
+  if (members.length < 2) return false;
   const away = walk.pick(members);
   const leader = walk.pick(members.filter((node) => node !== away));
   walk.setConnectivity((from, to) => (from === away) !== (to === away));

@@ -99,7 +99,8 @@ export class ManualCluster {
     });
   }
 
-  startProcess(manualProcess: ManualProcess): void {
+  /** Starts the process. It draws a random session id, unless `session` says which one it happens to draw. */
+  startProcess(manualProcess: ManualProcess, session: number | null = null): void {
     const { preset, random, createMachine, isStandalone } = this.options;
     const { node, disk } = manualProcess;
     const incarnation = Math.max(...(this.#byNode.get(node) ?? []).map((each) => each.incarnation)) + 1;
@@ -119,7 +120,7 @@ export class ManualCluster {
       type: 'boot',
       incarnation,
       canVote,
-      session: random.next(),
+      session: session ?? random.next(),
       recovered,
       disk: disk.id,
     } as const;

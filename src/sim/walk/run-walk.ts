@@ -12,6 +12,7 @@ import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../sched
 import { drawQuorums } from '../schedules/log/log-schedule.js';
 import { pick } from '../schedules/faults.js';
 import {
+  adoptLosingConfiguration,
   type BroadcastWalk,
   makeBroadcastStep,
   underreplicateConfigurations,
@@ -19,7 +20,7 @@ import {
   submitFromAllClients,
 } from './broadcast-walk.js';
 import { VoterTracker, prepareNodeLoss, type LogWalk, makeLogStep, requestFromAllClients } from './log-walk.js';
-import { startLogInRareSituation } from './log-situations.js';
+import { startLogInAccident, startLogInRareSituation } from './log-situations.js';
 import type { QuickFinding } from './quick-checker.js';
 import type { ManualProcess } from './manual-cluster.js';
 import { processNamesOf, RandomWalk } from './random-walk.js';
@@ -132,9 +133,11 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
-  const strokes = startLogInRareSituation(logWalk, isLosing)
-    ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
-    : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
+  const isAccident = beginsWithAccident(options.seed, logWalksPerAccident) && startLogInAccident(logWalk);
+  const strokes =
+    isAccident || startLogInRareSituation(logWalk, isLosing)
+      ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
+      : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
   // Skip the final liveness check if the walk has bootstrapped a second cluster. A replica left over from the first
   // cluster might never finish its work.
@@ -154,6 +157,14 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
  */
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
   isSaid ?? hashNumbers(seed, 0x5ba2) % 2 === 0;
+
+/** Only a sixth of the walks over a log have no supervisor, which their accidents require. */
+const logWalksPerAccident = 4;
+const broadcastWalksPerAccident = 32;
+
+/** Whether the walk begins with a rare accident. Hashes the seed, like `shouldLoseNodes`. */
+const beginsWithAccident = (seed: number, walksPerAccident: number): boolean =>
+  hashNumbers(seed, 0xacc1) % walksPerAccident === 0;
 
 /** Picks random replicas to stop for good: as many as the cluster can lose and still form quorums. */
 function pickLostReplicas({ walk, replicas, voterTracker }: LogWalk): readonly ManualProcess[] {
@@ -234,6 +245,17 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     hasStartedNewRun: false,
     stepsPerConnectivityChange: pick(random, [2, 4, 8]),
   };
+  const { acceptorsMax } = preset.configuration.multicast ?? {};
+  // The accident needs every acceptor, and an odd number of them, so that a bare quorum is left at its end.
+  const allowsAccident = duplicateNodes.length === 0 && acceptors.length === acceptorsMax && acceptorsMax % 2 === 1;
+  if (allowsAccident && acceptors.length > 1 && beginsWithAccident(options.seed, broadcastWalksPerAccident)) {
+    return finishWalk(walk, {
+      lostProcesses: adoptLosingConfiguration(broadcastWalk),
+      submitMore: () => submitFromAllClients(broadcastWalk),
+      findProblem: () => findLaggingLearner(broadcastWalk),
+      isCheckable: true,
+    });
+  }
   // Starts only a random subset of the nodes, to test a bootstrap in which some nodes are absent.
   const lateOneIn = pick(random, [2, 4, 100]);
   for (const manualProcess of manualProcesses)
@@ -258,12 +280,22 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     submitMore: isFirstRun ? () => submitFromAllClients(broadcastWalk) : null,
     findProblem: () => {
       const node = seating.findRunningNonMember();
-      if (node === null) return null;
+      if (node === null) return findLaggingLearner(broadcastWalk);
       return `${labelOf(preset.configuration, node)} is running, but no leader has made it a voting acceptor`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,
   });
+}
+
+/** Names a learner that lacks a decided slot. Such a learner may not know it, and so report no pending work. */
+function findLaggingLearner({ walk, learners }: BroadcastWalk): string | null {
+  const { slots } = walk.quickChecker;
+  for (const learner of learners) {
+    const learned = walk.statusOf(learner)?.appliedBelow ?? slots;
+    if (learned < slots) return `${learner.name} is behind: it learned only ${learned} of ${slots} slots`;
+  }
+  return null;
 }
 
 const processesOfNodes = (

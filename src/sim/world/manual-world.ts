@@ -56,6 +56,10 @@ export type ManualWorld = {
    * they are released.
    */
   readonly heldMessages: Datagram[];
+  /** When each message in flight is due to arrive over a slow link (see slow-links.ts). */
+  readonly arrivals: WeakMap<Datagram, number>;
+  /** The nodes that draw their previous session id again at their next start. */
+  readonly nodesRepeatingSession: Set<NodeId>;
   /** The clock of this world: one millisecond for each command so far. */
   clockMs: number;
   /** Number of forged messages so far. Used to give each forged message a unique `MessageKey`. */
@@ -83,6 +87,8 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
   const heldDisks = new Map<NodeId, number | null>();
   const clock = { clockMs: 0 };
   let sessions = 0;
+  const sessionByNode = new Map<NodeId, number>();
+  const nodesRepeatingSession = new Set<NodeId>();
   const simulatedEnvironment: SimulatedEnvironment = {
     nowMs: () => clock.clockMs,
     sendDatagram: (datagram) => inFlight.push(datagram),
@@ -96,7 +102,11 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
       if (heldDisks.has(node)) heldDisks.set(node, incarnation);
       else completeSync(nodes, node, incarnation);
     },
-    drawSession: () => ++sessions,
+    drawSession: (node) => {
+      const session = (nodesRepeatingSession.delete(node) ? sessionByNode.get(node) : null) ?? ++sessions;
+      sessionByNode.set(node, session);
+      return session;
+    },
   };
   const nodes = createNodes({ ...options, isSentToSelf }, simulatedEnvironment);
   startAllNodes(nodes);
@@ -108,6 +118,8 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
     heldDisks,
     settings,
     heldMessages: [],
+    arrivals: new WeakMap(),
+    nodesRepeatingSession,
     injectedMessageCount: 0,
   });
 }
@@ -128,34 +140,23 @@ export function skipElection(world: ManualWorld, nodes: Iterable<NodeId>): void 
   retainItems(world.timers, ({ timer }) => 'decree' in timer);
 }
 
-const bootstrapMessageTypes: ReadonlySet<Message['type']> = new Set([
-  'join',
-  'bootstrap-probe',
-  'bootstrap-empty',
-  'join-reply',
-] as const);
+const bootstrapMessageTypes: ReadonlySet<Message['type']> = new Set(['join', 'join-reply'] as const);
 
 /**
- * Bootstraps a log by delivering the messages between the initial members. No message of the bootstrap remains in
- * flight.
+ * Bootstraps a log by delivering the probes, and the messages between the initial members. No message of the bootstrap
+ * remains in flight.
  */
 export function bootstrapCluster(world: ManualWorld): void {
   const members = new Set(world.nodes.options.preset.configuration.log?.members);
   const isFounding = ({ from, to, message }: Datagram): boolean =>
-    bootstrapMessageTypes.has(message.type) && members.has(from) && members.has(to);
+    message.type === 'bootstrap-probe' ||
+    message.type === 'bootstrap-empty' ||
+    (bootstrapMessageTypes.has(message.type) && members.has(from) && members.has(to));
   for (let next = world.inFlight.find(isFounding); next !== undefined; next = world.inFlight.find(isFounding)) {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A cluster with a single initial member needs timeouts to get started. The member first asks the other nodes whether
-  // a cluster already exists. The question is never delivered here. After a few timeouts, the member creates the
-  // cluster.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
-  for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
-    removeItem(world.timers, next);
-    expireTimer(world.nodes, next.node, next.incarnation, next.timer);
-    next = world.timers.find(isAsking);
-  }
   retainItems(world.inFlight, ({ message, to }) => message.type !== 'join-reply' && members.has(to));
   retainItems(world.timers, (pending) => !isAsking(pending));
 }

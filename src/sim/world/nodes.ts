@@ -45,7 +45,7 @@ export type SimulatedEnvironment = {
    */
   afterReceived?(call: () => void): void;
   /** Returns an unsigned 32-bit number for the session of a client. */
-  drawSession(): number;
+  drawSession(node: NodeId): number;
 };
 
 export type WorldOptions = {
@@ -392,7 +392,7 @@ function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void 
   simulatedNode.process = createProcess(sharedSettings, {
     self: node,
     incarnation,
-    session: simulatedEnvironment.drawSession(),
+    session: simulatedEnvironment.drawSession(node),
     canVote: hasVotingDisk(nodes, processKey),
     isStandalone: options.isStandalone === true,
     disk,

@@ -30,6 +30,7 @@ export const hardlyShown: ReadonlySet<BugName> = new Set<BroadcastBugName>([
   'counts-twins-promises',
   'reuses-round-of-unseated',
   'counts-votes-without-digest',
+  'keeps-losing-table',
 ]);
 
 export function broadcastSwarmPreset(quirks: readonly BugName[]): Preset {

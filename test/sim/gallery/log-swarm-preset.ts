@@ -15,6 +15,8 @@ export const shownByHandAlone: ReadonlySet<BugName> = new Set<LogBugName>([
   'believes-any-run',
   'raises-mark-at-restart',
   'answers-end-once',
+  'trusts-its-session-id',
+  'founds-on-timeout',
 ]);
 
 /**

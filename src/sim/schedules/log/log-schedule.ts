@@ -58,7 +58,9 @@ export function runLogSchedule(options: LogScheduleOptions): ScheduleOutcome {
   const random = seededRandom(hashNumbers(options.seed, 0x10c));
   const { logProfile: drawsFrom = defaultLogProfile } = options;
   const joins = options.joinSends ?? (hasHighLoad(options.seed, drawsFrom) ? joinSends : null);
-  const profile = joins === null ? drawsFrom : withSlowSyncs(drawsFrom);
+  const withSyncs = joins === null ? drawsFrom : withSlowSyncs(drawsFrom);
+  // A permanent fault may leave too few members for the new election that the round on slow links needs.
+  const profile = hasPermanentFaults(options.seed, drawsFrom) ? { ...withSyncs, runsPerSlowLinks: 0 } : withSyncs;
   const preset = drawPreset(random, options.preset, profile);
   const logSettings = logSettingsOf(preset.configuration);
   const progress = new LogProgress(preset.clients);
@@ -170,10 +172,11 @@ const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4
  * leader. We cannot require this after a permanent fault, which may cut a member's link to the leader.
  */
 function awaitRecovery(
-  { world, preset, progress, logSettings }: LogFaultContext,
+  faultContext: LogFaultContext,
   healthyNodes: ReadonlySet<NodeId>,
   isWhole: boolean,
 ): ScheduleOutcome {
+  const { world, preset, progress, logSettings } = faultContext;
   const sinceMs = world.nowMs();
   const isServed = (): boolean => {
     if (!isWhole) return true;
@@ -185,7 +188,7 @@ function awaitRecovery(
   };
   const clients = preset.configuration.clients.filter((node) => healthyNodes.has(node));
   const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
-  const limits = recoveryLimits(world, isServed());
+  const limits = recoveryLimits(faultContext, isServed());
   const findLeaderless = (): NodeId | undefined =>
     isWhole ? findVoterWithoutLeader(world, progress, (node) => healthyNodes.has(node)) : undefined;
   world.runUntil(() => hasConverged(progress, clients, replicas) && findLeaderless() === undefined, limits);
