@@ -41,10 +41,10 @@ export class LogBlockedReason {
   private preemptions = 0;
   private ballots = 0;
   private rivals = new Set<NodeId>();
-  /** The client of each unanswered membership change, by session and sequence number. */
+  /** The client of each unanswered membership change, by client and sequence number. */
   private changes = new Map<string, NodeId>();
   private hasLeader = false;
-  /** Maps each unanswered request ("session.sequence") to its client. */
+  /** Maps each unanswered request ("client.sequence") to its client. */
   private pendingRequests = new Map<string, NodeId>();
   /**
    * Grows with every answer to a client, and with a request that starts while no other is pending. The inactivity timer
@@ -166,12 +166,12 @@ export class LogBlockedReason {
       else if (effect.type === 'scout') this.ballots++;
       else if (effect.type === 'preempted') this.#preempted(node, nodeOfMemberId(effect.by.node));
       else if (effect.type === 'invoke') {
-        const key = `${effect.session}.${effect.sequence}`;
+        const key = `${node}.${effect.sequence}`;
         if (this.pendingRequests.size === 0) this.activityCount++;
         this.pendingRequests.set(key, node);
         if (isMembersOperation(effect.operation)) this.changes.set(key, node);
       } else if (effect.type === 'respond') {
-        const key = `${effect.session}.${effect.sequence}`;
+        const key = `${node}.${effect.sequence}`;
         this.pendingRequests.delete(key);
         this.changes.delete(key);
         this.activityCount++;

@@ -14,6 +14,7 @@ import { readProtocolEvents, readStep } from '../log/step-reader.js';
 import { broadcastPropertyNames } from '../verdict/log-property-names.js';
 import { DeliveredLog } from './delivered.js';
 import { LearnerChecker } from './learners.js';
+import { OfferedSlots } from './offered-slots.js';
 import { SubmittedValues } from './submissions.js';
 import { ConfigurationChecker } from './configurations.js';
 
@@ -34,6 +35,7 @@ class BroadcastChecker {
   readonly #delivered: DeliveredLog;
   readonly #submissions: SubmittedValues;
   readonly #learners: LearnerChecker;
+  readonly #offered = new OfferedSlots();
   /** Disk ids of all processes that were started in this run. */
   readonly #disks = new Set<string>();
 
@@ -67,10 +69,14 @@ class BroadcastChecker {
   }
 
   advanceTime(passedMs: number, faultFreeTime: FaultFreeTime, record: TraceRecord): void {
+    const offered = faultFreeTime.isNetworkWhole ? this.#offered : null;
+    this.#learners.judgeProgress(passedMs, offered, faultFreeTime.clientWaitMaxMs, record);
     this.#learners.advanceTime(passedMs, faultFreeTime.isFaultFree, faultFreeTime.clientWaitMaxMs, record);
   }
 
-  observeProcess({ event }: ProcessRecord): void {
+  observeProcess(record: ProcessRecord): void {
+    const { event } = record;
+    this.#offered.observeProcess(record);
     if (event.type === 'ready' || event.type === 'reporting') this.#disks.add(event.disk);
   }
 
@@ -113,6 +119,7 @@ class BroadcastChecker {
     if (!isOfAnotherRun) this.#readConfigurations(record);
     const isProposal = input.type === 'message' && input.message.type === 'slot-accept';
     readStep(this.#logProperties, record, senderLost && !(isOfAnotherRun && isProposal));
+    this.#offered.observeStep(record);
     if (!isLearner(node)) return;
     if (input.type === 'boot') {
       // A learner forgets everything at a restart, and learns again from the first slot.

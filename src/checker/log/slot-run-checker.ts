@@ -263,9 +263,10 @@ class ProgressChecker {
   #client(record: StepRecord): void {
     for (const effect of record.effects) {
       if (effect.type === 'invoke') {
-        const { session, sequence, operation } = effect;
-        this.#waiting.set(`${session}.${sequence}`, { client: record.node, operation, origin: record });
-      } else if (effect.type === 'respond' && this.#waiting.delete(`${effect.session}.${effect.sequence}`)) {
+        // The key omits the session, because a client moves its requests to a new session if its id was taken.
+        const { sequence, operation } = effect;
+        this.#waiting.set(`${record.node}.${sequence}`, { client: record.node, operation, origin: record });
+      } else if (effect.type === 'respond' && this.#waiting.delete(`${record.node}.${effect.sequence}`)) {
         this.#faultFreeMs = 0;
       }
     }
@@ -301,6 +302,9 @@ class ProgressChecker {
 const operationWaitMaxMs = 30_000;
 /** A longer gap between two records counts as only this long, since the computer may have been asleep. */
 const recordGapMaxMs = 500;
+/** Links with at least this delay lengthen the wait by `slowHopsMax` delays. A slow election takes about 15. */
+const slowLinkMinMs = 1_000;
+const slowHopsMax = 40;
 
 export class FaultFreeTime {
   #isNetworkWhole: boolean;
@@ -309,6 +313,8 @@ export class FaultFreeTime {
   /** Nodes that are not running, or are paused. */
   readonly #unavailableNodes = new Set<NodeId>();
   #lastAtMs = 0;
+  /** The longest delay so far. It still counts after the links recover, since the nodes' timeouts have grown. */
+  #delayMs: number;
 
   constructor(
     preset: Pick<Preset, 'rules' | 'groups' | 'pace'>,
@@ -317,15 +323,20 @@ export class FaultFreeTime {
   ) {
     this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });
     this.#stretch = paces[preset.pace].timeScale;
+    this.#delayMs = totalDelayMs(preset);
+  }
+
+  get isNetworkWhole(): boolean {
+    return this.#isNetworkWhole;
   }
 
   get isFaultFree(): boolean {
     return this.#isNetworkWhole && this.#unavailableNodes.size === 0;
   }
 
-  /** Returns `operationWaitMaxMs`, stretched if the run is in slow motion. */
+  /** Returns `operationWaitMaxMs`, stretched for slow links and for slow motion. */
   get clientWaitMaxMs(): number {
-    return operationWaitMaxMs * this.#stretch;
+    return (operationWaitMaxMs + (this.#delayMs < slowLinkMinMs ? 0 : slowHopsMax * this.#delayMs)) * this.#stretch;
   }
 
   /** Processes a record. Returns the milliseconds since the previous one, on the clock that drives the timers. */
@@ -335,6 +346,7 @@ export class FaultFreeTime {
       recordGapMaxMs * this.#stretch,
     );
     this.#lastAtMs = Math.max(this.#lastAtMs, record.atMs);
+    if (record.kind === 'faults') this.#delayMs = Math.max(this.#delayMs, totalDelayMs(record.settings));
     if (record.kind === 'process') this.#process(record);
     else if (record.kind === 'faults') this.#isNetworkWhole = hasNoNetworkFaults(record.settings);
     else if (record.kind === 'pace') this.#stretch = paces[record.pace].timeScale;
@@ -354,12 +366,12 @@ export class FaultFreeTime {
 }
 
 /**
- * Whether the network's faults are negligible: no partition, no held messages, loss below 20%, and delays below one
- * second. A correct cluster still answers its clients in time under these conditions.
+ * Whether the network's faults are negligible: no partition, no held messages, and loss below 20%. A correct
+ * cluster still answers its clients in time under these conditions.
  */
 const hasNoNetworkFaults = ({ rules, groups }: FaultSettings): boolean =>
   groups.length === 0 &&
-  rules.every(
-    ({ lossRatio, burst, delayMaxMs, isHeld }) =>
-      Math.max(lossRatio, burst?.lossRatio ?? 0) < 0.2 && delayMaxMs < 1_000 && !isHeld,
-  );
+  rules.every(({ lossRatio, burst, isHeld }) => Math.max(lossRatio, burst?.lossRatio ?? 0) < 0.2 && !isHeld);
+
+const totalDelayMs = ({ rules }: Pick<FaultSettings, 'rules'>): number =>
+  rules.reduce((sum, { delayMaxMs }) => sum + delayMaxMs, 0);

@@ -142,6 +142,8 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^wait ([\d.]+)s$/, (seconds) => (seconds === '1' ? '1 second passes.' : `${seconds} seconds pass.`)],
   [/^start (\S+)$/, (node) => `${node} starts.`],
   [/^partition (.+)$/, (groups = '') => `The network now loses all messages between ${networkGroupsIn(groups)}.`],
+  [/^delay (.+)$/, (rule) => `The network slows down: ${rule}.`],
+  [/^collide (\S+)$/, (node) => `${node} restarts, and happens to draw the same session id as before.`],
   [/^heal$/, () => 'The network is no longer split.'],
   [/^cut (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} is cut: messages on it are lost.`],
   [/^mend (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} works again.`],

@@ -42,6 +42,7 @@ import {
   completeHeldSync,
   loseMessage,
 } from '../world/manual-world.js';
+import { hasSlowLinks, runNextDueEvent } from '../world/slow-links.js';
 import { parseCluster } from './cluster.js';
 import { faultCommands, namedNodesOf, nodeFaultCommand } from './fault-commands.js';
 import { leaderCommands } from './leader-commands.js';
@@ -141,6 +142,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   timer: (scenario, cluster, words) => timerCommand(scenario, cluster, words),
   wait: (scenario, cluster, words) => waitCommand(scenario, cluster, words),
   ...Object.fromEntries(processVerbs.map((verb) => [verb, processCommand(verb)])),
+  collide: (scenario, cluster, words) => collideCommand(scenario, cluster, words),
   ballot: (scenario, cluster, words) => ballotCommand(scenario, cluster, words),
   'hold-disk': (scenario, cluster, [name]) =>
     runWithNode(cluster, name, (node) => {
@@ -365,6 +367,11 @@ function waitCommand(
   const untilMs = world.clockMs + Number(seconds) * 1000;
   const lines: string[] = [];
   scenario.showsOnlyMilestones = true;
+  if (hasSlowLinks(world)) {
+    while (runNextDueEvent(world, untilMs)) lines.push(...takeRecordLines(scenario, cluster));
+    world.clockMs = Math.max(world.clockMs, untilMs);
+    return commandSucceeded(lines);
+  }
   do {
     lines.push(...takeRecordLines(scenario, cluster));
     const delivered = deliverEverything(scenario, cluster, []);
@@ -374,6 +381,23 @@ function waitCommand(
   } while (expireNextDueTimer(world, untilMs));
   world.clockMs = Math.max(world.clockMs, untilMs);
   return commandSucceeded(lines);
+}
+
+/** Restarts a client, which happens to draw the session id of its previous start. */
+function collideCommand(
+  scenario: ScenarioState,
+  cluster: ScenarioCluster,
+  [name, ...more]: readonly string[],
+): CommandResult {
+  const { preset, world } = cluster;
+  return runWithNode(cluster, name, (node) => {
+    if (more.length > 0 || !preset.configuration.clients.includes(node))
+      return requestRejected('expected the name of one client after "collide"');
+    if (paxosProtocolOf(preset.configuration) !== 'log' || world.nodes.options.isStandalone !== true)
+      return requestRejected('"collide" needs a log that is started by hand, as in "cluster replicas=3 by-hand"');
+    world.nodesRepeatingSession.add(node);
+    return restartAndDescribe(scenario, cluster, node, true);
+  });
 }
 
 /** Parses a command that kills, restarts, pauses or resumes a node. Returns null for any other command. */

@@ -50,6 +50,7 @@ export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
   },
   cut: (_scenario, cluster, words) => cutCommand(cluster, words, true),
   mend: (_scenario, cluster, words) => cutCommand(cluster, words, false),
+  delay: (_scenario, cluster, words) => delayCommand(cluster, words),
   hold: (_scenario, cluster, words) => holdCommand(cluster, words),
   release: (scenario, cluster, words) => releaseCommand(scenario, cluster, words, 'deliver'),
   discard: (scenario, cluster, words) => releaseCommand(scenario, cluster, words, 'drop'),
@@ -122,6 +123,15 @@ function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: b
   changeFaultSettings(world, { rules: isCut ? withFault(rules, fault.value) : withoutFault(rules, fault.value) });
   const links = words.join(' ').replace(/\s*->\s*/, '->');
   return commandSucceeded([isCut ? `nothing passes ${links}` : `${links} is mended`]);
+}
+
+/** Slows links down, as in `delay 2s` or `delay 2s r0 -> r1`. Only `wait` lets the time pass; `deliver` ignores it. */
+function delayCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
+  const { world } = cluster;
+  const fault = parseScenarioFault(cluster, ['delay', ...words].join(' '));
+  if (!fault.ok) return fault;
+  if (fault.value.type === 'links') changeFaultSettings(world, { rules: withFault(world.settings.rules, fault.value) });
+  return commandSucceeded([`messages delayed from now on: ${words.join(' ')}`]);
 }
 
 /**

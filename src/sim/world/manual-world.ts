@@ -102,6 +102,7 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
       if (heldDisks.has(node)) heldDisks.set(node, incarnation);
       else completeSync(nodes, node, incarnation);
     },
+    drawsNewSession: (node) => !nodesRepeatingSession.has(node),
     drawSession: (node) => {
       const session = (nodesRepeatingSession.delete(node) ? sessionByNode.get(node) : null) ?? ++sessions;
       sessionByNode.set(node, session);

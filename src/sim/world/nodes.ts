@@ -46,6 +46,8 @@ export type SimulatedEnvironment = {
   afterReceived?(call: () => void): void;
   /** Returns an unsigned 32-bit number for the session of a client. */
   drawSession(node: NodeId): number;
+  /** Whether the node's next session id is sure to be new, as under a supervisor. Such a client does not check it. */
+  drawsNewSession?(node: NodeId): boolean;
 };
 
 export type WorldOptions = {
@@ -388,13 +390,14 @@ function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void 
   const { options, simulatedEnvironment, sharedSettings, currentDecree } = nodes;
   const { preset } = options;
   const { node, processKey, incarnation, disk } = simulatedNode;
+  const needsNoCheck = preset.configuration.clients.includes(node) && simulatedEnvironment.drawsNewSession?.(node);
   simulatedNode.state = 'up';
   simulatedNode.process = createProcess(sharedSettings, {
     self: node,
     incarnation,
     session: simulatedEnvironment.drawSession(node),
     canVote: hasVotingDisk(nodes, processKey),
-    isStandalone: options.isStandalone === true,
+    isStandalone: options.isStandalone === true && needsNoCheck !== true,
     disk,
     client: preset.clients.find((client) => client.node === node) ?? null,
     // A planned crash applies only to the first start. Otherwise the node would crash at every start and never come
