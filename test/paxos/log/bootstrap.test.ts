@@ -135,7 +135,7 @@ test('a cluster of one replica is created at once', () => {
 
 const alone: LogSettings = { ...settings, members: [node(1)], joiners: [node(3), node(4)] };
 
-test('the only initial member waits for two answers of every joiner, and never creates the cluster on a timeout', () => {
+test('the only initial member waits for two answers of every joiner, however long they take', () => {
   const { initializer, effects } = start(1, { of: alone, isByHand: true });
   expect(told(effects)).toEqual(['blocked 3,4', 'join to 3,4', 'bootstrap-probe 1 to 3,4', 'set-timer']);
   for (const round of [1, 2]) {

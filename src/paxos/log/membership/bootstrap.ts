@@ -17,8 +17,8 @@
  * - If the seed node is the only initial member, only the other replicas (`joiners`) can still have the log. So it
  *   probes them instead, and waits for all: silence proves nothing. Under a supervisor it need not ask, because the
  *   supervisor tells it whether it has ever had another disk.
- * - Otherwise the probes reach only the initial members. An older log may survive on another replica, or be announced by a
- *   delayed `join-reply`. See "Log identity" below.
+ * - Otherwise the probes reach only the initial members. An older log may survive on another replica, or be announced
+ *   by a delayed `join-reply`. See "Log identity" below.
  *
  * The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message from a replica, and a
  * `handle...` function for each bootstrap message and timer. It begins normal operation once a call returns
