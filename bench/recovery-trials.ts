@@ -1,5 +1,6 @@
 /** Kills and restarts nodes of a session, and measures on the user's clock how long the cluster takes to recover. */
 import type { NodeId } from '../src/paxos/ballot.js';
+import { isElectionMessage, type Message } from '../src/paxos/message.js';
 import type { Session, SessionRequest } from '../src/schema/session.js';
 import type { StepRecord } from '../src/schema/trace.js';
 import { canLearnDecision, createClusterView } from '../src/views/cluster/cluster-view.js';
@@ -44,12 +45,14 @@ export async function measureRecovery({ session, nowMs, until }: WatchedSession)
   const restart = async (node: NodeId): Promise<number> => {
     await until(() => cluster.nodes.get(node)?.processState === 'killed');
     const atMs = await request({ type: 'start', node });
-    // A node takes part once it has heard from another node, has spoken itself, and knows what was decided.
+    // A node takes part once it has heard from another node, has spoken itself, and knows what was decided. While a
+    // decree is open, hearing who won the ring election is not enough.
     const has = (is: (step: StepRecord) => boolean): boolean => steps.some((step) => step.node === node && is(step));
+    const isNews = ({ type }: Message): boolean => cluster.chosenProposal !== null || !isElectionMessage(type);
     await until(
       () =>
         knowsDecision(node) &&
-        has(({ input }) => input.type === 'message' && input.from !== node) &&
+        has(({ input }) => input.type === 'message' && input.from !== node && isNews(input.message)) &&
         has(({ effects }) => effects.some(({ type }) => type === 'send')),
     );
     return nowMs() - atMs;
@@ -60,7 +63,12 @@ export async function measureRecovery({ session, nowMs, until }: WatchedSession)
   const node = protocol === 'decrees' ? [...cluster.nodes.keys()][(preset?.seed ?? 0) % cluster.nodes.size] : leader;
   if (preset === null || node === undefined || node === null) throw new Error('the cluster has no node to kill');
   const killedAtMs = await request({ type: 'kill', node });
-  if (protocol === 'decrees') return { restart: await restart(node) };
+  if (protocol === 'decrees') {
+    // A new decree gives the node something to take part in. Its retries grow longer while the node is down.
+    await request({ type: 'next-decree' });
+    await until(() => nowMs() - killedAtMs > 1_000 * (1 + (preset.seed % 7)));
+    return { restart: await restart(node) };
+  }
 
   const { clients, learners } = preset.configuration;
   const answeredNodes = protocol === 'log' ? clients : learners;

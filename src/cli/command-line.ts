@@ -12,6 +12,8 @@ import { addCourseCommands } from './course/course-command.js';
 import { exitCodes } from './basics/exit-codes.js';
 import { addExploreCommand, addGalleryCommand, addScenarioCommand, addSimCommand } from './prove/proving-commands.js';
 import { addGradeCommand } from './grade/grade-command.js';
+import { addCompletionCommand, completionRequest } from './help/completion-command.js';
+import { addHelpCommand } from './help/help-command.js';
 import { addHostCommand } from './host/host-command.js';
 import { addHuntCommand } from './host/hunt-command.js';
 import { addNodeCommand } from './host/hosted-node-command.js';
@@ -26,35 +28,10 @@ import type { RunOptions } from './basics/run-options.js';
 import { exitWithUsageError } from './basics/say.js';
 import { addTourCommand } from './play/tour-command.js';
 import { paceNames } from '../faults/pace.js';
+import { otherSystemAdvice } from '../preset/foreign/other-commands.js';
 import { type AppName, appNames } from '../paxos/settings/app.js';
 import { loadStateMachine } from '../schema/system/user-module.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
-
-const helpText = `
-Examples:
-  paxos-tui                            open the home screen
-  paxos-tui tour                       learn Paxos in ten minutes
-  paxos-tui run2                       run a preset (a ready-made cluster)
-  paxos-tui run2 --set loss=20%        lose a fifth of all messages
-  paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
-  paxos-tui ./mine.yaml                run your own preset
-  paxos-tui ./run.sh                   run the nodes that this script lists
-  paxos-tui run3 --headless            print the log and a verdict
-  paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
-
-Exit codes:
-  0    the run had the outcome that its preset expects, such as a decision
-  1    the run violated a property: a rule that Paxos must never break
-  2    bad usage or input
-  3    the run did not have the expected outcome
-  4    the run could not be fully checked
-  5    "paxos-tui check" ran a recording again, and got different results
-  70   paxos-tui had an internal error
-  129  the terminal was closed (SIGHUP)
-  130  you pressed ctrl-c (SIGINT)
-  141  the output pipe was closed
-  143  another process stopped paxos-tui (SIGTERM)
-`;
 
 /** Runs the command line. Resolves to the exit code. */
 export async function runCommandLine(words: readonly string[], installation: Installation): Promise<number> {
@@ -62,12 +39,12 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   const setExitCode = (exit: number): void => {
     code = exit;
   };
-  const program = createProgram(installation.version).addHelpText('after', helpText);
+  const program = createProgram(installation.version);
   program.action(async (nameOrPath: string | undefined) => {
     setExitCode(await runPreset(nameOrPath ?? null, program.opts<RunOptions>(), installation));
   });
 
-  program.commandsGroup('Learn Paxos:');
+  program.commandsGroup('Learn and teach:');
   addTourCommand(program, installation, setExitCode);
   addAskCommand(program, installation, setExitCode);
   addLectureCommand(program, installation, setExitCode);
@@ -78,7 +55,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   program.commandsGroup('Run a cluster:');
   program
     .command('presets')
-    .description('list the presets, one line each')
+    .description('list the presets, and say what each teaches')
     .action(async () => {
       const { printPresets } = await import('./run/presets.js');
       setExitCode(await printPresets(installation, program.opts<RunOptions>().json === true));
@@ -92,7 +69,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   addSimCommand(program, installation, setExitCode);
   addExploreCommand(program, setExitCode);
 
-  program.commandsGroup('Start nodes yourself, on one host or several:');
+  program.commandsGroup('Start nodes yourself:');
   addReplicaCommand(program, setExitCode);
   addClientCommand(program, installation, setExitCode);
   addHostsCommands(program, installation, setExitCode);
@@ -104,6 +81,15 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   addNodeCommand(program, setExitCode);
   addCourseCommands(program, installation, setExitCode);
 
+  program.commandsGroup('Help:');
+  addHelpCommand(program, setExitCode);
+  addCompletionCommand(program);
+
+  // The words to complete may be anything, such as half an option. So they must not go through the parser.
+  if (words[0] === completionRequest) {
+    const { printCompletions } = await import('./help/completion.js');
+    return printCompletions(program, words.slice(1), installation);
+  }
   try {
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
@@ -119,9 +105,13 @@ export async function runCommandLine(words: readonly string[], installation: Ins
 function usageErrorText(
   { code, message }: CommanderError,
   program: Command,
-  [word = '']: readonly string[],
+  words: readonly string[],
   { presetsFolder }: Installation,
 ): string {
+  const [word = ''] = words;
+  const isCommand = program.commands.some((command) => [command.name(), ...command.aliases()].includes(word));
+  const advice = isCommand && word !== 'sim' ? null : otherSystemAdvice(words);
+  if (advice !== null && (code === 'commander.excessArguments' || code === 'commander.unknownOption')) return advice;
   if (code === 'commander.excessArguments') {
     const names = program.commands.map((command) => command.name());
     const isKnown = names.includes(word) || existsSync(join(presetsFolder, `${word}.yaml`));
@@ -145,6 +135,7 @@ function usageErrorText(
  */
 const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^option '(--[\w-]+)[^']*' argument '(.*)' is invalid\. /s, '$1 $2: '],
+  [/^command-argument value '(.*)' is invalid for argument '(.*)'\. /s, '$2 $1: '],
   [/: Allowed choices are /, ': expected one of '],
   [/^option '(.*)' argument missing$/, '$1: this option needs a value'],
   [/^required option '(.*)' not specified$/, '$1 is missing'],

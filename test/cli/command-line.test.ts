@@ -57,6 +57,7 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   ['run2 --sim --set seed=3', 'in a simulation, use --seed instead of --set seed'],
   ['--sim --json', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
+  ['completion csh', 'shell csh: expected one of bash, zsh, fish; see --help'],
   ['replay --headless', 'missing argument: file; see --help'],
   ['replay none.ndjson --headless', 'none.ndjson: there is no such file'],
   ['chekc none.ndjson', 'there is no command chekc; did you mean check?'],
@@ -247,7 +248,7 @@ test('presets --json prints one object per preset', async () => {
 });
 
 test('--help of each command lists its exit codes within 80 columns; no option shows an empty default', async () => {
-  expect((await runHere('--help')).stdout).not.toContain('[]');
+  expect((await runHere('help', 'all')).stdout).not.toContain('[]');
   const commands = [
     'sim',
     'scenario',
@@ -261,8 +262,8 @@ test('--help of each command lists its exit codes within 80 columns; no option s
     'host',
     'node',
   ];
-  for (const words of [[], ...commands.map((command) => [command])]) {
-    const { stdout } = await runHere(...words, '--help');
+  for (const command of commands) {
+    const { stdout } = await runHere(command, '--help');
     expect(stdout).toMatch(/^Exit codes:\n {2}0 /m);
     expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
   }
@@ -278,8 +279,8 @@ test('--version prints a version number, and --help names the main commands and 
 });
 
 test('no preset is named like a command, which would be run in its place', async () => {
-  const { stdout } = await runHere('--help');
-  const commands = [...stdout.matchAll(/^ {2}([a-z][\w-]*)/gm)].map(([, name]) => name);
+  const { stdout } = await runHere('help', 'all');
+  const commands = [...stdout.matchAll(/^Usage: paxos-tui ([a-z][\w-]*)/gm)].map(([, name]) => name);
   expect(commands).toContain('replay');
   const presets = readdirSync('presets').map((file) => path.basename(file, '.yaml'));
   expect(presets.filter((preset) => commands.includes(preset))).toEqual([]);

@@ -4,6 +4,8 @@ import { loadAllEntries } from '../../src/cli/dashboard/home-entries.js';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { listPresets } from '../../src/preset/list.js';
 import { chosenEntry, createHome, searchHome, withHomeEntries, withHomeFilter } from '../../src/tui/state/menu.js';
+import { glossary } from '../../src/views/words/glossary.js';
+import { searchByWords } from '../../src/views/words/word-search.js';
 
 const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 const home = withHomeEntries(
@@ -225,6 +227,11 @@ test.each([
   ['is paxos CP or AP', 'The network splits in two. Which side goes on?'],
   ['what is linearizability', 'What does "linearizable" mean?'],
   ['how to prove that paxos is correct', 'How can one prove that Paxos is correct?'],
+  ['why do we need no-ops?', 'What does "no-op" mean?'],
+  ['what is a noop', 'What does "no-op" mean?'],
+  ['flexible quorums', 'What does "flexible quorums" mean?'],
+  ['why a read takes no slot', 'What does "read index" mean?'],
+  ['can I remove two members at once', 'What does "membership change" mean?'],
 ])('%s', (typed, title) => {
   expect(chosenEntry(withHomeFilter(home, typed))?.title).toBe(title);
 });
@@ -254,4 +261,20 @@ test('the name of a section lists this section in its order', () => {
   expect(match).toBeNull();
   expect(entries[0]?.title).toBe('What is Paxos for, and what does it guarantee?');
   expect(entries.every(({ section }) => section === 'Questions')).toBe(true);
+});
+
+test.each([
+  ['ops', 'op'],
+  ['copies', 'copy'],
+  ['processes', 'process'],
+  ['prevotes', 'pre-vote'],
+  ['pre-votes', 'prevote'],
+])('"%s" finds "%s"', (typed, title) => {
+  const items = [{ title }, { title: 'something else' }];
+  expect(searchByWords(items, (item) => ({ ...item, text: '' }), `${typed}?`).items).toEqual([{ title }]);
+});
+
+test('the scenarios that the glossary names exist', () => {
+  const names = home.entries.flatMap(({ section, name }) => (section === 'Scenarios' ? name : []));
+  expect(names).toEqual(expect.arrayContaining(glossary.flatMap(({ scenario }) => scenario ?? [])));
 });

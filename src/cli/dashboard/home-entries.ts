@@ -235,18 +235,23 @@ export async function loadAllEntries(
 
 /**
  * Returns the home screen's entry for a glossary term. The entry links to a question (`shown`) that illustrates the
- * term. A term without a question gets no entry.
+ * term. A term with neither a scenario nor a question gets no entry.
  */
 function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): readonly HomeEntry[] {
-  if (shown === undefined) return [];
   const { topic, question, answer, words } = questionAbout(term);
+  const entry = { section: 'Questions', group: topic, name: '', title: question, words } as const;
+  if (term.scenario !== undefined)
+    return [
+      {
+        ...entry,
+        teaches: [answer, 'Press Enter to see an example run.'],
+        target: { type: 'play', scenario: term.scenario },
+      },
+    ];
+  if (shown === undefined) return [];
   return [
     {
-      section: 'Questions',
-      group: topic,
-      name: '',
-      title: question,
-      words,
+      ...entry,
       teaches: [answer, `For an example, press Enter to open the question "${shown.question}"`],
       target: { type: 'question', number: shown.number, withoutRule: 0 },
     },

@@ -9,6 +9,7 @@ import { indentText, reportColumns } from '../output/why-lines.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { readQuestions } from '../scenarios/play-source.js';
+import { listShippedScenarios } from '../scenarios/shipped-scenarios.js';
 
 /** Maximum number of printed answers. The best ones are printed first. */
 const answersMax = 3;
@@ -16,7 +17,7 @@ const answersMax = 3;
 /** Prints the answers that fit the typed words best, or the list of all questions. */
 export async function printAnswers(typed: string, options: RunOptions, installation: Installation): Promise<number> {
   const questions = await readQuestions(installation);
-  const { found, fits } = findAnswers(questions, typed);
+  const { found, fits } = findAnswers(questions, await otherAnswers(installation), typed);
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => `"${topic}"`))]);
     return exitWithUsageError(
@@ -40,8 +41,28 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   return exitCodes.success;
 }
 
-/** A question with its answer, or a glossary term with its explanation. For a term, `number` is null. */
-type Answer = Pick<Question, 'topic' | 'question' | 'answer' | 'words'> & { readonly number: number | null };
+/** A question with its answer, a glossary term, or a scenario with its rule. Only a question has a `number`. */
+type Answer = Pick<Question, 'topic' | 'question' | 'answer' | 'words'> & {
+  readonly number: number | null;
+  readonly weight?: number;
+};
+
+/** A scenario assumes knowledge of Paxos, so an answer that fits as well comes first. */
+const scenarioWeight = 0.4;
+
+async function otherAnswers({ scenariosFolder }: Installation): Promise<readonly Answer[]> {
+  const seeIt = (scenario: string): string => `To see it, run "paxos-tui play ${scenario}".`;
+  const terms = glossary.map((term) => ({
+    ...questionAbout(term),
+    ...(term.scenario === undefined ? {} : { answer: `${term.text} ${seeIt(term.scenario)}` }),
+    number: null,
+  }));
+  const scenarios = (await listShippedScenarios(scenariosFolder)).map(({ name, rule }) => ({
+    ...{ topic: 'Scenarios', question: rule, answer: seeIt(name), words: name },
+    ...{ number: null, weight: scenarioWeight },
+  }));
+  return [...terms, ...scenarios];
+}
 
 /**
  * Finds the questions that share the most words with the typed text. If the text is a number, finds the question with
@@ -49,11 +70,12 @@ type Answer = Pick<Question, 'topic' | 'question' | 'answer' | 'words'> & { read
  */
 function findAnswers(
   questions: readonly Question[],
+  others: readonly Answer[],
   typed: string,
 ): { readonly found: readonly Answer[]; readonly fits: boolean } {
   if (typed === '') return { found: questions, fits: true };
   if (/^\d+$/.test(typed)) return { found: questions.filter(({ number }) => number === Number(typed)), fits: true };
-  const words = glossary.map((term) => ({ ...questionAbout(term), number: null }));
-  const { items, fits } = searchByWords<Answer>([...questions, ...words], searchedQuestionText, typed);
+  const textOf = (answer: Answer) => ({ ...searchedQuestionText(answer), weight: answer.weight ?? 1 });
+  const { items, fits } = searchByWords<Answer>([...questions, ...others], textOf, typed);
   return { found: items.slice(0, answersMax), fits };
 }

@@ -1,5 +1,6 @@
-/** paxos-tui presets: lists the presets, with one line for each. */
+/** paxos-tui presets: lists the presets, and says what each teaches. */
 import { listPresets } from '../../preset/list.js';
+import { wrapText } from '../../tui/terminal/width.js';
 import type { Installation } from '../basics/installation.js';
 import { exitCodes } from '../basics/exit-codes.js';
 
@@ -10,9 +11,14 @@ export async function printPresets(installation: Installation, isJson: boolean):
     process.stdout.write(presets.map((preset) => `${JSON.stringify(preset)}\n`).join(''));
     return exitCodes.success;
   }
+  // In a pipe, a preset stays on one line, so that grep finds it whole.
+  const columns = process.stdout.isTTY ? process.stdout.columns || 80 : null;
   const width = Math.max(...presets.map(({ name }) => name.length));
-  for (const { name, title, teaches } of presets) {
-    process.stdout.write(`${name.padEnd(width)}  ${title}. ${teaches}\n`);
-  }
+  const lines = presets.flatMap(({ name, title, teaches }) =>
+    columns === null
+      ? `${name.padEnd(width)}  ${title}. ${teaches}`
+      : [name, ...wrapText(`${title}. ${teaches}`, Math.min(columns, 120) - 4).map((line) => `    ${line}`)],
+  );
+  process.stdout.write(`${lines.join('\n')}\n`);
   return exitCodes.success;
 }

@@ -11,6 +11,8 @@ export type GlossaryTerm = {
   readonly searchWords?: string;
   /** Keywords for finding an example run that illustrates this term. The default is `word` plus `text`. */
   readonly runWords?: string;
+  /** A built-in scenario that shows the term. It takes the place of the run that `runWords` would find. */
+  readonly scenario?: string;
 };
 
 /** Turns a term into a question and answer, so that the search can treat it like any other question. */
@@ -100,11 +102,19 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'quorum, majority',
     text:
-      'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. Any two ' +
-      'quorums share an acceptor. So if a quorum has voted for a value, every later quorum includes one of those ' +
-      'voters.',
+      'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. A phase-1 ' +
+      'quorum and a phase-2 quorum always share an acceptor. So if a quorum has voted for a value, every later ' +
+      'quorum of promises includes one of those voters.',
     screenLocation: 'Press y to see which quorum chose a value',
     searchWords: 'how many votes are needed with five servers',
+  },
+  {
+    word: 'flexible quorums',
+    text:
+      'Quorums of different sizes for the two phases, such as 4 and 2 of 5 members. Paxos is safe as long as the ' +
+      'two sizes add up to more than the number of members. Two phase-2 quorums need not overlap.',
+    searchWords: 'Flexible Paxos, FPaxos, must a quorum be a majority',
+    scenario: 'quorums-of-different-sizes-overlap',
   },
   {
     word: 'pre-empted',
@@ -241,6 +251,23 @@ export const glossary: readonly GlossaryTerm[] = [
     screenLocation: 'For a run that breaks this rule, see "paxos-tui gallery reads-unconfirmed"',
   },
   {
+    word: 'read index',
+    text:
+      'A read changes nothing, so it takes no slot in the log. The leader notes how far its log goes, has a quorum ' +
+      'confirm that it still leads, and answers once it has executed that far.',
+    searchWords: 'why does a read take no slot, are reads written to the log, ReadIndex',
+    scenario: 'a-follower-answers-no-read',
+  },
+  {
+    word: 'membership change',
+    text:
+      'A command in the log that adds or removes members, also several at once: "members remove 1 remove 2". Each ' +
+      'slot has one set of members, and a leader needs promises from that set before it proposes there. So the old ' +
+      'and the new quorums need not overlap.',
+    searchWords: 'removing two members at once, add several members at once',
+    scenario: 'a-membership-change-can-complete-a-campaign',
+  },
+  {
     word: 'lag',
     text:
       'How far a node is behind. A replica with lag 3 still has to execute 3 decided slots. In an atomic ' +
@@ -253,6 +280,8 @@ export const glossary: readonly GlossaryTerm[] = [
       'A command that does nothing. A new leader proposes it for slots that the old leader left empty, since ' +
       'replicas cannot skip an empty slot.',
     screenLocation: 'To see a no-op, run the preset "skip-slot" and press 4',
+    searchWords: 'why do we need no-ops',
+    scenario: 'a-new-leader-fills-holes-with-no-ops',
   },
   {
     word: 'safe',

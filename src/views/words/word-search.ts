@@ -103,14 +103,18 @@ function indexOf<Item extends object>(item: Item, textsOf: (item: Item) => Searc
   return index;
 }
 
+/** A word with a hyphen counts as its parts and as one word, so "no-ops" finds "no-op" and "noop". */
 const stemsIn = (text: string): ReadonlySet<string> =>
   new Set(
-    Array.from(text.toLowerCase().matchAll(/[\p{L}\p{N}]+/gu), ([word]) =>
-      emptyWords.has(word) ? word : (synonyms.get(stemOf(word)) ?? stemOf(word)),
-    ),
+    Array.from(text.toLowerCase().matchAll(/[\p{L}\p{N}]+(?:-[\p{L}\p{N}]+)*/gu), ([word]) => word.split('-'))
+      .flatMap((parts) => (parts.length === 2 ? [...parts, parts.join('')] : parts))
+      .map((word) => (emptyWords.has(word) ? word : (synonyms.get(stemOf(word)) ?? stemOf(word)))),
   );
 
-const stemOf = (word: string): string => (word.length > 3 ? word.replace(/(?:ing|ed|es|s|e)$/, '') : word);
+const stemOf = (word: string): string =>
+  word.length > 3
+    ? word.replace(/(?<=..)ies$/, 'y').replace(/(?:ing|ed|es|(?<!s)s|e)$/, '')
+    : word.replace(/(?<=[a-z][^s])s$/, '');
 
 /** Words that say nothing about the subject of a question. */
 const emptyWords: ReadonlySet<string> = new Set(
@@ -154,7 +158,7 @@ const synonyms: ReadonlyMap<string, string> = new Map(
    four 4
    five 5
    duel dueling compete livelock contention
-   reject rejection nack refuse preempt preempted pre-empted
+   reject rejection nack refuse preempt preempted
    member membership reconfiguration reconfigure
    concurrent simultaneous simultaneously
    lost lose loss loses drop

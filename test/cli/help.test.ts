@@ -1,0 +1,88 @@
+/** The help, the completion of command lines, and the answers to the command lines of other systems. */
+import { describe, expect, test } from 'vitest';
+import { loadPreset } from '../../src/preset/load.js';
+import { runHere } from './run-here.js';
+
+const linesOf = async (...words: readonly string[]) => (await runHere(...words)).stdout.split('\n').slice(0, -1);
+
+describe('the help', () => {
+  test('fits into 40 lines of 80 columns, and names the main presets and every command', async () => {
+    const lines = await linesOf('--help');
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+    const commands = (await linesOf('help', 'all')).flatMap(
+      (line) => /^Usage: paxos-tui ([\w-]+)/.exec(line)?.[1] ?? [],
+    );
+    expect(commands).toEqual(expect.arrayContaining(['tour', 'replay', 'completion']));
+    const words = lines.flatMap((line) => line.split(/[ ,]+/));
+    expect(words).toEqual(expect.arrayContaining([...commands, 'run', 'run2', 'run3', 'multicast', 'replicas']));
+    expect(await linesOf('help')).toEqual(lines);
+  });
+
+  test("`help all` has the options of a run, the exit codes, and each command's page", async () => {
+    const { stdout } = await runHere('help', 'all');
+    expect(stdout).toMatch(/--netem[\s\S]*^Exit codes:\n {2}0 /m);
+    const page = (await runHere('sim', '--help')).stdout;
+    expect(stdout).toContain(page);
+    expect((await runHere('help', 'sim')).stdout).toBe(page);
+  });
+
+  test('refuses an unknown command', async () => {
+    expect(await runHere('help', 'chekc')).toMatchObject({ code: 2, stderr: expect.stringContaining('check?') });
+  });
+});
+
+test.each<readonly [line: string, offers: readonly string[]]>([
+  ['ru', ['run', 'run2', 'run3', ':files']],
+  ['repl', ['replicas', 'replay', 'replica', ':files']],
+  ['--pace fast tou', ['tour', ':files']],
+  ['run2 --pa', ['--pace']],
+  ['run2 --pace f', ['fast', 'full']],
+  ['run2 --pace=f', ['--pace=fast', '--pace=full']],
+  ['run2 --seed ', []],
+  ['run2 --record ', [':files']],
+  ['sim --seed 3 due', ['duel', ':files']],
+  ['sim run2 --shr', ['--shrink']],
+  ['sim run2 --quirk forgets-pro', ['forgets-promise']],
+  ['play case-', ['case-1', 'case-2', 'case-3', ':files']],
+  ['scenario case-1 case-2', ['case-2', ':files']],
+  ['export run.ndjson --as s', ['svg', 'shiviz']],
+  ['replica --replica_', []],
+  ['lecture du', ['duel', ':files']],
+  ['tour ball', ['ballot']],
+  ['help al', ['all']],
+  ['completion ', ['bash', 'zsh', 'fish']],
+])('Tab after "%s"', async (line, offers) => {
+  expect((await linesOf('__complete', ...line.split(' '))).map((each) => each.split('\t')[0])).toEqual(offers);
+});
+
+describe("another system's command line", () => {
+  test.each<readonly [typed: readonly string[], ours: string]>([
+    [['run.sh', 'fake-paxos', '100'], 'host --course fake-paxos --values 100'],
+    [['./run_2acceptor.sh', 'mine', '10'], 'host --course mine --values 10 --acceptors 2'],
+    [['run_loss.sh', '--headless'], 'multicast-loss'],
+    [['check_all.sh', '--headless'], 'check --course learn1 learn2 --proposed prop1 prop2'],
+    [['./run2.sh', '--headless'], 'run2'],
+    [['--f', '1'], 'multiple-clients-multiple-requests --set f=1'],
+    [['--skip_slot'], 'multiple-clients-multiple-requests --set skip-slot=0'],
+    [['replicas', '--msg_loss=5', '--headless'], 'replicas --set loss=5% --headless'],
+    [['driver.py', '--f', '1', '--config_path', 'c.txt', '--skip_slot', '-1'], 'c.txt --set f=1'],
+    [['sim', '6'], 'sim simulation --seed 6'],
+    [['STRESS TEST 0', '--headless'], 'stress'],
+    [['STRESS', 'TEST', '0'], 'stress'],
+  ])('%j is answered with ours', async (typed, ours) => {
+    const { code, stderr } = await runHere(...typed);
+    expect([code, stderr.split('run: paxos-tui ')[1]]).toEqual([2, `${ours}\n`]);
+  });
+
+  test('run2.sh is the preset run2 where there is no such file', async () => {
+    const load = (name: string) => loadPreset(name, { presetsFolder: 'presets', overrides: [], seed: 1 });
+    expect(await load('run2.sh')).toEqual(await load('run2'));
+    expect(await load('run4.sh')).toMatchObject({ ok: false });
+  });
+});
+
+test('ask prints a scenario if no question or term fits better', async () => {
+  const { stdout } = await runHere('ask', '--headless', 'are parts of two snapshots combined');
+  expect(stdout).toContain('paxos-tui play parts-of-two-snapshots-are-never-combined');
+});
