@@ -1,6 +1,6 @@
 /** Starts the dashboard on its home screen, on a preset, or on a session that is already open. */
 import { listPresets } from '../../preset/list.js';
-import { loadPreset, presetOfScript } from '../../preset/load.js';
+import { loadPreset, presetForMissingScript } from '../../preset/load.js';
 import type { Playground } from '../../schema/playground.js';
 import type { Session } from '../../schema/session.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
@@ -27,7 +27,7 @@ export async function openDashboard(
   if (nameOrPath === null) return showHome('', options, installation);
   const loaded = await loadPreset(nameOrPath, { ...installation, overrides: overridesOf(options) });
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
-  const to = { type: 'preset', name: presetOfScript(nameOrPath), isSimulated: options.sim === true } as const;
+  const to = { type: 'preset', name: presetForMissingScript(nameOrPath), isSimulated: options.sim === true } as const;
   return startDashboard({ to }, to.name, options, installation);
 }
 

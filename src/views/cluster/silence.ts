@@ -158,6 +158,9 @@ function foldEffect(waiter: Waiter, effect: Effect): void {
       timers.delete('election-silence');
       timers.delete('start-query');
       break;
+    case 'configured':
+      timers.delete('join-resend');
+      break;
     case 'chosen':
     case 'decide':
       for (const [type, timer] of timers) if ('decree' in timer && timer.decree === effect.decree) timers.delete(type);
