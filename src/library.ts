@@ -10,6 +10,8 @@ import { simulatePreset } from './library/simulate.js';
 const presetsFolder = fileURLToPath(new URL('../presets', import.meta.url));
 
 const connect: typeof Library.connect = (options = {}) => connectClient(options, presetsFolder);
-const simulate: typeof Library.simulate = (options) => simulatePreset(options, presetsFolder);
+const simulate: typeof Library.simulate = (options) =>
+  // Only the caller's types know the classes of the user's nodes.
+  simulatePreset(options as Library.SimulateOptions, presetsFolder) as Library.Run<never>;
 
 export { connect, PaxosError, simulate };

@@ -11,7 +11,9 @@ import { type Connection, openConnection } from './connection.js';
 import type { Client, ConnectOptions, ProposeOptions, RequestOptions } from './paxos-tui.js';
 import { PaxosError } from './paxos-error.js';
 import type { Effect } from '../paxos/effect.js';
+import { warnOfUnusedFields } from './warnings.js';
 
+const requestFields = ['timeoutMs', 'signal'] as const;
 const defaultTimeoutMs = 30_000;
 /**
  * The longest delay that `setTimeout` supports, about 24 days. With a longer delay, such as Infinity, the timer would
@@ -22,6 +24,7 @@ const timeoutMaxMs = 2 ** 31 - 1;
 const sessionEndTimeoutMs = 500;
 
 export async function connectClient(options: ConnectOptions, presetsFolder: string): Promise<Client> {
+  warnOfUnusedFields('connect()', options, ['config', 'key', 'app', ...requestFields]);
   const requests = new PendingRequests();
   try {
     const connection = await openConnection(options, presetsFolder, {
@@ -83,6 +86,8 @@ class ClusterClient implements Client {
   }
 
   async #send(unit: DecisionUnit, text: string, options: ProposeOptions, neededApp?: 'kv'): Promise<string> {
+    if (unit === 'decree') warnOfUnusedFields('propose()', options, ['proposer', ...requestFields]);
+    else warnOfUnusedFields('a request', options, requestFields);
     const { timeoutMs = defaultTimeoutMs, signal, proposer } = { ...this.defaults, ...options };
     if (this.#closed !== null) throw new PaxosError(`${text}: this client is closed`, false);
     if (signal?.aborted === true) throw new PaxosError(`${text}: cancelled`, false, { cause: signal.reason });

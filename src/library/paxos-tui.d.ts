@@ -7,7 +7,9 @@
  * Runs a cluster, or your own protocol, in virtual time and checks each of its steps. The same options give the same
  * run on any machine.
  */
-export function simulate<State>(options: SimulateOptions<State>): Run;
+export function simulate<State, Node extends ProtocolNode = ProtocolNode>(
+  options: SimulateOptions<State, Node>,
+): Run<NodeState<Node>>;
 
 /**
  * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. If you start the
@@ -15,7 +17,7 @@ export function simulate<State>(options: SimulateOptions<State>): Run;
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 
-export interface SimulateOptions<State = unknown> {
+export interface SimulateOptions<State = unknown, Node extends ProtocolNode = ProtocolNode> {
   /**
    * One of three things: a preset's name (such as `run2`), the path of a cluster file, or a preset object. Default:
    * `replicas`
@@ -27,7 +29,7 @@ export interface SimulateOptions<State = unknown> {
    */
   readonly app?: StateMachine<State> | string;
   /** Your own protocol, or the file that contains it. This protocol runs in place of the preset. */
-  readonly protocol?: Protocol | string;
+  readonly protocol?: Protocol<Node> | string;
   /** The seed of all random choices, from 0 to 4294967295. Default: 1 */
   readonly seed?: number;
   /** The faults to inject, in the format of a preset's `faults` list. `random` chooses random faults of all kinds. */
@@ -64,13 +66,32 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
   /** Called when a node first starts, and after each crash. `disk` is the node's last saved state, or undefined. */
-  create(id: number, nodes: readonly number[], disk: unknown): Node;
+  create(id: number, nodes: readonly number[], disk: unknown, host: NodeHost): Node;
   /**
    * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
    * the running nodes and returns whether the invariant holds.
    */
   readonly invariants?: { readonly [sentence: string]: Invariant<Node> };
+  /** What the nodes must reach within 10 s after the faults have ended. Otherwise `progress` is violated. */
+  readonly goal?: Invariant<Node>;
+  /** What a client asks, one request after the other. Each is copied as JSON, and repeated until it is answered. */
+  readonly requests?: readonly unknown[];
 }
+
+/** A node's clock and its source of chance. With these, the same seed still gives the same run. */
+export interface NodeHost {
+  /** The time in milliseconds. It stands still while a function of the node runs. */
+  now(): number;
+  /** A number from 0 up to, but not including, 1. */
+  random(): number;
+}
+
+/** What `describe()` returns, or else the fields of the node that are not functions. */
+export type NodeState<Node> = Node extends { describe(): infer Description }
+  ? Description
+  : { [Name in keyof Node as NonNullable<Node[Name]> extends AnyFunction ? never : Name]: Node[Name] };
+
+type AnyFunction = (...input: never[]) => unknown;
 
 /**
  * A function `(nodes) => boolean`. It is written as a method so that TypeScript lets you declare `nodes` with your own
@@ -83,20 +104,28 @@ export interface ProtocolNode<Message = unknown> {
   start?(): readonly ProtocolEffect[] | undefined;
   message?(from: number, message: Message): readonly ProtocolEffect[] | undefined;
   timer?(name: string): readonly ProtocolEffect[] | undefined;
+  /** A request of the client arrives. It may arrive again, also at other nodes, always with the same `id`. */
+  request?(id: number, request: unknown): readonly ProtocolEffect[] | undefined;
+  /** Returns the state to show. It must change nothing. Default: the node's fields that are not functions */
+  describe?(): unknown;
 }
 
 export type ProtocolEffect =
   /** Sends a message, which is copied as JSON. It may be lost, delayed or duplicated. */
   | { readonly send: unknown; readonly to: number | readonly number[] }
-  /** Calls `timer(name)` after this time. */
+  /** Calls `timer(name)` after this time. Setting a name again adds another timer. */
   | { readonly timer: string; readonly afterMs: number }
+  /** Cancels all timers of this name that have been set so far. */
+  | { readonly cancel: string }
   /** Replaces the content of the disk. This happens before any message of the same step is sent. */
   | { readonly save: unknown }
-  /** Reports a decision. All nodes must decide the same value. */
-  | { readonly decide: unknown }
+  /** Reports a decision. All nodes must decide the same value in each slot. The default slot is 0. */
+  | { readonly decide: unknown; readonly slot?: number }
+  /** Answers the request whose id is `to`. Any node may answer, at any later time. */
+  | { readonly answer: unknown; readonly to: number }
   | { readonly log: string };
 
-export interface Run {
+export interface Run<State = unknown> {
   readonly seed: number;
   readonly verdict: Verdict;
   /**
@@ -106,6 +135,8 @@ export interface Run {
   readonly expectation: { readonly holds: boolean; readonly text: string };
   /** The requests of the clients with their answers, in the order of the answers. */
   readonly answers: readonly Answer[];
+  /** For your own protocol: each node's state at the end, or null if the node is down. Empty for a preset. */
+  readonly states: readonly (State | null)[];
   /** Writes the recording to a file. The commands `replay`, `check`, `why` and `export` of `paxos-tui` can open it. */
   save(file: string): void;
 }

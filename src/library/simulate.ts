@@ -2,24 +2,30 @@
 import type { ExpectationState, Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
-import { customApp, registerCustomApp, stateMachineProblem } from '../paxos/log/apps/custom.js';
+import { customApp, registerCustomApp, stateMachineProblem, watchCustomApp } from '../paxos/log/apps/custom.js';
 import { createMachine } from '../paxos/machine.js';
 import { appSettings } from '../preset/app-settings.js';
 import { writeWholeLines } from '../schema/system/line-file.js';
 import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { loadStateMachine, loadUserModule } from '../schema/system/user-module.js';
+import { watchdog } from '../schema/system/watchdog.js';
 import { faultProfilesOf } from '../sim/gallery/broken-versions.js';
-import { protocolProblem, type UserProtocol } from '../sim/protocol/protocol-machine.js';
-import { drawProtocolFaults, runProtocol, shrinkFaults } from '../sim/protocol/run-protocol.js';
+import { drawProtocolFaults } from '../sim/protocol/protocol-faults.js';
+import { runProtocol, shrinkFaults } from '../sim/protocol/run-protocol.js';
+import { protocolProblem, type UserProtocol } from '../sim/protocol/user-protocol.js';
 import { seedRunners } from '../sim/seeds/run-seed.js';
 import type { Answer, Protocol, Run, SimulateOptions, StateMachine, Verdict } from './paxos-tui.js';
 import { readFaults, readPreset } from './preset.js';
+import { warn, warnOfUnusedFields } from './warnings.js';
 
 const seedMax = 2 ** 32 - 1;
 
-export function simulatePreset({ app, ...options }: SimulateOptions, presetsFolder: string): Run {
-  const { seed = 1, protocol, faults } = options;
+export function simulatePreset(options: SimulateOptions, presetsFolder: string): Run {
+  const { seed = 1, protocol, faults, app } = options;
+  if (protocol === undefined)
+    warnOfUnusedFields('simulate()', options, ['preset', 'app', 'protocol', 'seed', 'faults']);
+  else warnOfUnusedFields('simulate() of a protocol', options, ['protocol', 'seed', 'faults']);
   if (!Number.isInteger(seed) || seed < 0 || seed > seedMax)
     throw new RangeError(`seed: expected a whole number from 0 to ${seedMax}, found ${seed}`);
   if (protocol !== undefined) return simulateProtocol(protocol, seed, faults);
@@ -27,7 +33,7 @@ export function simulatePreset({ app, ...options }: SimulateOptions, presetsFold
   const before = customApp();
   try {
     registerStateMachine(app);
-    return runSimulation(options, presetsFolder, appSettings('custom'));
+    return watchCustomApp(seed, warn, () => runSimulation(options, presetsFolder, appSettings('custom')));
   } finally {
     registerCustomApp(before);
   }
@@ -66,12 +72,12 @@ function simulateProtocol(given: Protocol | string, seed: number, faults: Simula
   const protocol = (typeof given === 'string' ? loadProtocol(given) : given) as UserProtocol;
   const problem = protocolProblem(protocol);
   if (problem !== null) throw new TypeError(`protocol: ${problem}`);
-  const name = typeof given === 'string' ? given : 'protocol';
+  const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog };
   const wanted = faults === 'random' ? drawProtocolFaults(protocol, seed) : { rules: [], events: readFaults(faults) };
-  const first = runProtocol(protocol, name, seed, wanted);
-  const isShrunk = faults === 'random' && first.verdict.state === 'violated';
-  const run = isShrunk ? shrinkFaults(protocol, name, seed, wanted).run : first;
-  return createRun(run.configuration, seed, run.records, run.verdict, run.outcome);
+  const first = runProtocol(setup, wanted);
+  const run = faults === 'random' && first.verdict.state === 'violated' ? shrinkFaults(setup, first) : first;
+  for (const warning of run.warnings) warn(warning);
+  return { ...createRun(run.configuration, seed, run.records, run.verdict, run.outcome), states: run.states };
 }
 
 function loadProtocol(file: string): unknown {
@@ -95,6 +101,7 @@ function createRun(
     verdict: toVerdict(verdict, nameOf),
     expectation: { holds: state === 'held', text },
     answers: answersIn(records, configuration.clients, nameOf),
+    states: [],
     save(file) {
       const problem = writeWholeLines(file, { lines: linesOf(records), canOverwrite: true, mode: 0o666 });
       if (problem !== null) throw new Error(problem);

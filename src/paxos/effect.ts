@@ -170,7 +170,17 @@ export type Effect =
    * was expected to be a message but is malformed.
    */
   | { readonly type: 'print'; readonly text: string; readonly isStray: boolean }
+  | OwnProtocolEffect
   | LogEffect;
+
+/** What a node of a user's own protocol reports about a step. */
+type OwnProtocolEffect =
+  /** The node's state after the step, as JSON. Absent if it is unchanged; a node begins with `{}`. */
+  | { readonly type: 'state'; readonly text: string }
+  /** The time and the random numbers that the step read. `clockMs` is null if it did not look at the clock. */
+  | { readonly type: 'read'; readonly clockMs: number | null; readonly randoms: readonly number[] }
+  /** Something in the user's code does not work as it seems to. */
+  | { readonly type: 'warning'; readonly text: string };
 
 export const send = (to: readonly NodeId[], message: Message): Effect => ({ type: 'send', to, message });
 export const persist = (record: PersistRecord): Effect => ({ type: 'persist', record });

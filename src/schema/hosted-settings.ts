@@ -32,7 +32,7 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 /** A `HostedLayout` whose `workload` and `consistencyModel` are unions of the valid names instead of `string`. */
 export type HostedSettings = HostedLayout & {
-  /** 'protocol' means no workload: the run simulates a user's own protocol (src/sim/protocol), without clients. */
+  /** 'protocol' means no workload: the run simulates a user's own protocol (src/sim/protocol). */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly consistencyModel?: ConsistencyModel;
 };

@@ -73,7 +73,9 @@ test('an invariant that breaks is named, with the step that broke it', () => {
   };
   const { verdict } = simulate({ protocol: { ...voting(3), invariants } });
   expect(verdict.text).toBe('invariants: nobody counts more than one vote');
-  expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(/^n\d took the step that caused this violation$/);
+  expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(
+    /^n\d took the step that caused this violation; its state: votes=/,
+  );
 });
 
 test('a restarted node gets its saved state, unless its disk was wiped', () => {

@@ -13,6 +13,7 @@ import type { Preset } from '../../schema/preset.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { shortenedText } from '../verdict/violations.js';
 import { canonicalJson, parseBody } from './operation.js';
+import { OwnProtocolOutcome } from './own-protocol-outcome.js';
 import { askedProgram } from '../../views/trace/step.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
@@ -32,10 +33,10 @@ export class HostedAnswerTracker {
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
 
-  /** The nodes that have decided, in a simulation of the user's own protocol. Such a run has no client requests. */
-  readonly #decidedNodes = new Set<NodeId>();
+  readonly #ownProtocol = new OwnProtocolOutcome();
 
   fold(record: TraceRecord): void {
+    this.#ownProtocol.fold(record);
     if (record.kind === 'process' && record.event.type === 'exited' && !record.event.expected) {
       this.#crash ??= { node: record.subject, exitText: formatExit(record.event) };
     }
@@ -44,7 +45,6 @@ export class HostedAnswerTracker {
 
   #step({ node, input, effects }: StepRecord): void {
     for (const effect of effects) {
-      if (effect.type === 'decide') this.#decidedNodes.add(node);
       if (effect.type !== 'invoke' && effect.type !== 'respond') continue;
       const id = `${node} ${effect.session} ${effect.sequence}`;
       if (effect.type === 'invoke') {
@@ -81,8 +81,7 @@ export class HostedAnswerTracker {
   }
 
   state(_view: ClusterView, { configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
-    if (configuration.guests?.workload === 'protocol')
-      return decidedNodesState(this.#decidedNodes.size, configuration.guests.nodes.length);
+    if (configuration.guests?.workload === 'protocol') return this.#ownProtocol.state();
     const { fulfilled, refused, silent, absent } = this.#outcomeCounts;
     const textWith = (quote: string): string =>
       [
@@ -129,12 +128,6 @@ export class HostedAnswerTracker {
     return 'the last request to each node got an error, although all faults had ended';
   }
 }
-
-/** Judges the outcome of a user-written protocol. The run fails if some nodes decided and others did not. */
-export const decidedNodesState = (decided: number, nodes: number): ExpectationState => ({
-  state: decided === 0 || decided === nodes ? 'held' : 'failed',
-  text: decided === 0 ? 'no node decided anything' : `${decided} of ${nodes} nodes decided`,
-});
 
 function answeredShareText(fulfilled: number, asked: number): string {
   if (asked === 0) return 'no request was sent';

@@ -2,7 +2,7 @@
  * Judges hosted programs by the answers that their clients get, and by the form of the messages that the programs
  * print. The workload determines which properties are checked, and each workload has its own checker.
  */
-import type { HostedSettings } from '../../schema/hosted-settings.js';
+import type { HostedSettings, HostedWorkloadName } from '../../schema/hosted-settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
@@ -15,7 +15,7 @@ import {
   parseBody,
   type WorkloadChecker,
 } from './operation.js';
-import { ConsensusChecker, EchoChecker, UniqueIdChecker, ProtocolChecker } from './single-answers.js';
+import { ConsensusChecker, EchoChecker, UniqueIdChecker } from './single-answers.js';
 import { CounterChecker, ElementSetChecker } from './collections.js';
 import { KafkaChecker } from './kafka.js';
 import { type HostedPropertyName, checkedProperties } from '../verdict/verdict.js';
@@ -25,7 +25,7 @@ import { TransactionChecker } from './transactions.js';
 import { askedProgram } from '../../views/trace/step.js';
 
 const createWorkloadChecker: {
-  readonly [Name in HostedSettings['workload']]: (violations: Violations, settings: HostedSettings) => WorkloadChecker;
+  readonly [Name in HostedWorkloadName]: (violations: Violations, settings: HostedSettings) => WorkloadChecker;
 } = {
   echo: (violations) => new EchoChecker(violations),
   'unique-ids': (violations) => new UniqueIdChecker(violations),
@@ -39,7 +39,6 @@ const createWorkloadChecker: {
   'txn-list-append': (violations, settings) => new TransactionChecker(violations, settings, true),
   'txn-rw-register': (violations, settings) => new TransactionChecker(violations, settings, false),
   consensus: (violations) => new ConsensusChecker(violations),
-  protocol: (violations) => new ProtocolChecker(violations),
 };
 
 const judgeIntervalMs = 250;
@@ -71,7 +70,7 @@ export class HostedRunChecker {
     this.notChecked = settings.workload === 'txn-rw-register' ? ['read-uncommitted'] : [];
     this.checked = checkedProperties(settings).filter((name) => !this.notChecked.includes(name));
     this.#secondAnswers = new SecondAnswers(violations);
-    this.#checker = createWorkloadChecker[settings.workload](violations, settings);
+    this.#checker = createWorkloadChecker[settings.workload as HostedWorkloadName](violations, settings);
   }
 
   get unknownCount(): number {
@@ -97,11 +96,9 @@ export class HostedRunChecker {
     if (this.#isFinished) return;
     this.#isFinished = true;
     this.#checker.finish?.();
-    const hasRequests = this.#checker.recordStep === undefined;
-    const untested =
-      hasRequests && !this.#hasSuccess
-        ? 'no request succeeded, so there was nothing to check'
-        : (this.#checker.untestedReason?.() ?? null);
+    const untested = this.#hasSuccess
+      ? (this.#checker.untestedReason?.() ?? null)
+      : 'no request succeeded, so there was nothing to check';
     if (untested !== null && this.violations.violationCount === 0) this.violations.addUnknownReason(untested);
   }
 
@@ -118,10 +115,6 @@ export class HostedRunChecker {
   }
 
   #step(record: StepRecord): void {
-    if (this.#checker.recordStep !== undefined) {
-      this.#checker.recordStep(record);
-      return;
-    }
     if (record.effects.length === 0) this.#secondAnswers.recordIgnored(record);
     for (const effect of record.effects) {
       if (effect.type === 'invoke') this.#call(record, effect);

@@ -2,7 +2,6 @@
  * Finds the clients' requests to hosted programs in the trace. Decides which outcome a request had, and whether its
  * answer has the right form.
  */
-import type { StepRecord } from '../../schema/trace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { exactIntegerOf, parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 import { type EvidenceRecord, shortenedText } from '../verdict/violations.js';
@@ -28,8 +27,6 @@ export type HostedOperation = {
 export type WorkloadChecker = {
   recordCall(operation: HostedOperation): void;
   recordAnswer(operation: HostedOperation): void;
-  /** Checks one step of a node. Checkers that look only at the clients' requests and answers omit this method. */
-  recordStep?(record: StepRecord): void;
   /** Runs the expensive searches for violations. Called a few times a second. */
   judge?(): void;
   /** Finishes the checks at the end of the trace. */

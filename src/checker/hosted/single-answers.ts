@@ -1,19 +1,8 @@
-/**
- * Checks the workloads that need no search of the history: `echo`, `unique-ids` and `consensus`. Also checks the
- * decisions and invariants in a simulation of a user-written protocol.
- */
+/** Checks the workloads that need no search of the history: `echo`, `unique-ids` and `consensus`. */
 import type { NodeId } from '../../paxos/ballot.js';
-import {
-  shortenedText,
-  evidence,
-  type Violations,
-  compactEvidence,
-  type EvidenceRecord,
-} from '../verdict/violations.js';
+import { shortenedText, evidence, type Violations } from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { RequestedValues } from './refusals.js';
-import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
-import type { StepRecord } from '../../schema/trace.js';
 
 type AnsweredOperation = HostedOperation & { readonly completion: NonNullable<HostedOperation['completion']> };
 
@@ -120,43 +109,4 @@ export class ConsensusChecker extends AnswerChecker {
     );
     return true;
   }
-}
-
-/** Checks a user-written protocol in a simulation: all nodes agree, and the protocol's invariants hold. */
-export class ProtocolChecker implements WorkloadChecker {
-  #firstDecision: { readonly value: string; readonly origin: EvidenceRecord } | null = null;
-  #firstStep: EvidenceRecord | null = null;
-
-  constructor(private readonly violations: Violations) {}
-
-  recordCall(): void {}
-
-  recordAnswer(): void {}
-
-  recordStep(record: StepRecord): void {
-    this.#firstStep ??= compactEvidence(record);
-    for (const effect of record.effects) {
-      if (effect.type === 'decide') this.#judgeDecision(record, effect.proposal.value);
-      else if (effect.type === 'print' && effect.isStray)
-        this.#reportBrokenInvariant(record, effect.text.slice(brokenInvariantPrefix.length));
-    }
-  }
-
-  #judgeDecision(record: StepRecord, value: string): void {
-    const first = this.#firstDecision;
-    if (first === null) this.#firstDecision = { value, origin: compactEvidence(record) };
-    if (first === null || first.value === value) return;
-    const words = (origin: EvidenceRecord, decided: string): string => `${this.#label(origin)} decided ${decided}`;
-    const [before, now] = [words(first.origin, first.value), words(record, value)];
-    const text = `${now}, and ${before}`;
-    this.violations.addViolation('agreement', text, evidence(first.origin, before), evidence(record, now));
-  }
-
-  #reportBrokenInvariant(record: StepRecord, text: string): void {
-    const start = evidence(this.#firstStep ?? record, 'the run began');
-    const end = evidence(record, `${this.#label(record)} took the step that caused this violation`);
-    this.violations.addViolation('invariants', text, start, end);
-  }
-
-  #label = ({ node }: EvidenceRecord): string => (node === null ? 'the cluster' : this.violations.label(node));
 }

@@ -119,6 +119,11 @@ const decreePropertySentences = {
   progress: 'given enough time without faults, the nodes learned a decision',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
+const ownProtocolSentences = {
+  agreement: 'no two nodes decided different values',
+  progress: 'the protocol reached its goal after the faults had ended',
+} as const;
+
 export const decreePropertyNames = Object.keys(
   decreePropertySentences,
 ) as readonly (keyof typeof decreePropertySentences)[];
@@ -134,7 +139,7 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
     ...logPropertySentences,
     ...decreePropertySentences,
   };
-  if (checked.includes('invariants')) return { ...all, agreement: 'no two nodes decided different values' };
+  if (checked.includes('invariants')) return { ...all, ...ownProtocolSentences };
   if (checked.includes('well-formed')) return { ...all, ...hostedPropertySentences };
   if (checked.includes('same-order')) return { ...all, ...broadcastPropertySentences };
   return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };

@@ -2,6 +2,7 @@
  * Ends the program on an unexpected error: restores the terminal, prints one sentence, and exits with the right code.
  */
 import { isatty } from 'node:tty';
+import { isUserCodeError } from '../../paxos/user-error.js';
 import { exitCodes } from './exit-codes.js';
 import { signalExitCodes } from '../../schema/system/signal-codes.js';
 import { printNotice } from './say.js';
@@ -32,17 +33,18 @@ let terminalDescriptors: readonly number[] = [];
 const isTerminalGone = (): boolean => terminalDescriptors.some((descriptor) => !isatty(descriptor));
 
 /**
- * Exits after an internal error. The error is printed by the last `exit` listener, after the dashboard has restored the
- * terminal.
+ * Exits after an internal error, or one in the user's code. The error is printed by the last `exit` listener, after the
+ * dashboard has restored the terminal.
  */
 export function exitWithError(error: unknown): never {
   if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
   const sentence = error instanceof Error ? error.message : String(error);
+  const isTheirs = isUserCodeError(error);
   process.once('exit', () => {
-    printNotice(`internal error: ${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
+    printNotice(`${isTheirs ? '' : 'internal error: '}${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
     if (process.env.PAXOS_TUI_STACK !== undefined && error instanceof Error) process.stderr.write(`${error.stack}\n`);
   });
-  exitProcess(exitCodes.fatalError);
+  exitProcess(isTheirs ? exitCodes.badInput : exitCodes.fatalError);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The options of the command line, as commander parses them. */
+import { customApp } from '../../paxos/log/apps/custom.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
@@ -35,6 +36,12 @@ export function overridesOf({ set, pace, seed, app }: RunOptions): readonly stri
     ...(seed === undefined ? [] : [`seed=${seed}`]),
   ];
 }
+
+/** Returns the words that repeat --app in a command line. */
+export const appArguments = ({ app }: Pick<RunOptions, 'app'>): readonly string[] =>
+  app === undefined ? [] : ['--app', app === 'custom' ? (customApp()?.file ?? app) : app];
+
+export const isProtocolFile = (name: string): boolean => /\.[cm]?[jt]s$/.test(name);
 
 /** The seed of a simulation if neither the command line nor the preset gives one. */
 export const defaultSeed = 1;

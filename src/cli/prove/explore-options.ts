@@ -105,3 +105,20 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };
   return { type: 'log', bounds };
 }
+
+/** The bugs that show only after a crash. */
+const bugsAfterCrash: readonly BugName[] = ['forgets-promise', 'forgets-accepted', 'reuses-ballot'];
+
+/** Says that a complete search did not show the bug, and how to widen the search. */
+export function missedBugText(bug: BugName, { crash, rounds, duplicate, only, log }: ExploreOptions): string {
+  const missed = `the bug "${bug}" did not show within these bounds`;
+  if (crash === 0 && bugsAfterCrash.includes(bug))
+    return `${missed}: it needs a crash, and none was allowed; add --crash 1`;
+  const wider = [
+    ...(only === undefined ? [] : ['without --only']),
+    ...(rounds === 1 ? ['with --rounds 2'] : []),
+    ...(log !== true && (duplicate ?? 0) === 0 ? ['with --duplicate 1'] : []),
+    'with more nodes',
+  ];
+  return `${missed}. Search ${wider.join(', or ')}. To see the bug, run "paxos-tui gallery ${bug}"`;
+}

@@ -14,7 +14,7 @@ import {
 } from '../../sim/explore/search.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import { explorationSubject, type ExploreOptions } from './explore-options.js';
+import { explorationSubject, type ExploreOptions, missedBugText } from './explore-options.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../output/record-file.js';
@@ -56,6 +56,8 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
     const writtenTo = found === null || out === undefined ? null : await writeScenario(out, found.text);
     if (options.json === true) printExplorationJson(exploration, result, found, seconds, count);
     else printExploration(exploration, result, found, only ?? null, writtenTo);
+    const [bug] = quirks;
+    if (bug !== undefined && result.end.state === 'complete') printNotice(missedBugText(bug, options));
     const rate = formatThousands(Math.round(result.states / seconds));
     const cost =
       `${rate} states per second on ${formatQuantity(count, 'core')}, ` +

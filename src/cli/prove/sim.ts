@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { undecidedReason } from '../../checker/expectation.js';
 import { type DecisionUnit, decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
+import { watchCustomApp } from '../../paxos/log/apps/custom.js';
 import { createMachine } from '../../paxos/machine.js';
 import { isBroadcastBug, isLogBug, type BugName } from '../../paxos/bugs.js';
 import { appSettings } from '../../preset/app-settings.js';
@@ -19,9 +20,9 @@ import type { Installation } from '../basics/installation.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { missingWorkloadOf } from '../basics/missing-input.js';
 import { exitCodeWithRecording, writeRecording, whyNotWritable } from '../output/record-file.js';
-import { defaultSeed, type RunOptions, type SimOptions } from '../basics/run-options.js';
+import { appArguments, defaultSeed, isProtocolFile, type RunOptions, type SimOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { isProtocolFile, simulateProtocolFile } from './protocol.js';
+import { simulateProtocolFile } from './protocol.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { createProgressLine } from '../output/progress-line.js';
@@ -216,7 +217,9 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   };
   // The simulation blocks the event loop, so a signal listener could not run during it. We install the listener only
   // afterwards. Until then, ctrl-c has its default effect and ends the program at once.
-  const trial = seedRunners[mode]({ preset, seed, createMachine, onRecord, ...faultProfilesOf(preset) });
+  const trial = watchCustomApp(seed, printNotice, () =>
+    seedRunners[mode]({ preset, seed, createMachine, onRecord, ...faultProfilesOf(preset) }),
+  );
   progress.clear();
   const interruption = watchForInterruption();
   if (options.json !== true) lines.push(...(trial.strokes ?? []));
@@ -225,10 +228,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   const signal = interruption.receivedSignal();
   if (signal !== null) return reportInterruption(signal);
   const quirkWords = (options.quirk ?? []).map((name) => ` --quirk ${name}`).join('');
-  const changes = shellQuoted([
-    ...(options.app === undefined || options.app === 'custom' ? [] : ['--app', options.app]),
-    ...options.set.flatMap((each) => ['--set', each]),
-  ]);
+  const changes = shellQuoted([...appArguments(options), ...options.set.flatMap((each) => ['--set', each])]);
   reportBugs(preset);
   const stuck = undecidedReason(preset, trial.outcome, trial.stuck);
   const result = { expectation: trial.outcome, stuck, checks: trial.checks ?? [] };
@@ -241,7 +241,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     options,
   );
   printTraceSize(trial, decisionUnitOf(preset.configuration), options);
-  const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '' && options.app !== 'custom';
+  const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '';
   if (isAsInDashboard && options.json !== true && process.stdout.isTTY) {
     const words = shellQuoted([preset.name, '--sim', '--pace', 'full', '--seed', String(seed)]);
     process.stdout.write(`${`see it in the dashboard: paxos-tui ${words} ${changes}`.trimEnd()}\n`);

@@ -18,6 +18,7 @@ import type {
   TraceRecord,
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
+import { decisionWords, stateWords } from '../../views/words/own-protocol-words.js';
 import { printable } from '../../views/words/printable.js';
 import {
   datagramRefusalWords,
@@ -30,7 +31,7 @@ import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 
 /** Effects that are not printed. A message is printed when it arrives, not when it is sent. */
-const unprintedEffects: readonly Effect['type'][] = ['send', 'persist', 'set-timer'];
+const unprintedEffects: readonly Effect['type'][] = ['send', 'persist', 'set-timer', 'read', 'warning'];
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
 
@@ -48,6 +49,8 @@ class TextTrafficFormatter implements TrafficFormatter {
   readonly #sent = new Map<string, string>();
   /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
+  /** The latest state of each node of a user's own protocol. We print only the fields that change. */
+  readonly #states = new Map<NodeId, string>();
 
   formatRecord(record: TraceRecord): readonly string[] {
     if (record.kind === 'run') {
@@ -81,6 +84,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     for (const { key, message } of sentCopiesOf(record))
       this.#sent.set(messageKeyText(key), describeMessage(message, this.#ballotText));
     const outcomes = effects.filter(({ type }) => !unprintedEffects.includes(type));
+    if (input.type === 'boot') this.#states.delete(node);
     const lines = outcomes.map((effect) => this.#line(record, this.#label(node), this.#effectText(node, effect)));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
@@ -94,11 +98,23 @@ class TextTrafficFormatter implements TrafficFormatter {
 
   /** The notation of scenarios has reasons and results as they were recorded. Here they are put in plain words. */
   #effectText(node: NodeId, effect: Effect): string {
+    const ofOwnProtocol = this.#protocol === 'guests' ? this.#ownProtocolText(node, effect) : null;
+    if (ofOwnProtocol !== null) return ofOwnProtocol;
     if (effect.type === 'ignored')
       return `refuses ${this.#label(effect.from)}: ${ignoredReasonWords(effect.reason, this.#ballotText)}`;
     if (effect.type === 'respond' && this.#protocol !== 'broadcast')
       return logEffectWords(effect, this.#label, this.#ballotText);
     return describeEffect(node, effect, this.#label, this.#ballotText, this.#protocol);
+  }
+
+  #ownProtocolText(node: NodeId, effect: Effect): string | null {
+    if (effect.type === 'decide') return decisionWords(effect);
+    if (effect.type === 'invoke') return `asks ${effect.operation}`;
+    if (effect.type === 'respond') return `gets the answer ${effect.result}`;
+    if (effect.type !== 'state') return null;
+    const changes = stateWords(effect.text, this.#states.get(node));
+    this.#states.set(node, effect.text);
+    return `state: ${changes}`;
   }
 
   #fateLines(record: DeliveryFaultRecord): readonly string[] {

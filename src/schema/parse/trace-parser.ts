@@ -21,6 +21,7 @@ import { faultGroups, faultRules, messageKey, nodeFaultEventShapes } from './fau
 import { type FastValidator, compileValidator } from './quick-check.js';
 import { pace, port, recordedPreset as preset, workload } from './recorded-preset.js';
 import { toCurrentRecord, type ReleasedRecord, releasedNamesOf, type WithReleasedNames } from '../released-names.js';
+import { runSizeUnits } from '../protocol-finding.js';
 import { runCost } from '../run-cost.js';
 import type { TraceRecord } from '../trace.js';
 import type { PersistRecord } from '../../paxos/effect.js';
@@ -152,6 +153,9 @@ const effect = v.variant('type', [
   v.object({ type: v.literal('move-on'), decree, from: node, to: node }),
   v.object({ type: v.literal('refuse'), from: node, reason: text }),
   v.object({ type: v.literal('print'), text, isStray: v.boolean() }),
+  v.object({ type: v.literal('state'), text }),
+  v.object({ type: v.literal('read'), clockMs: v.nullable(v.number()), randoms: listOf(v.number()) }),
+  v.object({ type: v.literal('warning'), text }),
   v.object({ type: v.literal('scout'), ballot, from: slot }),
   v.object({ type: v.literal('adopted'), ballot, from: slot, promises: nodes }),
   v.object({ type: v.literal('follow'), ballot: v.nullable(ballot) }),
@@ -179,6 +183,13 @@ const protocolEvent = v.variant('type', [
   v.object({ type: v.literal('applied'), slot, digest, history: digest }),
   v.object({ type: v.literal('snapshot'), slot, digest, history: digest, installed: v.boolean() }),
   v.object({ type: v.literal('configured'), configuration: memberConfiguration }),
+]);
+
+const finding = v.variant('type', [
+  v.object({ type: v.literal('checks'), invariants: listOf(text), hasGoal: v.boolean(), requests: count }),
+  v.object({ type: v.literal('goal-reached') }),
+  v.object({ type: v.literal('goal-missed'), isHealed: v.boolean() }),
+  v.object({ type: v.literal('ended-early'), unit: v.picklist(runSizeUnits), limit: count }),
 ]);
 
 const settings = v.object({ seed: uint32, rules: faultRules, groups: v.optional(faultGroups, []) });
@@ -299,6 +310,7 @@ export const traceRecordSchema = v.variant('kind', [
     text,
     cost: v.exactOptional(runCost),
   }),
+  v.object({ kind: v.literal('finding'), ...supervisorHeaderFields, finding }),
   v.object({ kind: v.literal('end'), ...supervisorHeaderFields, reason: text }),
 ]);
 

@@ -1,8 +1,9 @@
 /** Loads a user's own module: a state machine or a protocol that is named on the command line. */
 import { createRequire } from 'node:module';
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../../paxos/log/apps/custom.js';
+import { errorMessageOf, placeOfError } from '../../paxos/user-error.js';
 
 /**
  * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if
@@ -19,8 +20,11 @@ export function loadUserModule(file: string): unknown {
     const exported: unknown = createRequire(path)(path);
     return (exported as { readonly default?: unknown }).default ?? exported;
   } catch (error) {
-    const [reason = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
-    throw new Error(reason, { cause: error });
+    const [reason = ''] = errorMessageOf(error).split('\n');
+    const place = placeOfError(error);
+    throw new Error(place?.startsWith(`${basename(path)}:`) === true ? `${reason} (at ${place})` : reason, {
+      cause: error,
+    });
   }
 }
 

@@ -1,139 +1,176 @@
 /**
- * Wraps one node of a user-written protocol in the `Machine` interface, so that the protocol runs with the simulator's
- * network, disks and fault injection. The trace has the same format as for an external program that paxos-tui runs, so
- * all views, recordings and exports work.
+ * Wraps one node of a user-written protocol in the `Machine` interface. The machine knows nothing of the simulator: it
+ * reads the clock and random numbers from a `NodeHost`, and reports each reading as an effect. So the inputs and
+ * readings in a trace suffice to take the same steps again.
  */
-import { type Ballot, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
-import type { Effect, Input, PersistRecord } from '../../paxos/effect.js';
-import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
+import { type NodeId, nodeId } from '../../paxos/ballot.js';
+import type { Effect, Input } from '../../paxos/effect.js';
 import type { Machine } from '../../paxos/machine-options.js';
+import { errorMessageOf, userErrorText } from '../../paxos/user-error.js';
+import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
+import type { RequestBody } from './protocol-client.js';
+import { EffectTranslator, savedDataIn } from './user-effects.js';
+import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
+import { plainFieldsOf, recordableText, stateText } from './user-values.js';
 
-/** The protocol that a user writes. */
-export type UserProtocol = {
-  /** The number of nodes. Their ids are 0, 1, 2, ... */
-  readonly nodes: number;
-  /** Creates a node; called at each start. `disk` is the value that the node saved last, or undefined. */
-  create(id: number, nodes: readonly number[], disk: unknown): UserNode;
-  /** Functions that check the running nodes after every step. Each returns false if its invariant is violated. */
-  readonly invariants?: { readonly [sentence: string]: (nodes: readonly UserNode[]) => boolean };
-};
+/** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
+export type UserCall = { readonly name: string; readonly given: string | null };
 
-/** A node that a user writes. Each function returns effects. */
-export type UserNode = {
-  start?(): unknown;
-  message?(from: number, message: unknown): unknown;
-  timer?(name: string): unknown;
-};
-
-/** Returns the reason why the given value is not a protocol, or null if it is one. */
-export function protocolProblem(given: unknown): string | null {
-  const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
-  if (typeof create !== 'function')
-    return 'a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)';
-  if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
-    return `nodes: expected a whole number from 1 to ${nodesMax}, found ${String(nodes)}`;
-  const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
-  return wrong === undefined ? null : `invariants: "${wrong[0]}" must be a function`;
-}
-
-const nodesMax = 64;
-
-/**
- * Wraps one node of the user's protocol in a `Machine`. Each time the node starts, a new `UserNode` is created and
- * passed to `onCreated`, so that the caller can check the user's invariants on it.
- */
-export function createProtocolMachine(
-  protocol: UserProtocol,
-  self: NodeId,
-  onCreated: (node: UserNode) => void,
-): Machine {
-  const nodes = Array.from({ length: protocol.nodes }, (_, id) => id);
-  const timerNames: string[] = [];
-  let node: UserNode = {};
-  const call = (input: Input): unknown => {
-    switch (input.type) {
-      case 'boot':
-        node = protocol.create(self, nodes, savedDataIn(input.recovered));
-        onCreated(node);
-        return node.start?.();
-      case 'message':
-        return input.message.type === 'json' ? node.message?.(input.from, JSON.parse(input.message.body)) : [];
-      case 'timer':
-        return input.timer.type === 'lane-due' ? node.timer?.(timerNames[input.timer.lane] ?? '') : [];
-      default:
-        return [];
-    }
-  };
-  return {
-    step(input) {
-      let failure = 'threw an error';
-      try {
-        const returned = call(input) ?? [];
-        if (!Array.isArray(returned))
-          return [
-            brokenRule(
-              `${functionOf(input)} must return an array of actions. For example, [{ send: "hello", to: 1 }] ` +
-                'sends a message to node 1',
-            ),
-          ];
-        failure = 'returned an invalid action';
-        return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
-      } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        return [brokenRule(`${functionOf(input)} ${failure}: ${reason}`)];
-      }
-    },
-  };
-}
-
-const functionOf = ({ type }: Input): string => `your ${type === 'boot' ? 'start' : type}() function`;
+/** The client has the id after the last node. Null if the protocol has no requests. */
+export const clientOf = (protocol: UserProtocol): NodeId | null =>
+  requestsOf(protocol) === null ? null : nodeId(protocol.nodes);
 
 /** Reports a broken invariant to the checker, by printing a line with a special prefix. */
 export const brokenRule = (text: string): Effect => ({
   type: 'print',
-  text: `${brokenInvariantPrefix}${text}`,
+  text: recordableText(`${brokenInvariantPrefix}${text}`),
   isStray: true,
 });
 
-/**
- * Returns the value that the user's node last saved to disk. User data has no record type of its own, so it is stored
- * as JSON in a `log-snapshot` record.
- */
-function savedDataIn(recovered: readonly PersistRecord[]): unknown {
-  const last = recovered.findLast(({ type }) => type === 'log-snapshot');
-  return last?.type === 'log-snapshot' ? JSON.parse(last.text) : undefined;
+/** The longest list that a recording can hold. */
+const listLengthMax = 99_000;
+const inputLengthShownMax = 200;
+const missingNode = Symbol('create() returned no node');
+
+export class ProtocolMachine implements Machine {
+  /** The user's node. Null until `create` has returned it. */
+  node: UserNode | null = null;
+  /** The user's function that is running. It stays set if the function never returns. */
+  runningCall: UserCall | null = null;
+  readonly #translator: EffectTranslator;
+  readonly #warned = new Set<string>();
+  #warnings: Effect[] = [];
+  /** What the current step has read. The clock stands still within a step. */
+  #clockMs: number | null = null;
+  #randoms: number[] = [];
+  #reportedState = '{}';
+
+  constructor(
+    private readonly protocol: UserProtocol,
+    private readonly self: NodeId,
+    private readonly host: NodeHost,
+  ) {
+    this.#translator = new EffectTranslator(self, protocol.nodes, clientOf(protocol), (text) => this.#warn(text));
+  }
+
+  step(input: Input): Effect[] {
+    [this.#clockMs, this.#randoms, this.#warnings] = [null, [], []];
+    const effects = this.#effectsOf(input);
+    const text = this.#stateText();
+    this.runningCall = null;
+    if (this.#clockMs !== null || this.#randoms.length > 0)
+      effects.push({ type: 'read', clockMs: this.#clockMs, randoms: [...this.#randoms] });
+    if (text !== this.#reportedState) effects.push({ type: 'state', text });
+    this.#reportedState = text;
+    effects.push(...this.#warnings);
+    return effects;
+  }
+
+  /** Returns what the node's `describe()` chooses, or else its plain fields. */
+  state(): unknown {
+    const { node } = this;
+    if (node === null) return {};
+    try {
+      return typeof node.describe === 'function'
+        ? this.#call('describe', null, () => node.describe?.())
+        : plainFieldsOf(node);
+    } catch (error) {
+      this.#warn(userErrorText('describe() function', error, null));
+      return {};
+    }
+  }
+
+  #stateText(): string {
+    try {
+      const text = stateText(this.state());
+      return recordableText(text) === text ? text : '"too large to show; choose less in describe()"';
+    } catch (error) {
+      this.#warn(`the state cannot be shown: ${errorMessageOf(error)}`);
+      return '{}';
+    }
+  }
+
+  #effectsOf(input: Input): Effect[] {
+    let returned: unknown;
+    try {
+      returned = this.#handle(input) ?? [];
+    } catch (error) {
+      return [
+        brokenRule(userErrorText(`${this.runningCall?.name}() function`, error, this.runningCall?.given ?? null)),
+      ];
+    }
+    if (returned === missingNode)
+      return [brokenRule('your create() function must return a node: an object with functions such as start()')];
+    const yours = `your ${this.runningCall?.name}() function`;
+    if (!Array.isArray(returned) || returned.length > listLengthMax) {
+      const example = 'For example, [{ send: "hello", to: 1 }] sends a message to node 1';
+      const limit = Array.isArray(returned) ? `, at most ${listLengthMax}` : '';
+      return [brokenRule(`${yours} must return an array of actions${limit}. ${example}`)];
+    }
+    try {
+      return returned.map((effect) => this.#translator.translate(effect)).filter((effect) => effect !== null);
+    } catch (error) {
+      return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
+    }
+  }
+
+  #handle(input: Input): unknown {
+    const { node } = this;
+    if (input.type === 'boot') return this.#boot(savedDataIn(input.recovered));
+    if (input.type === 'timer' && input.timer.type === 'lane-due') {
+      const name = this.#translator.takeTimer(input.timer.lane);
+      return name === null ? [] : this.#call('timer', `given the timer "${name}"`, () => node?.timer?.(name));
+    }
+    if (input.type !== 'message' || input.message.type !== 'json') return [];
+    const { from, message } = input;
+    const body: unknown = JSON.parse(message.body);
+    if (from !== clientOf(this.protocol))
+      return this.#call('message', `given ${shortened(message.body)} from n${from}`, () => node?.message?.(from, body));
+    const { id, request } = body as RequestBody;
+    if (node?.request === undefined) this.#warn('"requests" has no effect: the node has no request() function');
+    return this.#call('request', `given ${shortened(JSON.stringify(request))}`, () => node?.request?.(id, request));
+  }
+
+  #boot(disk: unknown): unknown {
+    const { protocol, self } = this;
+    const nodes = Array.from({ length: protocol.nodes }, (_, id) => id);
+    const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
+    const node = this.#call('create', given, () =>
+      // A function of three parameters may have a fourth one with a default value, which must keep that value.
+      protocol.create.length === 3
+        ? protocol.create(self, nodes, disk)
+        : protocol.create(self, nodes, disk, this.#recordingHost()),
+    );
+    if (node === undefined || node === null) return missingNode;
+    this.node = node;
+    return this.#call('start', given, () => node.start?.());
+  }
+
+  #recordingHost(): NodeHost {
+    return {
+      now: () => {
+        this.#clockMs ??= this.host.now();
+        return this.#clockMs;
+      },
+      random: () => {
+        if (this.#randoms.length >= listLengthMax) throw new Error(`one step drew ${listLengthMax} random numbers`);
+        const drawn = this.host.random();
+        this.#randoms.push(drawn);
+        return drawn;
+      },
+    };
+  }
+
+  #call<Result>(name: string, given: string | null, call: () => Result): Result {
+    this.runningCall = { name, given };
+    return call();
+  }
+
+  #warn(text: string): void {
+    if (!this.#warned.has(text)) this.#warnings.push({ type: 'warning', text: recordableText(text) });
+    this.#warned.add(text);
+  }
 }
 
-const savedRecord = (data: unknown): PersistRecord => ({
-  type: 'checkpoint',
-  records: [{ type: 'log-snapshot', slot: 0 as Slot, digest: 0, text: JSON.stringify(data) ?? 'null' }],
-});
-
-const expectedEffect =
-  'An action needs one of the keys "send", "timer", "save", "decide" or "log" (see "effects" in docs/library.md)';
-
-function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timerNames: string[]): Effect {
-  const given = (typeof effect === 'object' && effect !== null ? effect : {}) as { readonly [name: string]: unknown };
-  if ('send' in given) {
-    const to = [given.to].flat();
-    const unknown = to.find((node) => !nodes.includes(node as number));
-    if (unknown !== undefined || to.length === 0)
-      throw new Error(`"to" must be the id of an existing node, not ${String(unknown ?? given.to)}`);
-    return { type: 'send', to: to as NodeId[], message: { type: 'json', body: JSON.stringify(given.send) ?? 'null' } };
-  }
-  if ('timer' in given) {
-    const [name, ms] = [String(given.timer), Number(given.afterMs)];
-    if (!(ms >= 0))
-      throw new Error(`the timer "${name}" needs a delay ("afterMs") of 0 ms or more, not ${String(given.afterMs)}`);
-    if (!timerNames.includes(name)) timerNames.push(name);
-    return { type: 'set-timer', timer: { type: 'lane-due', lane: timerNames.indexOf(name) }, minMs: ms, maxMs: ms };
-  }
-  if ('save' in given) return { type: 'persist', record: savedRecord(given.save) };
-  if ('decide' in given) {
-    const value = typeof given.decide === 'string' ? given.decide : (JSON.stringify(given.decide) ?? 'undefined');
-    const ballot: Ballot = { round: 0, node: self };
-    return { type: 'decide', decree: decreeNumber(0), proposal: { ballot, value }, counted: true };
-  }
-  if ('log' in given) return { type: 'print', text: String(given.log), isStray: false };
-  throw new Error(`${JSON.stringify(effect)}. ${expectedEffect}`);
-}
+const shortened = (json = 'undefined'): string =>
+  json.length <= inputLengthShownMax ? json : `${json.slice(0, inputLengthShownMax)}...`;

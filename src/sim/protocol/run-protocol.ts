@@ -1,41 +1,255 @@
-/** Runs a user's protocol in virtual time under given or random faults, and finds the fewest faults that break it. */
+/**
+ * Runs a user's protocol in virtual time, and finds the fewest faults that break it. Whatever only the user's code can
+ * tell goes into the trace, so the verdict follows from the recording alone.
+ */
+import { OwnProtocolOutcome } from '../../checker/hosted/own-protocol-outcome.js';
 import { createJudge } from '../../checker/judge.js';
-import { decidedNodesState } from '../../checker/hosted/answered.js';
 import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
-import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
-import { noFault, type FaultRule } from '../../faults/settings.js';
+import { hashNumbers, seededRandom } from '../../faults/random.js';
 import { type NodeId, nodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout } from '../../paxos/configuration.js';
-import type { NodeAction, Preset, TimedEvent } from '../../schema/preset.js';
-import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
-import { drawFaultRules, pick } from '../schedules/faults.js';
-import { isUp } from '../world/nodes.js';
-import { defaultProfile } from '../schedules/profile.js';
-import { createWorld, loopbackPace, type World } from '../world/world.js';
-import { brokenRule, createProtocolMachine, type UserNode, type UserProtocol } from './protocol-machine.js';
+import type { Machine } from '../../paxos/machine-options.js';
 import type { HostedSettings } from '../../schema/hosted-settings.js';
+import type { Preset } from '../../schema/preset.js';
+import { goalWithinMs, type ProtocolFinding } from '../../schema/protocol-finding.js';
+import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import { limitText } from '../../views/words/own-protocol-words.js';
+import { isDown, isUp } from '../world/nodes.js';
+import { createWorld, loopbackPace, type World } from '../world/world.js';
+import { createProtocolClient } from './protocol-client.js';
+import { lastFaultMsOf, type ProtocolFaults, withOneFaultLess } from './protocol-faults.js';
+import { clientOf, ProtocolMachine } from './protocol-machine.js';
+import { RunSize } from './run-size.js';
+import { UserChecks } from './user-checks.js';
+import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
+
+export type ProtocolSetup = {
+  readonly protocol: UserProtocol;
+  readonly name: string;
+  readonly seed: number;
+  readonly watchdog: Watchdog;
+};
 
 /**
- * The faults of one run. `rules` are network faults that apply from the start, and `events` are faults at given times.
- * All faults end before the run does.
+ * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
+ * that the interrupted call had hardly any processor time.
  */
-export type ProtocolFaults = { readonly rules: readonly FaultRule[]; readonly events: readonly TimedEvent[] };
+type Watchdog = (step: () => boolean, limitMs: number) => 'done' | 'endless' | 'starved';
 
 export type ProtocolRun = {
   readonly verdict: Verdict;
   readonly outcome: ExpectationState;
   readonly configuration: ClusterLayout;
+  readonly faults: ProtocolFaults;
   readonly records: readonly TraceRecord[];
+  /** Each node's state at the end; null for a node that is down. */
+  readonly states: readonly unknown[];
+  readonly hasDecision: boolean;
+  /** Whether the run was stopped before its end: at a limit, or because a check could not be evaluated. */
+  readonly isCutOff: boolean;
+  /** Sentences about things in the user's code that do not work as they seem to. */
+  readonly warnings: readonly string[];
 };
 
-export const noFaults: ProtocolFaults = { rules: [], events: [] };
+/** After the nodes have done their work, the run goes on for at least this long, since a node may change its mind. */
+const afterWorkMs = 1_000;
+/** No sensible step takes this long. If the machine was too busy to tell, the run is repeated with more patience. */
+const stepLimitMs = 3_000;
+const patientStepLimitMs = 15_000;
 
-/** Random faults end at this time. */
-const faultsEndMs = 2_000;
-/** If there is no decision, the run ends this long after the last fault. */
-const quietMs = 10_000;
-/** Maximum number of events in a run, since some protocols never stop sending. */
-const eventsMax = 100_000;
+/** Runs until the first violation, until nothing is left to happen, or until a while after the work is done. */
+export function runProtocol(setup: ProtocolSetup, faults: ProtocolFaults): ProtocolRun {
+  const runner = new ProtocolRunner(setup, faults);
+  if (runner.run(stepLimitMs) !== 'starved') return runner.finish();
+  const patient = new ProtocolRunner(setup, faults);
+  patient.run(patientStepLimitMs);
+  return patient.finish();
+}
+
+class ProtocolRunner {
+  readonly #records: TraceRecord[] = [];
+  readonly #judge = createJudge(false);
+  readonly #outcome = new OwnProtocolOutcome();
+  readonly #size = new RunSize();
+  readonly #machines = new Map<NodeId, ProtocolMachine>();
+  readonly #warnings: Set<string>;
+  readonly #checks: UserChecks;
+  readonly #preset: Preset;
+  readonly #lastFaultMs: number;
+  /** Null while the nodes start for the first time. */
+  #world: World | null = null;
+  #supervisorSequence = 0;
+  /** When the latest timer that has been set is due. */
+  #latestTimerMs = 0;
+  #endMs: number;
+  #isWorkDone = false;
+  #cutOffReason: string | null = null;
+  #states: readonly unknown[];
+
+  constructor(
+    private readonly setup: ProtocolSetup,
+    private readonly faults: ProtocolFaults,
+  ) {
+    const { protocol, name, seed } = setup;
+    this.#warnings = new Set(protocolWarnings(protocol));
+    this.#checks = new UserChecks(protocol, (text) => this.#warnings.add(text));
+    this.#preset = presetOf(protocol, name, seed, faults);
+    this.#lastFaultMs = lastFaultMsOf(faults);
+    this.#endMs = this.#lastFaultMs + goalWithinMs;
+    this.#states = Array.from({ length: protocol.nodes }, () => null);
+  }
+
+  run(limitMs: number): ReturnType<Watchdog> {
+    const end = this.setup.watchdog(() => this.#advance(), limitMs);
+    if (end !== 'done') {
+      const machine = [...this.#machines].find(([, { runningCall }]) => runningCall !== null);
+      const { name, given = null } = machine?.[1].runningCall ?? {};
+      const call = machine === undefined ? this.#checks.runningCheck : `${name}() function of n${machine[0]}`;
+      this.#cutOffReason =
+        `your ${call ?? 'protocol'} did not return within ${limitMs / 1000} s` +
+        `${given === null ? '' : ` (${given})`}. Look for an endless loop`;
+    }
+    return end;
+  }
+
+  finish(): ProtocolRun {
+    const [reason, atMs] = [this.#cutOffReason, this.#nowMs()];
+    const { verdict, endRecord } = this.#judge.finish(
+      reason === null ? { kind: 'over', reason: 'the simulation is over', atMs } : { kind: 'cut-off', reason, atMs },
+    );
+    this.#records.push(endRecord);
+    this.#outcome.fold(endRecord);
+    return {
+      verdict,
+      outcome: this.#outcome.state(),
+      configuration: this.#preset.configuration,
+      faults: this.faults,
+      records: this.#records,
+      states: this.#states,
+      hasDecision: this.#outcome.hasDecision,
+      isCutOff: reason !== null,
+      warnings: [...this.#warnings],
+    };
+  }
+
+  /** Runs one event. Returns false once the run is over. */
+  #advance(): boolean {
+    this.#world ??= this.#startWorld();
+    const world = this.#world;
+    if (this.#isRunning()) this.#noteProgress();
+    if (this.#isRunning() && (world.nextAtMs() ?? Number.POSITIVE_INFINITY) <= this.#endMs) {
+      const excess = this.#size.excess(world.eventCount());
+      if (excess === null) return world.advance();
+      if (this.#isWorkDone) this.#report({ type: 'ended-early', ...excess });
+      else this.#cutOffReason = `${limitText(excess, this.#nowMs())}. Use fewer nodes, or let them send less`;
+    }
+    if (this.#isRunning() && this.#outcome.isGoalOpen) this.#report({ type: 'goal-missed', isHealed: isHealed(world) });
+    this.#states = [...this.#states.keys()].map((id) =>
+      isDown(world.nodes, nodeId(id)) ? null : (this.#machines.get(nodeId(id))?.state() ?? null),
+    );
+    return false;
+  }
+
+  #isRunning(): boolean {
+    return this.#cutOffReason === null && this.#judge.verdictVersion() === 0;
+  }
+
+  #startWorld(): World {
+    const world = createWorld({
+      preset: this.#preset,
+      seed: this.setup.seed,
+      onRecord: (record) => this.#onRecord(record),
+      pace: loopbackPace,
+      // A node may send a message to itself. We pass that message through the network too, so that it is delayed like
+      // any other. Otherwise an endless chain of such messages would freeze virtual time.
+      isSentToSelf: () => true,
+      createMachine: ({ self }) => this.#createMachine(self),
+    });
+    if (this.faults.rules.length > 0) world.schedule(this.#lastFaultMs, () => world.setFaults([], []));
+    return world;
+  }
+
+  #createMachine(self: NodeId): Machine {
+    const { protocol, seed } = this.setup;
+    if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
+    const random = seededRandom(hashNumbers(seed, 0x5eed, self, this.#supervisorSequence));
+    const machine = new ProtocolMachine(protocol, self, {
+      now: () => this.#nowMs(),
+      random: () => random.next() / 2 ** 32,
+    });
+    this.#machines.set(self, machine);
+    return machine;
+  }
+
+  /** Once the faults are over, looks whether the nodes have done their work, and if so sets the end of the run. */
+  #noteProgress(): void {
+    const nowMs = this.#nowMs();
+    const isFaultDue = nowMs <= this.#lastFaultMs && (this.#world?.nextAtMs() ?? Number.NaN) <= this.#lastFaultMs;
+    if (this.#isWorkDone || (isFaultDue && this.#lastFaultMs > 0)) return;
+    if (this.#outcome.isGoalOpen) {
+      const result = this.#checks.evaluateGoal(this.#runningNodes());
+      if (result.failure !== null) this.#cutOffReason = result.failure;
+      else if (result.isReached) this.#report({ type: 'goal-reached' });
+    }
+    this.#isWorkDone = this.#outcome.isWorkDone;
+    if (this.#isWorkDone) this.#endMs = Math.min(this.#endMs, Math.max(nowMs + afterWorkMs, this.#latestTimerMs));
+  }
+
+  #onRecord(record: TraceRecord): void {
+    if (record.kind === 'step') this.#onStep(record);
+    else this.#append(record);
+    if (record.kind !== 'run') return;
+    const requests = requestsOf(this.setup.protocol)?.length ?? 0;
+    this.#report({ type: 'checks', invariants: this.#checks.invariantNames, hasGoal: this.#checks.hasGoal, requests });
+  }
+
+  #onStep(record: StepRecord): void {
+    this.#size.add(record);
+    for (const effect of record.effects) {
+      if (effect.type === 'warning') this.#warnings.add(effect.text);
+      if (effect.type === 'set-timer') this.#latestTimerMs = Math.max(this.#latestTimerMs, record.atMs + effect.maxMs);
+    }
+    const isChecked = this.#cutOffReason === null && this.#machines.has(record.node);
+    const { broken = [], failure = null } = isChecked ? this.#checks.evaluateInvariants(this.#runningNodes()) : {};
+    this.#append(broken.length === 0 ? record : { ...record, effects: [...record.effects, ...broken] });
+    if (failure !== null) this.#cutOffReason = `after ${stepText(record)}, ${failure}`;
+  }
+
+  #runningNodes(): readonly UserNode[] {
+    const running: UserNode[] = [];
+    for (const [id, { node }] of this.#machines)
+      if (node !== null && (this.#world === null || isUp(this.#world.nodes, id))) running.push(node);
+    return running;
+  }
+
+  #report(finding: ProtocolFinding): void {
+    this.#append({ node: null, incarnation: 1, sequence: 0, atMs: this.#nowMs(), kind: 'finding', finding });
+  }
+
+  /** Adds a record to the trace. The world's records and ours get their sequence numbers from one counter. */
+  #append(given: TraceRecord): void {
+    const record = given.node === null ? { ...given, sequence: this.#supervisorSequence++ } : given;
+    this.#records.push(record);
+    this.#judge.fold(record);
+    this.#outcome.fold(record);
+  }
+
+  #nowMs(): number {
+    return this.#world?.nowMs() ?? 0;
+  }
+}
+
+function stepText({ node, input }: StepRecord): string {
+  if (input.type === 'message') return `n${node} got a message`;
+  return input.type === 'timer' ? `a timer of n${node} fired` : `n${node} started`;
+}
+
+/** Whether every node runs, and every message arrives. */
+function isHealed(world: World): boolean {
+  const { rules, groups } = world.faults();
+  const isEveryNodeUp = [...world.nodes.byProcessKey.values()].every(({ state }) => state === 'up');
+  return isEveryNodeUp && rules.length === 0 && groups.length === 0;
+}
 
 /**
  * Returns the preset (the description of the cluster and its faults) to store in the recording. It contains none of the
@@ -43,6 +257,8 @@ const eventsMax = 100_000;
  */
 function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, events }: ProtocolFaults): Preset {
   const nodes = Array.from({ length: protocol.nodes }, (_, id) => nodeId(id));
+  const client = clientOf(protocol);
+  const clients = client === null ? [] : [client];
   const guests: HostedSettings = { workload: 'protocol', nodes, services: [] };
   return {
     ...{
@@ -54,132 +270,36 @@ function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, e
       events,
     },
     configuration: {
-      ...{ proposers: [], acceptors: [], learners: [], clients: [], guests },
-      names: nodes.map((node) => `n${node}`),
+      ...{ proposers: [], acceptors: [], learners: [], clients, guests },
+      names: [...nodes.map((node) => `n${node}`), ...clients.map((node) => `c${node}`)],
     },
     ...{ clients: [], ports: [], storage: 'disk', pace: 'normal', groups: [], crashes: [] },
-    expect: { outcome: 'answered', withinMs: quietMs },
+    expect: { outcome: 'answered', withinMs: goalWithinMs },
   };
 }
 
-/** Runs until the first violation, or until all nodes have decided and all faults are over. */
-export function runProtocol(protocol: UserProtocol, name: string, seed: number, faults: ProtocolFaults): ProtocolRun {
-  const records: TraceRecord[] = [];
-  const judge = createJudge(false);
-  const live = new Map<NodeId, UserNode>();
-  const decided = new Set<NodeId>();
-  let world: World | null = null;
-  const onRecord = (record: TraceRecord): void => {
-    const judged = record.kind === 'step' ? withBrokenInvariants(protocol, record, runningNodes(live, world)) : record;
-    if (judged.kind === 'step' && judged.effects.some(({ type }) => type === 'decide')) decided.add(judged.node);
-    records.push(judged);
-    judge.fold(judged);
-  };
-  const preset = presetOf(protocol, name, seed, faults);
-  world = createWorld({
-    preset,
-    seed,
-    onRecord,
-    pace: loopbackPace,
-    // A node may send a message to itself. We pass that message through the network too, so that it is delayed like any
-    // other. Otherwise an endless chain of such messages would freeze virtual time.
-    isSentToSelf: () => true,
-    createMachine: ({ self }) => createProtocolMachine(protocol, self, (node) => live.set(self, node)),
-  });
-  const lastFaultMs = Math.max(0, ...faults.events.map(({ atMs }) => atMs));
-  const healMs = faults.rules.length === 0 ? lastFaultMs : Math.max(lastFaultMs, faultsEndMs);
-  if (faults.rules.length > 0) world.schedule(healMs, () => world?.setFaults([], []));
-  const now = (): number => world?.nowMs() ?? 0;
-  const isOver = (): boolean => judge.verdictVersion() !== 0 || (now() >= healMs && decided.size === protocol.nodes);
-  world.runUntil(isOver, { atMs: healMs + quietMs, events: eventsMax });
-  const supervisorRecords = records.filter(({ node }) => node === null).length;
-  onRecord(createEndRecord('the simulation is over', supervisorRecords, now()));
-  const outcome = decidedNodesState(decided.size, protocol.nodes);
-  return { verdict: judge.verdict(), outcome, configuration: preset.configuration, records };
-}
-
-const runningNodes = (live: ReadonlyMap<NodeId, UserNode>, world: World | null): readonly UserNode[] =>
-  [...live].flatMap(([id, node]) => (world === null || isUp(world.nodes, id) ? [node] : []));
-
-function withBrokenInvariants(
-  { invariants = {} }: UserProtocol,
-  record: TraceRecord & { kind: 'step' },
-  nodes: readonly UserNode[],
-): TraceRecord & { kind: 'step' } {
-  const broken = Object.entries(invariants).filter(([, holds]) => holds(nodes) === false);
-  if (broken.length === 0) return record;
-  return { ...record, effects: [...record.effects, ...broken.map(([sentence]) => brokenRule(sentence))] };
-}
-
-// Random faults: messages are lost, duplicated, delayed and reordered, and nodes are killed, paused and cut off. Each
-// fault ends by itself before `faultsEndMs`.
-
-export function drawProtocolFaults({ nodes }: UserProtocol, seed: number): ProtocolFaults {
-  const random = seededRandom(hashNumbers(seed, 0xfa17));
-  const ids = Array.from({ length: nodes }, (_, id) => nodeId(id));
-  const events = Array.from({ length: random.between(0, 6) }, () => drawFaultWithEnd(random, ids)).flat();
-  return { rules: drawFaultRules(random, defaultProfile), events: events.toSorted((a, b) => a.atMs - b.atMs) };
-}
-
-function drawFaultWithEnd(random: Random, nodes: readonly NodeId[]): readonly TimedEvent[] {
-  const node = pick(random, nodes);
-  const other = pick(random, nodes);
-  const choices: readonly (readonly [begin: NodeAction, end: NodeAction])[] = [
-    [
-      { type: 'kill', node },
-      { type: 'restart', node, wipe: false },
-    ],
-    [
-      { type: 'pause', node },
-      { type: 'resume', node },
-    ],
-    [
-      { type: 'cut', from: node, to: other, isCut: true },
-      { type: 'cut', from: node, to: other, isCut: false },
-    ],
-    [
-      { type: 'partition', groups: [[node], nodes.filter((each) => each !== node)] },
-      { type: 'partition', groups: [] },
-    ],
-  ];
-  const [begin, end] = pick(random, choices);
-  const atMs = random.between(0, faultsEndMs / 2);
-  return [
-    { atMs, action: begin },
-    { atMs: atMs + random.between(1, faultsEndMs / 2), action: end },
-  ];
-}
+const notRepeatedWarning =
+  'the violation did not happen again with the same seed, so the protocol is not deterministic. ' +
+  'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
 
 /**
- * Removes one fault after the other, as long as the protocol still violates the same property. Returns the run with the
- * fewest faults.
+ * Takes a run that violates a property, and removes one fault after the other while the violation stays. If the
+ * violation does not even repeat, returns the given run with a warning.
  */
-export function shrinkFaults(
-  protocol: UserProtocol,
-  name: string,
-  seed: number,
-  given: ProtocolFaults,
-): { readonly faults: ProtocolFaults; readonly run: ProtocolRun } {
-  let faults = given;
-  let run = runProtocol(protocol, name, seed, faults);
-  const property = run.verdict.violations[0]?.property;
+export function shrinkFaults(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun {
+  const property = violating.verdict.violations[0]?.property;
+  const isAlike = ({ verdict }: ProtocolRun): boolean => verdict.violations[0]?.property === property;
+  if (!isAlike(runProtocol(setup, violating.faults)))
+    return { ...violating, warnings: [...violating.warnings, notRepeatedWarning] };
+  let run = violating;
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
-    for (const fewer of withOneFaultLess(faults)) {
-      const tried = runProtocol(protocol, name, seed, fewer);
-      if (tried.verdict.violations[0]?.property !== property) continue;
-      [faults, run, isSmaller] = [fewer, tried, true];
+    for (const fewer of withOneFaultLess(run.faults)) {
+      const tried = runProtocol(setup, fewer);
+      if (!isAlike(tried)) continue;
+      [run, isSmaller] = [tried, true];
       break;
     }
   }
-  return { faults, run };
-}
-
-function* withOneFaultLess({ rules, events }: ProtocolFaults): Generator<ProtocolFaults> {
-  if (rules.length > 0) yield { rules: [], events };
-  for (const [index, rule] of rules.entries()) {
-    for (const part of ['lossRatio', 'duplicateRatio', 'delayMaxMs', 'reorderRatio', 'burst'] as const)
-      if (rule[part] !== noFault[part]) yield { rules: rules.with(index, { ...rule, [part]: noFault[part] }), events };
-  }
-  for (const index of events.keys()) yield { rules, events: events.toSpliced(index, 1) };
+  return run;
 }

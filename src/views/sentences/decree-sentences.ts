@@ -163,6 +163,9 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'persist':
     case 'set-timer':
     case 'print':
+    case 'state':
+    case 'read':
+    case 'warning':
       return null; // These effects need no sentence of their own.
     default:
       return unreachable(effect);

@@ -3,8 +3,9 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Effect, SendEffect } from '../../paxos/effect.js';
 import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
-import type { StepRecord } from '../../schema/trace.js';
+import type { FindingRecord, StepRecord } from '../../schema/trace.js';
 import { hostedMessageWords } from '../words/hosted-words.js';
+import { decisionWords, findingText, stateWords } from '../words/own-protocol-words.js';
 import { formatFirstValues, formatNodes, formatQuantity } from '../words/words.js';
 import { printedLinesSentence } from './broadcast-sentences.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
@@ -14,6 +15,11 @@ type NodeLabel = (node: NodeId) => string;
 export function hostedSentences(record: StepRecord, label: NodeLabel): readonly Sentence[] {
   const received = record.effects.length === 0 ? receivedMessageSentence(record, label) : null;
   return [received, ...record.effects.map((effect) => effectSentence(effect, label))].filter((each) => each !== null);
+}
+
+export function findingSentences({ finding, atMs }: FindingRecord): readonly Sentence[] {
+  const text = findingText(finding, atMs);
+  return text === null ? [] : [(finding.type === 'goal-reached' ? info : warning)(text)];
 }
 
 /** Converts "PROBLEM: LINE", as found in older recordings, to "PROBLEM. The line was: LINE". */
@@ -31,7 +37,11 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
     case 'send':
       return sentMessageSentence(effect, label);
     case 'decide':
-      return info(`decides ${effect.proposal.value}`);
+      return info(decisionWords(effect));
+    case 'state':
+      return debug(`has the state ${stateWords(effect.text)}`);
+    case 'warning':
+      return warning(effect.text);
     case 'respond':
       return debug(`gets ${hostedMessageWords(effect.result)}`);
     default:

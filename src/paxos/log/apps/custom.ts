@@ -6,6 +6,7 @@
  */
 import type { App } from '../../settings/app.js';
 import { operationLengthMax } from '../../encoding/command.js';
+import { errorMessageOf, isUserCodeError, UserCodeError, userErrorText } from '../../user-error.js';
 
 /** The state machine that a user writes. Its functions must give the same results on all replicas. */
 export type UserStateMachine = {
@@ -36,17 +37,50 @@ export function registerCustomApp(app: CustomApp | null): void {
   registered = app;
 }
 
+/** Is told of an exception in `apply`. Null unless `watchCustomApp` is running. */
+let onApplyError: ((text: string) => void) | null = null;
+
+/**
+ * Runs a simulation, and names its seed in every report of an exception in the user's state machine. An exception in
+ * `apply` only makes the command fail, so the first one becomes a warning.
+ */
+export function watchCustomApp<Result>(seed: number, warn: (text: string) => void, simulate: () => Result): Result {
+  onApplyError = (text) => {
+    onApplyError = null;
+    warn(`with seed ${seed}, ${text}. The client gets the result "failed"`);
+  };
+  try {
+    return simulate();
+  } catch (error) {
+    throw isUserCodeError(error) ? new UserCodeError(`with seed ${seed}, ${error.message}`, { cause: error }) : error;
+  } finally {
+    onApplyError = null;
+  }
+}
+
+/** Calls a function of the user. `given` describes its input. */
+function callUser<Result>(name: string, given: string | null, call: () => Result): Result {
+  try {
+    return call();
+  } catch (error) {
+    throw new UserCodeError(userErrorText(`${name}() function`, error, given), { cause: error });
+  }
+}
+
+const givenCommand = (command: string): string => `given the command ${JSON.stringify(command)}`;
+
 /** Holds the user's state in an object, since the state itself may be a number or a text. */
 type CustomState = { value: unknown };
 
 export const custom: App<CustomState> = {
-  create: () => ({ value: registered?.stateMachine.create() }),
+  create: () => ({ value: callUser('create', null, () => registered?.stateMachine.create()) }),
   execute({ value }, command) {
     if (registered === null) return '';
     try {
       return resultText(registered.stateMachine.apply(value, command));
     } catch (error) {
-      return resultText(`failed: ${error instanceof Error ? error.message : String(error)}`);
+      onApplyError?.(userErrorText('apply() function', error, givenCommand(command)));
+      return resultText(`failed: ${errorMessageOf(error)}`);
     }
   },
   // Any command of a user's state machine might change the state, so none is treated as a read: each takes a slot.
@@ -63,9 +97,10 @@ const resultText = (result: unknown): string =>
     .slice(0, operationLengthMax);
 
 const saveState = ({ snapshot }: UserStateMachine, state: unknown): string =>
-  snapshot === undefined ? plainDataText(state) : String(snapshot(state));
+  snapshot === undefined ? plainDataText(state) : String(callUser('snapshot', null, () => snapshot(state)));
 
-const restoreState = ({ restore = JSON.parse }: UserStateMachine, text: string): unknown => restore(text);
+const restoreState = ({ restore = JSON.parse }: UserStateMachine, text: string): unknown =>
+  callUser('restore', `given ${text.slice(0, 200)}`, () => restore(text));
 
 /**
  * Converts the state to JSON. Throws for a Map, a class instance or a function, because JSON would leave out their
@@ -76,7 +111,7 @@ const plainDataText = (state: unknown): string =>
     const isObject = typeof value === 'object' && value !== null;
     const isPlain = !isObject || Array.isArray(value) || Object.getPrototypeOf(value)?.constructor?.name === 'Object';
     if (isPlain && typeof value !== 'function') return value;
-    throw new Error(
+    throw new UserCodeError(
       `${key === '' ? 'the state' : `"${key}" in the state`} is not plain data, so it cannot be saved as JSON. ` +
         'Add the functions snapshot(state) and restore(text) to your state machine',
     );
@@ -95,12 +130,12 @@ export function stateMachineProblem(given: unknown): string | null {
     return 'commands: expected an array of strings';
   const stateMachine = given as UserStateMachine;
   try {
-    const state = create();
-    for (const command of commands) apply(state, command);
+    const state = callUser('create', null, create);
+    for (const command of commands) callUser('apply', givenCommand(command), () => apply(state, command));
     const saved = saveState(stateMachine, state);
     const again = saveState(stateMachine, restoreState(stateMachine, saved));
     return again === saved ? null : `restore() must undo snapshot(), but the state ${saved} came back as ${again}`;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessageOf(error);
   }
 }

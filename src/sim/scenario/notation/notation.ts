@@ -238,6 +238,10 @@ export function describeEffect(
       return `refuses ${label(effect.from)}: ${reasonTerm(effect.reason, ballotText)}`;
     case 'print':
       return `prints ${effect.text}`;
+    case 'state':
+    case 'read':
+    case 'warning':
+      return effect.type; // Only a user's own protocol has these effects, and no scenario runs one.
     default:
       return unreachable(effect);
   }

@@ -1,0 +1,64 @@
+/** What a user's protocol file exports. src/library/paxos-tui.d.ts has the same shapes with types for users. */
+
+export type UserProtocol = {
+  /** The number of nodes. Their ids are 0, 1, 2, ... */
+  readonly nodes: number;
+  /** Creates a node; called at each start. `disk` is the value that the node saved last, or undefined. */
+  create(id: number, nodes: readonly number[], disk: unknown, host?: NodeHost): UserNode;
+  /** Functions that check the running nodes after every step. */
+  readonly invariants?: { readonly [sentence: string]: NodesCheck };
+  /** What the nodes must reach once the faults have ended. Read it with `goalOf`. */
+  readonly goal?: unknown;
+  /** What a client asks, one request after the other. Read it with `requestsOf`. */
+  readonly requests?: unknown;
+};
+
+export type NodesCheck = (nodes: readonly UserNode[]) => unknown;
+
+/** A node that a user writes. Each function but `describe` returns effects. */
+export type UserNode = {
+  start?(): unknown;
+  message?(from: number, message: unknown): unknown;
+  timer?(name: string): unknown;
+  request?(id: number, request: unknown): unknown;
+  describe?(): unknown;
+};
+
+/** All that a node can read apart from its inputs. */
+export type NodeHost = {
+  /** The node's clock in milliseconds. */
+  now(): number;
+  /** A number from 0 up to, but not including, 1. */
+  random(): number;
+};
+
+const nodesMax = 64;
+
+/** Returns the reason why the given value is not a protocol, or null if it is one. */
+export function protocolProblem(given: unknown): string | null {
+  const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
+  if (typeof create !== 'function')
+    return 'a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)';
+  if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
+    return `nodes: expected a whole number from 1 to ${nodesMax}, found ${String(nodes)}`;
+  if (typeof invariants !== 'object' || invariants === null)
+    return `invariants: expected an object with a function for each invariant, found ${typeof invariants}`;
+  const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
+  return wrong === undefined ? null : `invariants: "${wrong[0]}" must be a function`;
+}
+
+// A file may export `goal` or `requests` for a purpose of its own. So another type gets a warning, not a refusal.
+
+export const goalOf = ({ goal }: UserProtocol): NodesCheck | null =>
+  typeof goal === 'function' ? (goal as NodesCheck) : null;
+
+export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | null =>
+  Array.isArray(requests) ? requests : null;
+
+/** Returns a sentence for each export that looks like a part of the protocol, but has no effect. */
+export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
+  ...(protocol.goal !== undefined && goalOf(protocol) === null ? ['"goal" has no effect: it is not a function'] : []),
+  ...(protocol.requests !== undefined && requestsOf(protocol) === null
+    ? ['"requests" has no effect: it is not an array']
+    : []),
+];
