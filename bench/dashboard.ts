@@ -1,7 +1,7 @@
 /**
- * Measures the dashboard at 10,000 trace records per second, in a pseudo-terminal of 120x40: its CPU use with the log
- * view and with the diagram view, and the latency of a key press. The records are generated beforehand from run2, which
- * decides one decree after another.
+ * Measures the dashboard at 10,000 trace records per second, in a pseudo-terminal of 120x40: its CPU use with the
+ * picture and with the diagram view, and the latency of a key press. The records are generated beforehand from run2, which
+ * decides one decree after another. Then dashboard-picture.ts measures the picture of real runs.
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import type { TraceRecord } from '../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../src/sim/world/world.js';
 import { showDashboard } from '../src/tui/dashboard.js';
 import { RecordFeed } from '../src/timeline/feed.js';
+import { measurePicture } from './dashboard-picture.js';
 import { percentile, print } from './figures.js';
 
 const root = process.argv[2] ?? '.';
@@ -44,7 +45,10 @@ type Figures = {
 };
 
 if (process.argv[3] === 'inside') await drawInside();
-else await measure();
+else {
+  await measure();
+  await measurePicture(root);
+}
 
 /** Runs in the parent process: opens the terminal, presses keys, and waits until their effect is drawn. */
 async function measure(): Promise<void> {
@@ -92,12 +96,12 @@ async function measure(): Promise<void> {
   if (line === null) throw new Error('the dashboard reported no measurements');
   const figures: Figures = JSON.parse(line[0]);
   const { logPercent, diagramPercent, foldPercent } = figures;
-  print(`dashboard at ${recordsPerSecond} records a second, 120x40: ${logPercent.toFixed(1)} % of a core`);
+  print(`picture and log at ${recordsPerSecond} records a second, 120x40: ${logPercent.toFixed(1)} % of a core`);
   print(`  processing and checking the records, without drawing: ${foldPercent.toFixed(1)} %`);
   print(`  aim: below ${aimPercent} %: ${logPercent < aimPercent ? 'met' : 'missed'}`);
   const ratio = diagramPercent / logPercent;
   print(`with the diagram: ${diagramPercent.toFixed(1)} %, ${ratio.toFixed(2)} times that`);
-  print(`  aim: no more than with the log: ${ratio <= 1 ? 'met' : 'missed'}`);
+  print(`  aim: no more than with picture and log: ${ratio <= 1 ? 'met' : 'missed'}`);
   for (const [view, each] of Object.entries(waits)) {
     const [half, most] = [percentile(each, 50), percentile(each, 99)];
     print(`from key press to redraw, ${view}: p50 ${half.toFixed(1)} ms, p99 ${most.toFixed(1)} ms`);

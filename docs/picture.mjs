@@ -154,11 +154,11 @@ setTimeout(() => {
 // The README's example: an acceptor is killed after its promise, and the two others still choose a value. At the slow
 // pace the kill comes before the accepts, unless the machine is busy.
 const run = open(['run3', '--pace', 'slow'], 112, 34);
-await run.shows(/a2 +promises ballot 1\.p0/);
+await run.shows(/a2 [\s\S]*promised 1\.p0/);
 run.child.write(':kill a2\r');
 await run.shows(/known to all learners/);
 run.child.write('5');
-await run.shows(/\[Diagram\][\s\S]* is CHOSEN: /);
+await run.shows(/\[5 Diagram\][\s\S]* is CHOSEN: /);
 // The cursor moves up to the moment of the choice, which the lines below the diagram then explain.
 while (!/CHOSEN forever/.test(run.text())) {
   const before = run.text();

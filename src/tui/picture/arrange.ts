@@ -92,7 +92,7 @@ function arrangeBy(plan: Plan, picture: Picture, width: number, heightMax: numbe
   const cellPitch = (log?.cellWidth ?? 0) + 1;
   const isBeside = log?.nodes[0] === last.cards[0]?.node && spare >= cellsMin * cellPitch;
   // Beyond the first few cells, log and lanes share the spare columns.
-  const besideCount = Math.min(cellsMax, Math.max(cellsMin, Math.floor((spare * 0.8) / cellPitch)));
+  const besideCount = Math.min(cellsMax, Math.max(cellsMin, Math.floor((spare * 0.9) / cellPitch)));
   if (isBeside) spare -= besideCount * cellPitch;
   const gapWidths = widenedGaps(gaps, spare);
 

@@ -122,6 +122,7 @@ export function lanesOf(picture: Picture, { columns }: Arrangement, facts: RunFa
 function isDrawnAtReceiver(sender: Seat | undefined, receiver: Seat | undefined, hasManyReceivers: boolean): boolean {
   if (sender === undefined || receiver === undefined) return sender === undefined;
   if (sender.group !== receiver.group) return receiver.group.laneRank > sender.group.laneRank;
+  if (receiver.card.presence === 'dead') return true;
   return sender.card.isLeader === receiver.card.isLeader ? hasManyReceivers : sender.card.isLeader;
 }
 

@@ -68,6 +68,8 @@ export type LogCell =
 export type CellLog = {
   readonly title: string;
   readonly nodes: readonly NodeId[];
+  /** The number that is shown for position 0. */
+  readonly firstNumber: number;
   /** One above the highest position that any node has filled. */
   readonly end: number;
   readonly cellWidth: number;

@@ -140,8 +140,9 @@ function paintLog(grid: Grid, picture: Picture, log: CellLog, place: LogPlace, {
   const first = Math.max(0, log.end + (count > 4 ? 1 : 0) - count);
   const allCards = picture.groups.flatMap((group) => group.cards);
   for (let index = 0; isBeside && index < count; index++) {
-    const titled = `${log.title} ${first + index}`;
-    const text = index === 0 && titled.length <= cellWidth ? titled : `${first + index}`;
+    const number = `${log.firstNumber + first + index}`;
+    const titled = `${log.title} ${number}`;
+    const text = index === 0 && titled.length <= cellWidth ? titled : number;
     grid.put(x + index * (cellWidth + 1), place.y, centred(text, cellWidth), 'dim');
   }
   for (const [row, node] of log.nodes.entries()) {
@@ -150,7 +151,7 @@ function paintLog(grid: Grid, picture: Picture, log: CellLog, place: LogPlace, {
     const y = isBeside ? at.y + Math.floor((at.height - 1) / 2) : place.y + row;
     if (at.y !== y && !isBeside) {
       grid.put(1, y, card.name, card.presence === 'dead' ? 'bad' : 'bold');
-      grid.put(x - positionWidth, y, alignRight(`#${first}`, positionWidth - 1), 'dim');
+      grid.put(x - positionWidth, y, alignRight(`#${log.firstNumber + first}`, positionWidth - 1), 'dim');
     }
     for (let index = 0; index < count; index++) {
       const cell = log.cellAt(node, first + index);

@@ -3,6 +3,7 @@ import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { learnerOutputChecks } from '../../views/cluster/course-checks.js';
 import { ballotText, learnerLag } from '../../views/cluster/node-cells.js';
 import type { NodeView } from '../../views/trace/node-view.js';
+import { batchWords } from '../../views/words/log-words.js';
 import { formatThousands } from '../../views/words/words.js';
 import {
   type CardContent,
@@ -16,7 +17,7 @@ import {
 } from '../picture/cards.js';
 import { type CardGroup, type CellLog, type Picture, type Span, span } from '../picture/model.js';
 import type { RunFacts } from '../state/facts.js';
-import { decidedSlotsText, leadingRow, leadingStanding, slotMessageLabel } from './log-cards.js';
+import { decidedSlotsText, isLeading, leadingRow, leadingStanding, slotMessageLabel } from './log-cards.js';
 
 type Content = (node: NodeView, facts: RunFacts) => CardContent;
 
@@ -62,6 +63,7 @@ export function printedValues(facts: RunFacts): CellLog | null {
   if (learners.length === 0 || facts.cluster.learnedValues?.hasLearnedLines !== true) return null;
   return {
     title: 'line',
+    firstNumber: 1,
     nodes: learners.map(({ node }) => node),
     end: Math.max(...learners.map((node) => progressOf(node, facts).lineCount)),
     cellWidth: 7,
@@ -94,14 +96,15 @@ function clientContent({ client }: NodeView): CardContent {
 const slotsBelow = (end: number | null | undefined): string => (end == null || end === 0 ? '' : `0..${end - 1}`);
 
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
-  const ballot = textRow('ballot', span(ballotText(node.ballot, facts)));
+  const ballot = textRow(isLeading(node) ? 'ballot' : 'follows', span(ballotText(node.ballot, facts)));
   const busy = leadingRow(node, facts) ?? timerRow(node, facts);
   const slot = node.replica?.lastDecidedSlot ?? null;
-  const decided = textRow('decided', span(slot === null ? '' : `slot ${slot}`, 'good'));
+  const value = slot === null ? null : progressOf(node, facts).entryAt(slot)?.value;
+  const decided = textRow('decided', span(value == null ? `slot ${slot}` : batchWords(value), 'good'));
   return {
     standing: leadingStanding(node) ?? span('standby', 'dim'),
     isLeader: node.isLeader,
-    rows: [minor(ballot), ...(busy === null ? [] : [busy]), decided],
+    rows: [minor(ballot), ...(busy === null ? [] : [busy]), ...(slot === null ? [] : [decided])],
     summary: busy ?? (slot === null ? ballot : decided),
     brief: node.ballot === null ? nothing : span(ballotText(node.ballot, facts)),
   };

@@ -1,8 +1,7 @@
 /** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
 import { type Role, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
-import { firstDecree } from '../../schema/preset.js';
-import { ballotText } from '../../views/cluster/node-cells.js';
+import { ballotText, requestedValueOf } from '../../views/cluster/node-cells.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import {
   type CardContent,
@@ -109,16 +108,14 @@ function decidedRow(node: NodeView): CardRow | null {
   return value === null ? null : textRow('decided', value);
 }
 
-/** The value that the node has submitted or proposed in the current decree; empty if there is none. */
+/** The value that the node has proposed in the current decree; empty if there is none. */
 function offeredValue(node: NodeView, facts: RunFacts): string {
   const { offer } = progressOf(node, facts);
   return offer?.decree === facts.cluster.decree ? offer.value : '';
 }
 
 function clientContent(node: NodeView, facts: RunFacts): CardContent {
-  const { decree, preset } = facts.cluster;
-  const planned = decree === firstDecree ? preset?.clients.find((client) => client.node === node.node)?.value : null;
-  const value = offeredValue(node, facts) || (planned ?? '');
+  const value = requestedValueOf(node, facts) ?? '';
   const wish = value === '' ? textRow('', span('no value', 'dim')) : textRow('wants', span(value));
   const summary = decidedRow(node) ?? wish;
   return { rows: [summary], summary, brief: decidedSpan(node) ?? span('..', 'dim') };

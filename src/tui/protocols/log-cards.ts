@@ -31,11 +31,12 @@ export function logPicture(facts: RunFacts): Picture {
   const tops = replicas.flatMap(({ replica }) => [replica?.lastAcceptedSlot ?? -1, replica?.lastDecidedSlot ?? -1]);
   return {
     groups: [
-      { title: 'CLIENTS', cards: clients, bodyRows: 2, textWidth: 17, briefWidth: 12, laneRank: 0, stripOrder: 0 },
+      { title: 'CLIENTS', cards: clients, bodyRows: 2, textWidth: 15, briefWidth: 12, laneRank: 0, stripOrder: 0 },
       { title: 'REPLICAS', cards, bodyRows: 3, textWidth: 22, briefWidth: 7, laneRank: 1, hasInnerLinks: true },
     ].filter((group) => group.cards.length > 0),
     log: {
       title: 'slot',
+      firstNumber: 0,
       nodes: replicas.map(({ node }) => node),
       end: Math.max(-1, ...tops) + 1,
       cellWidth: 8,

@@ -255,7 +255,7 @@ function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] 
   return [
     ...slotOutcome(facts, isShort).map(outcomeSegment),
     electionSegment(facts),
-    { text: throughputText(facts, isShort), look: looks.accent },
+    { text: throughputText(facts, isShort), look: looks.plain },
     ...membershipOutcome(facts).map(outcomeSegment),
   ];
 }

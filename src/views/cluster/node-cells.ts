@@ -150,7 +150,7 @@ function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): 
 }
 
 /** The value that a client wants in the current decree: what it has submitted, or else what it is going to submit. */
-function requestedValueOf(
+export function requestedValueOf(
   { node, submittedValue, isPresetValueWithheld }: NodeView,
   { cluster }: ShownRun,
 ): string | null {

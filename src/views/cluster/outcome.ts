@@ -14,7 +14,7 @@ export type Outcome = {
   readonly text: string;
   /** A shorter form of `text`, for a row that is too wide. */
   readonly tightText?: string;
-  readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent';
+  readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad';
 };
 
 type DecidingRun = ShownRun & {
@@ -47,7 +47,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
   if (chosenProposal === null && unlearned !== null) {
     const ballot = ballotText(unlearned.ballot, run);
     const text = `${quotedUnlessNumber(unlearned.value)} chosen (ballot ${ballot}), not yet learned`;
-    return [{ text, tone: 'accent' }];
+    return [{ text, tone: 'good' }];
   }
   if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
   const nodes = [...cluster.nodes.values()];
@@ -70,7 +70,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
   return [
     {
       text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,
-      tone: decidedCount === totalCount ? 'good' : 'accent',
+      tone: 'good',
     },
   ];
 }
@@ -100,7 +100,7 @@ export function slotOutcome(run: DecidingRun, isShort: boolean): readonly Outcom
         ? 'no slot decided yet'
         : 'slot 0 chosen, not yet learned'
       : `${formatThousands(lastDecidedSlot + 1)} ${lastDecidedSlot === 0 ? 'slot' : 'slots'} decided`;
-  return [leaderOutcome(run, isShort), { text: slots, tone: 'accent' }];
+  return [leaderOutcome(run, isShort), { text: slots, tone: lastDecidedSlot === null ? 'dim' : 'good' }];
 }
 
 function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
@@ -109,7 +109,7 @@ function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
   if (leader === undefined || !isAlive(leader)) return { text: 'no leader', tone: 'warn' };
   const ballot = ballotText(leader.ballot, run);
   const text = `${leader.label} leads ${isShort ? `(${ballot})` : `with ballot ${ballot}`}`;
-  return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'good' };
+  return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'plain' };
 }
 
 export function membershipOutcome(run: ShownRun): readonly Outcome[] {
@@ -128,7 +128,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
-    { text: `${learned} values learned`, ...(isShort ? { tightText: `${learned} learned` } : {}), tone: 'accent' },
+    { text: `${learned} values learned`, ...(isShort ? { tightText: `${learned} learned` } : {}), tone: 'plain' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),
   ];
@@ -141,7 +141,7 @@ function courseChecksOutcome({ cluster }: ShownRun): Outcome {
   const failed = checks.filter(({ state }) => state === 'Failed');
   if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
   if (cluster.learnedValues?.orderedLineCount === 0) return { text: 'no output yet', tone: 'dim' };
-  if (checks.some(({ state }) => state === 'open')) return { text: 'output OK so far', tone: 'accent' };
+  if (checks.some(({ state }) => state === 'open')) return { text: 'output OK so far', tone: 'plain' };
   return { text: 'output OK', tone: 'good' };
 }
 
@@ -150,7 +150,7 @@ function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {
   const requests = `${formatThousands(answeredOperations)} of ${formatThousands(invokedOperations)} requests done`;
   return [
     { text: cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
-    { text: requests, tone: 'accent' },
+    { text: requests, tone: 'plain' },
     ...(hadFaults ? [] : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
   ];
 }
@@ -158,7 +158,7 @@ function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {
 function courseOutcome(run: ShownRun): readonly Outcome[] {
   const { orderedLineCount = 0, submittedCount = 0, unsubmittedCount = 0 } = run.cluster.learnedValues ?? {};
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
+  return [{ text: `${learned} values learned`, tone: 'plain' }, courseChecksOutcome(run)];
 }
 
 // The functions below detect the risk of a split brain in an atomic broadcast. An acceptor that loses its disk also

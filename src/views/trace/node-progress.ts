@@ -17,12 +17,12 @@ type LogEntry = { readonly slot: number; readonly value: string | null } & (
 );
 
 /** More slots and lines than the widest screen shows. */
-export const recentEntriesMax = 64;
+const recentEntriesMax = 64;
 
 export class NodeProgress {
   promises: Tally | null = null;
   votes: Tally | null = null;
-  /** The value that the node last submitted as a client, or proposed as a proposer. */
+  /** The value that the node last proposed. */
   offer: { readonly decree: Decree; readonly value: string } | null = null;
   /** When a client last began an operation. */
   invokedAtMs = 0;
@@ -84,9 +84,6 @@ export class NodeProgress {
     switch (event.type) {
       case 'booted':
         Object.assign(this, new NodeProgress());
-        break;
-      case 'submit':
-        this.offer = { decree: event.decree, value: event.value };
         break;
       case 'propose':
         this.offer = { decree: event.decree, value: event.proposal.value };

@@ -1,0 +1,76 @@
+/** Seeded runs with random faults, and the picture of any of their moments. */
+import { expect } from 'vitest';
+import { paces } from '../../../src/faults/pace.js';
+import { seededRandom } from '../../../src/faults/random.js';
+import { noFault } from '../../../src/faults/settings.js';
+import { decreeNumber } from '../../../src/paxos/ballot.js';
+import { allNodes } from '../../../src/paxos/configuration.js';
+import { createMachine } from '../../../src/paxos/machine.js';
+import { loadPreset } from '../../../src/preset/load.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { answerRequest, type WorldRequest } from '../../../src/sim/simulated-session.js';
+import { createWorld } from '../../../src/sim/world/world.js';
+import type { RecordFeed } from '../../../src/timeline/feed.js';
+import { PastView } from '../../../src/tui/panes/past-view.js';
+import type { RunFacts } from '../../../src/tui/state/facts.js';
+import { factsOf, stateAt } from '../scene.js';
+
+export const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+
+type RunPlan = {
+  readonly seed?: number;
+  readonly untilMs: number;
+  readonly overrides?: readonly string[];
+  /** Requests with their times, or 'random' for one every two seconds. */
+  readonly requests?: readonly (readonly [atMs: number, WorldRequest])[] | 'random';
+};
+
+/** Simulates a preset at the normal pace. */
+export async function recordsOf(name: string, plan: RunPlan): Promise<readonly TraceRecord[]> {
+  const { seed = 1, untilMs, overrides = [], requests = [] } = plan;
+  const loaded = await loadPreset(name, { presetsFolder: 'presets', overrides });
+  if (!loaded.ok) expect.fail(loaded.reason);
+  const { preset } = loaded;
+  const records: TraceRecord[] = [];
+  const world = createWorld({
+    preset,
+    seed,
+    pace: paces.normal,
+    createMachine,
+    onRecord: (each) => records.push(each),
+  });
+  const advanceTo = (atMs: number): void => void world.runUntil(() => false, { atMs, events: 1_000_000 });
+  const random = seededRandom(seed);
+  const nodes = allNodes(preset.configuration);
+  const someNode = () => nodes[random.between(0, nodes.length - 1)] ?? expect.fail('no nodes');
+  for (const [atMs, request] of requests === 'random' ? [] : requests) {
+    advanceTo(atMs);
+    expect(answerRequest(world, preset, request)).toEqual({ ok: true });
+  }
+  for (let atMs = 2_000; requests === 'random' && atMs < untilMs; atMs += 2_000) {
+    advanceTo(atMs);
+    const node = someNode();
+    const choices: readonly WorldRequest[] = [
+      { type: 'kill', node },
+      { type: 'restart', node, wipe: false },
+      { type: 'restart', node, wipe: false },
+      { type: 'loss', node: null, lossRatio: 0.2 },
+      { type: 'faults', rules: [{ ...noFault, to: node, isHeld: true }], groups: [] },
+      { type: 'faults', rules: [{ ...noFault, duplicateRatio: 0.3, delayMaxMs: 30 }], groups: [] },
+      { type: 'propose', value: `put k ${atMs}`, proposer: null, client: null },
+    ];
+    answerRequest(world, preset, choices[random.between(0, choices.length - 1)] ?? expect.fail('no choice'));
+    if (preset.configuration.log === undefined && atMs % 10_000 === 0) world.openDecree(decreeNumber(atMs / 10_000));
+  }
+  advanceTo(untilMs);
+  return records;
+}
+
+/** The facts and the list of messages that the dashboard shows when it goes back to this event. */
+export function momentOf(feed: RecordFeed, event: number) {
+  const past = new PastView(feed);
+  const shown = past.shownState(stateAt(80, 24, { atEvent: event }), false);
+  const { messages, heldCopies: heldMessages } = past.panes.messagesFold;
+  const facts: RunFacts = factsOf(feed, { ...shown, heldMessages, elapsedMs: shown.cluster.lastRecordAtMs });
+  return { facts, messages };
+}

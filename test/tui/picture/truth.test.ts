@@ -1,0 +1,219 @@
+/**
+ * The picture is true. At random moments of seeded runs, its cards are compared with the node table, its decisions and
+ * votes with the checker's certificates, and its messages and meters with the list of messages.
+ */
+import { describe, expect, test } from 'vitest';
+import { seededRandom } from '../../../src/faults/random.js';
+import { decreeNumber, type NodeId } from '../../../src/paxos/ballot.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import type { RecordFeed } from '../../../src/timeline/feed.js';
+import { whyDecided } from '../../../src/timeline/why-decided.js';
+import { arrange } from '../../../src/tui/picture/arrange.js';
+import { type Lane, lanesOf } from '../../../src/tui/picture/lanes.js';
+import type { Card, CardRow, Picture } from '../../../src/tui/picture/model.js';
+import { protocolScreenOf } from '../../../src/tui/protocols/protocols.js';
+import { nodesOf } from '../../../src/tui/state/facts.js';
+import { Activity } from '../../../src/views/trace/activity.js';
+import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
+import { ballotText, decreeCells } from '../../../src/views/cluster/node-cells.js';
+import { isAlive } from '../../../src/views/trace/node-view.js';
+import { messageKeyText } from '../../../src/views/trace/step.js';
+import { batchWords } from '../../../src/views/words/log-words.js';
+import { isRoutineMessage, messageName } from '../../../src/views/words/message-words.js';
+import { feedOf } from '../scene.js';
+import { isLong, momentOf, recordsOf } from './runs.js';
+
+type Drawn = ReturnType<typeof momentOf> & {
+  readonly feed: RecordFeed;
+  readonly event: number;
+  readonly picture: Picture;
+  readonly lanes: readonly Lane[];
+};
+
+function drawnAt(feed: RecordFeed, event: number): Drawn {
+  const moment = momentOf(feed, event);
+  const picture = protocolScreenOf(moment.facts).picture(moment.facts);
+  const arrangement = arrange(picture, 200, 60) ?? expect.fail('the picture does not fit');
+  return { ...moment, feed, event, picture, lanes: lanesOf(picture, arrangement, moment.facts) };
+}
+
+const cardsOf = ({ groups }: Picture): readonly Card[] => groups.flatMap(({ cards }) => cards);
+
+/** The text of a card's row; empty if the row is missing or shows a dash. */
+function rowText(card: Card, label: string): string {
+  const row = card.rows.find((each) => each.label === label);
+  return row?.type === 'text'
+    ? row.spans
+        .map(({ text }) => text)
+        .join('')
+        .replace(/^–$/, '')
+    : '';
+}
+
+/** Counts how often each check had something to compare, so that none passes for lack of cases. */
+type Check = (kind: string, holds: boolean, about: unknown) => void;
+
+function compareWithTable({ facts, picture }: Drawn, check: Check): void {
+  const cards = cardsOf(picture);
+  check('cards', cards.length === facts.cluster.nodes.size, cards.length);
+  for (const node of nodesOf(facts)) {
+    const card = cards.find((each) => each.node === node.node) ?? expect.fail(`${node.label} has no card`);
+    const title = picture.groups.find((group) => group.cards.includes(card))?.title;
+    check('role', title === `${node.roles[0]?.toUpperCase()}S` && card.name === node.label, card);
+    check('presence', (card.presence === 'dead') === !isAlive(node), card);
+    if (node.roles.includes('acceptor') || node.roles.includes('replica'))
+      check('promised', rowText(card, 'promised') === decreeCells.promised[1](node, facts), card);
+    if (facts.cluster.protocol !== 'decrees') {
+      check('leader', (card.standing?.text === 'LEADER') === node.isLeader, card);
+      continue;
+    }
+    const [ballot, value] = decreeCells.accepted[1](node, facts).split(' = ');
+    if (value !== undefined) check('voted', rowText(card, 'voted') === `${value} in ${ballot}`, card);
+    const decided = decreeCells.decided[1](node);
+    check('decided', rowText(card, 'decided') === decided, card);
+    if (decided !== '') check('brief', card.brief.text === decided && card.summary.label === 'decided', card);
+  }
+}
+
+function compareWithChecker({ facts, picture, feed, event }: Drawn, check: Check): void {
+  const certificateOf = (decree: number) => whyDecided(feed.timeline, event, decreeNumber(decree)).certificates[0];
+  const { log } = picture;
+  if (log === null) {
+    const chosen = certificateOf(facts.cluster.decree)?.proposal.value;
+    for (const card of cardsOf(picture))
+      if (rowText(card, 'decided') !== '') check('certificate', rowText(card, 'decided') === chosen, card);
+    return;
+  }
+  for (let position = Math.max(0, log.end - 3); position < log.end; position++) {
+    const cells = log.nodes.map((node) => ({ node, cell: log.cellAt(node, position), position }));
+    if (facts.cluster.protocol === 'broadcast') compareLines(cells, feed.timeline.recordsUntil(event), check);
+    else {
+      const chosen = certificateOf(position)?.proposal.value;
+      for (const { node, cell } of cells) {
+        const isExecuted = position <= (facts.cluster.nodes.get(node)?.replica?.lastAppliedSlot ?? -1);
+        if (isExecuted) check('executed', cell.state === 'decided' || cell.state === 'snapshot', cell);
+        if (cell.state === 'decided')
+          check('certificate', chosen !== undefined && cell.text === batchWords(chosen), cell);
+        if (cell.state !== 'voted') continue;
+        const vote = facts.slots.slotAt(position)?.proposals.findLast(({ acceptedBy }) => acceptedBy.includes(node));
+        check(
+          'voted',
+          cell.ballot === ballotText(vote?.ballot ?? null, facts) && cell.text === batchWords(vote?.value ?? ''),
+          cell,
+        );
+      }
+    }
+  }
+}
+
+type PlacedCell = { node: NodeId; cell: ReturnType<NonNullable<Picture['log']>['cellAt']>; position: number };
+
+/** A learner's cells are the lines that it has printed since its start. */
+function compareLines(cells: readonly PlacedCell[], records: Iterable<TraceRecord>, check: Check): void {
+  const printed = new Map<NodeId, readonly string[]>();
+  for (const record of records) {
+    if (record.kind !== 'step') continue;
+    if (record.input.type === 'boot') printed.delete(record.node);
+    for (const effect of record.effects)
+      if (effect.type === 'chat-log') printed.set(record.node, [...(printed.get(record.node) ?? []), ...effect.lines]);
+  }
+  for (const { node, cell, position } of cells)
+    check('line', (cell.state === 'decided' ? cell.text : undefined) === printed.get(node)?.[position], cell);
+}
+
+function compareWithMessages({ facts, picture, lanes, messages }: Drawn, check: Check): void {
+  const byKey = new Map(messages.map((each) => [messageKeyText(each.key), each]));
+  const drawn = lanes.flatMap((lane) => lane.messages.map(({ flight }) => ({ lane, flight })));
+  for (const { lane, flight } of drawn) {
+    const listed = byKey.get(messageKeyText(flight.key));
+    check('lane', lane.node === (lane.direction === 'in' ? listed?.to : listed?.key.from), flight);
+    const isLost = ['lost', 'refused', 'no receiver'].includes(listed?.state ?? '');
+    if (flight.state === 'lost') check('lost', isLost, { flight, listed });
+    else check('in flight', !isLost && listed?.endedAtMs === null && listed.state !== 'held', { flight, listed });
+  }
+  for (const listed of messages) {
+    if (listed.state !== 'in flight' || isRoutineMessage(listed.message) || facts.elapsedMs - listed.sentAtMs > 400)
+      continue;
+    const text = messageKeyText(listed.key);
+    check('drawn once', drawn.filter(({ flight }) => messageKeyText(flight.key) === text).length === 1, listed);
+  }
+  check('held', lanes.reduce((sum, { heldCount }) => sum + heldCount, 0) === facts.heldMessages.length, lanes);
+  for (const card of cardsOf(picture)) {
+    for (const row of card.rows) {
+      if (row.type !== 'meter' || !row.answers.includes(true)) continue;
+      const name = row.label === 'votes' ? 'accepted' : 'promise';
+      const senders = messages.filter(
+        ({ to, message, endedAtMs, state }) =>
+          to === card.node && messageName(message.type) === name && endedAtMs !== null && state !== 'lost',
+      );
+      const voters = nodesOf(facts).filter(({ roles }) => roles.includes('acceptor') || roles.includes('replica'));
+      const isHeard = (node: NodeId): boolean => node === card.node || senders.some(({ key }) => key.from === node);
+      check(
+        'meter',
+        voters.every(({ node }, index) => row.answers[index] !== true || isHeard(node)),
+        card,
+      );
+    }
+  }
+}
+
+function untruths(drawn: Drawn, compared = new Set<string>()): readonly unknown[] {
+  const found: { kind: string; event: number; about: unknown }[] = [];
+  const check: Check = (kind, holds, about) => {
+    compared.add(kind);
+    if (!holds) found.push({ kind, event: drawn.event, about });
+  };
+  for (const compare of [compareWithTable, compareWithChecker, compareWithMessages]) compare(drawn, check);
+  return found;
+}
+
+test.each([
+  ['run2', ['voted', 'brief', 'certificate']],
+  ['run3', ['voted', 'brief', 'certificate']],
+  ['replicas', ['voted', 'executed', 'certificate', 'leader']],
+  ['multicast', ['line', 'leader']],
+])('the picture of %s agrees with table, checker and messages at random moments', async (preset, kinds) => {
+  const compared = new Set<string>();
+  for (let seed = 1; seed <= (isLong ? 100 : 2); seed++) {
+    const feed = feedOf(await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' }));
+    const random = seededRandom(seed);
+    for (let count = 0; count < 20; count++)
+      expect(untruths(drawnAt(feed, random.between(1, feed.timeline.total)), compared), `seed ${seed}`).toEqual([]);
+  }
+  expect([...compared]).toEqual(expect.arrayContaining([...kinds, 'in flight', 'lost', 'drawn once', 'meter']));
+});
+
+describe('the comparison rejects', async () => {
+  const feed = feedOf(await recordsOf('run3', { untilMs: 3_200 }));
+  const drawn = drawnAt(feed, feed.timeline.total);
+  const withRow = (row: CardRow): Picture => ({
+    ...drawn.picture,
+    groups: drawn.picture.groups.map((group) => ({
+      ...group,
+      cards: group.cards.map((card) => ({ ...card, rows: [row, ...card.rows] })),
+    })),
+  });
+  const earlier = drawnAt(feed, feed.timeline.eventAtTime(1_500));
+  test.each<[string, Partial<Drawn>]>([
+    ['certificate', { picture: withRow({ type: 'text', label: 'decided', spans: [{ text: '9', look: 'good' }] }) }],
+    ['meter', { picture: withRow({ type: 'meter', label: 'votes', answers: [true], needed: 2, look: 'voted' }) }],
+    ['in flight', { lanes: earlier.lanes }],
+    ['drawn once', { lanes: [] }],
+  ])('a picture that is wrong about "%s"', (kind, change) => {
+    expect(untruths(drawn)).toEqual([]);
+    expect(untruths({ ...drawn, ...change })).toContainEqual(expect.objectContaining({ kind }));
+  });
+});
+
+test('the same messages are on their way if receivers report before senders', async () => {
+  const loss = { type: 'loss', node: null, lossRatio: 0.2 } as const;
+  const records = await recordsOf('run2', { untilMs: 4_000, requests: [[1_000, loss]] });
+  const flightsOf = (ordered: readonly TraceRecord[]) => {
+    const cluster = createClusterView(new Activity());
+    for (const record of ordered) cluster.fold(record);
+    return new Set(cluster.activity?.flights());
+  };
+  const byNode = [...records].sort((one, other) => (other.node ?? 1_000) - (one.node ?? 1_000));
+  expect(flightsOf(records).size).toBeGreaterThan(0);
+  expect(flightsOf(byNode)).toEqual(flightsOf(records));
+});
