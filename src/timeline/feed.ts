@@ -64,7 +64,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 
 export class RecordFeed {
   /** This view is updated as soon as a record arrives, before the records are sorted by time. */
-  readonly cluster: UpdatableClusterView = createClusterView(new Activity());
+  readonly cluster: UpdatableClusterView;
   /** The views below get each record slightly later than `cluster`, in time order. So they only need to append rows. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
@@ -97,6 +97,10 @@ export class RecordFeed {
     this.eventLog = createEventLog(options.logLinesMax ?? eventLogLinesMax);
     this.turns = new TurningPointFold(options.turningPointsMax ?? turningPointsMax);
     this.judge = createJudge(true, options.violationsMax ?? violationsMax);
+    // A run whose past is never shown is not drawn, either. Past events take their cluster from the judge.
+    const createCluster = () => createClusterView(options.hasPastLists === false ? null : new Activity());
+    this.cluster = createCluster();
+    this.judge.blockedReason.view = createCluster();
     this.timeline = new Timeline(this, options);
   }
 

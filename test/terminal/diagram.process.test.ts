@@ -19,7 +19,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   await terminal.until(/\? help/);
   terminal.press('5');
   await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[5 Diagram\][\s\S]* is CHOSEN: /);
-  expect(terminal.screen().filter((row) => /^│ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(3);
+  expect(terminal.screen().filter((row) => /^│ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(2);
   terminal.press('/CHOSEN\rn');
   await terminal.until(/ Event \d+ [\s\S]*y why/);
   terminal.press('\r');

@@ -43,7 +43,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/1 fault \(press B(?: for details)?\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\) · undecided/);
+    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\)[\s\S]*(?:undecided|Not decided)/);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -52,7 +52,7 @@ describe('run3 at 80 x 24', () => {
     terminal.press('\r');
     await terminal.until(/^ Released: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
-    await terminal.until(/decree 1 [\s\S]*1 fault \(press B(?: for details)?\) .*undecided/);
+    await terminal.until(/decree 1 [\s\S]*1 fault \(press B(?: for details)?\) [\s\S]*▶ promise/);
   });
 
   test('once the network is healed, a decision follows', async () => {

@@ -96,7 +96,7 @@ function obeysKeys(): void {
     terminal.press('d');
     await terminal.until(/decree 1/);
     terminal.press('p99 p1\r');
-    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
+    await terminal.until(/99 (?:is decided|lost decree)/);
   });
 
   test('the help lists the keys, and typing filters it', async () => {

@@ -9,7 +9,7 @@ import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { formatBallotIn, type ShownRun } from './node-cells.js';
 import type { Outcome } from './outcome.js';
 
-/** Returns null if nothing was typed. The tone is 'accent' until the outcome is known. */
+/** Returns null if nothing was typed. The tone is 'warn' until the outcome is known. */
 export function typedOutcome(run: ShownRun): Outcome | null {
   const { typedValue, typedCommand, protocol } = run.cluster;
   if (typedValue !== null) return valueOutcome(typedValue, run);
@@ -24,7 +24,7 @@ function valueOutcome(typed: TypedValue, run: ShownRun): Outcome {
   const { decree, outcome } = typed;
   const value = quoted(typed.value);
   if (outcome === null)
-    return { text: `${value} is proposed for decree ${decree}: ${valueProgress(typed, run)}.`, tone: 'accent' };
+    return { text: `${value} is proposed for decree ${decree}: ${valueProgress(typed, run)}.`, tone: 'warn' };
   const { winner, lostReason } = outcome;
   const ballot = formatBallotIn(run, winner.ballot);
   if (lostReason === null)
@@ -82,6 +82,6 @@ function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): Ou
     return { text: `${client} went down before ${what} was answered. It may still be decided.`, tone: 'warn' };
   return {
     text: slot === null ? `${client} submits ${what}.` : `${what} is proposed for slot ${slot}.`,
-    tone: 'accent',
+    tone: 'warn',
   };
 }

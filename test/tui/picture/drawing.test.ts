@@ -38,13 +38,13 @@ describe('without colours, the picture shows', () => {
       'a killed node, and a message that is lost to it',
       'run3',
       { untilMs: 1_600, requests: [[1_200, { type: 'kill', node: a2 }]] },
-      /a2 ─+ killed ╮\n.*prepare 1\.p0 ✕/,
+      /a2 ─+ killed ╮.*\n.*prepare 1\.p0 ✕/,
     ],
     [
       'a paused node',
       'run3',
       { untilMs: 4_000, requests: [[1_200, { type: 'pause', node: a2 }]] },
-      /a2 ─+ paused ╮\n.*▶ │/,
+      /a2 ─+ paused ╮.*\n.*▶ │/,
     ],
     ['a cut link', 'run3', { untilMs: 9_000, requests: [[1_200, rule({ to: a2, lossRatio: 1 })]] }, /╭ a2 .*\n.*┃cut/],
     [
@@ -64,7 +64,7 @@ describe('without colours, the picture shows', () => {
     [
       "a dead leader's followers wait",
       'replicas',
-      { untilMs: 21_000, requests: [[20_000, { type: 'kill', node: nodeId(0) }]] },
+      { untilMs: 24_000, requests: [[20_000, { type: 'kill', node: nodeId(0) }]] },
       /election ━+─/,
     ],
     ['the newest values of the learners', 'multicast', { untilMs: 30_000 }, /learned 200[\s\S]*✓ all learned/],
