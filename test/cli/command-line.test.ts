@@ -203,6 +203,11 @@ test.each<readonly [words: string, part: string]>([
   ['host --headless --course test/hosted/fixtures', 'learner.sh; try the subfolder test/hosted/fixtures/course'],
   ['host --headless --course course --config biome.json', 'biome.json: expected a line for each role'],
   ['host --headless --course course -w echo', '--workload works only with --bin'],
+  ['serve --port 8080', 'open the run with "paxos-tui replay run.ndjson", or make a web page with "paxos-tui export'],
+  ['test --headless --bin true --test-count 10001', '--test-count: expected at most 10000 runs'],
+  ['test --headless --bin true --concurrency 30000n', 'expected at most 100000 clients in all, found 150000'],
+  ['test --headless --bin true --nodes n1,lin-kv', 'those of the services are reserved'],
+  ['test --headless --bin true --nodes-file src', 'expected a file with up to 100 names, one on each line'],
   ['host --headless --bin true --values 3', '--values works only with --course'],
 ])('paxos-tui %s', async (words, part) => {
   const { code, stderr } = await runHere(...words.split(' '));

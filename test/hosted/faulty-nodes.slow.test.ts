@@ -1,10 +1,11 @@
 /** `host`, `hunt` and `check` of their recordings agree on faulty nodes. test/checker/hosted covers every workload. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { run } from '../cli/program.js';
+import { createJudge } from '../../src/checker/judge.js';
+import { recordsOf, run } from '../cli/program.js';
 
 const bin = fileURLToPath(new URL('fixtures/faulty.mjs', import.meta.url));
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-faulty-'));
@@ -34,6 +35,49 @@ test.concurrent('a peer\'s message waits until its receiver has answered "init"'
   const { code, stdout } = await host('echo', 'starts-late', '--node-count', '2', '--log-stderr');
   expect(stdout).toMatch(/n1 +\| n0 greets/);
   expect(code).toBe(0);
+});
+
+test.concurrent.each(['lin-kv', 'g-counter', 'kafka', 'txn-list-append'])(
+  'a correct %s run is never called violated when steps of a client are missing',
+  async (workload) => {
+    const recording = path.join(folder, `${workload}.ndjson`);
+    expect((await host(workload, 'none', '--concurrency', '3', '--record', recording)).code).toBe(0);
+    const records = recordsOf(readFileSync(recording, 'utf8'));
+    for (let first = 0; first < 20; first++) {
+      for (const last of [first, Number.POSITIVE_INFINITY]) {
+        const judge = createJudge(false);
+        for (const record of records)
+          if (record.node !== 1 || record.sequence < first || record.sequence > last) judge.fold(record);
+        expect(judge.finish().verdict.violations, `steps ${first} to ${last}`).toEqual([]);
+      }
+    }
+  },
+);
+
+test.concurrent('a command line of Maelstrom works, and says what it ignores', async () => {
+  const words =
+    '--test-count 2 --max-writes-per-key 10000000 --leave-db-running --no-ssh --node a --latency-dist uniform';
+  const { code, stdout, stderr } = await host(
+    'txn-list-append',
+    'none',
+    ...words.split(' '),
+    '--consistency-models',
+    'repeatable-read',
+  );
+  expect(stdout.match(/^safety holds|^seed \d+/gm)).toEqual(['safety holds', 'seed 1', 'safety holds', 'seed 2']);
+  expect(stderr.match(/\S+(?= is ignored)/g)).toEqual([
+    '--leave-db-running',
+    '--no-ssh',
+    '--node-count',
+    '--latency-dist',
+  ]);
+  expect(code).toBe(0);
+});
+
+test.concurrent('a repeated test stops at the first run that fails', async () => {
+  const { code, stderr } = await host('g-set', 'refuses-but-acts', '--test-count', '3');
+  expect(stderr.match(/run \d of 3/g)).toEqual(['run 1 of 3']);
+  expect(code).toBe(1);
 });
 
 const write = 'ask c1->n0 {"type":"write","key":0,"value":1}';

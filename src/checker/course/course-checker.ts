@@ -39,6 +39,7 @@ export class CourseRunChecker {
   readonly #acceptors = new Set<NodeId>();
   /** The record at which the quorum was lost; null while a quorum is running. */
   #noQuorumSince: EvidenceRecord | null = null;
+  #hasHadQuorum = false;
   /** The longest output of any learner. The output of every other learner must be a prefix of it. */
   readonly #expectedLines: PrintedLine[] = [];
   /** For each learner, the number of times that it has printed each value since its start. */
@@ -65,6 +66,9 @@ export class CourseRunChecker {
     if (record.kind === 'run') this.#noQuorumSince = compactEvidence(record);
     if (record.kind === 'process') this.#process(record);
     if (record.kind === 'step') this.#step(record);
+    // Without a quorum, printing nothing is the behaviour under test.
+    if (record.kind === 'end' && this.#hasHadQuorum && this.#expectedLines.length === 0)
+      this.violations.addUnknownReason('no learner printed a value, so there was nothing to check');
   }
 
   #process(record: ProcessRecord): void {
@@ -81,6 +85,7 @@ export class CourseRunChecker {
       return;
     }
     this.#noQuorumSince = null;
+    this.#hasHadQuorum = true;
     // A quorum is running, so the waiting submissions can now be decided.
     for (const value of this.#submittedWithoutQuorum) value.countWithQuorum = value.submittedCount;
     this.#submittedWithoutQuorum = new Set();

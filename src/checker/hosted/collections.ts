@@ -16,7 +16,7 @@ type FinalReadProblem = {
 };
 
 abstract class FinalReadChecker implements WorkloadChecker {
-  /** The last successful final read of each node. A final read fetches a node's data at the end of the run. */
+  /** The last final read of each node, if it succeeded. A final read fetches a node's data at the end of the run. */
   protected readonly finalReads = new Map<NodeId, HostedOperation>();
   /** The last failed final read of each node. */
   readonly #failed = new Map<NodeId, HostedOperation>();
@@ -31,7 +31,13 @@ abstract class FinalReadChecker implements WorkloadChecker {
     private readonly nodes: readonly NodeId[],
   ) {}
 
-  abstract recordCall(operation: HostedOperation): void;
+  recordCall(operation: HostedOperation): void {
+    // Clients read again while the nodes are catching up, so an earlier answer proves no loss.
+    if (operation.isFinal) this.finalReads.delete(operation.node);
+    this.recordRequest(operation);
+  }
+
+  protected abstract recordRequest(operation: HostedOperation): void;
 
   recordAnswer(operation: HostedOperation): void {
     if (operation.isFinal && outcomeOf(operation) !== 'done') this.#failed.set(operation.node, operation);
@@ -61,7 +67,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
               `${label(other.node)} acknowledged ${shortenedText(canonicalJson(other.request))}`,
               { nodes: [other.node] },
             );
-      this.violations.addViolation(this.property, text, before, last);
+      // An incomplete trace may lack a later read, in which the node had caught up.
+      this.violations.addNeverReportedEvent(this.property, text, before, last);
     }
   }
 
@@ -113,7 +120,7 @@ export class ElementSetChecker extends FinalReadChecker {
     super(violations, 'nothing-lost', nodes);
   }
 
-  recordCall({ request }: HostedOperation): void {
+  protected recordRequest({ request }: HostedOperation): void {
     const added = request[this.elementFieldNames.added];
     if (added !== undefined) this.#asked.submit(canonicalJson(added));
   }
@@ -186,7 +193,7 @@ export class CounterChecker extends FinalReadChecker {
   #lowest = 0;
   #highest = 0;
 
-  recordCall(operation: HostedOperation): void {
+  protected recordRequest(operation: HostedOperation): void {
     const { type, delta } = operation.request;
     if (type === 'read' || typeof delta !== 'number') return;
     this.#additions.set(operation, delta);

@@ -84,7 +84,7 @@ export class HostedRunChecker {
   fold(record: TraceRecord): void {
     if (record.node !== null) this.#checkSequence(record.node, record.sequence);
     if (record.kind === 'step') this.#step(record);
-    if (record.kind === 'end') this.finish();
+    if (record.kind === 'end') this.#finish();
     if (!this.#hasUnjudgedAnswer || record.atMs - this.#judgedAtMs < judgeIntervalMs) return;
     this.#judgedAtMs = record.atMs;
     this.#hasUnjudgedAnswer = false;
@@ -92,7 +92,7 @@ export class HostedRunChecker {
   }
 
   /** Judges everything that is left. A run whose answers tested nothing gets the verdict 'unknown'. */
-  finish(): void {
+  #finish(): void {
     if (this.#isFinished) return;
     this.#isFinished = true;
     this.#checker.finish?.();
@@ -107,14 +107,27 @@ export class HostedRunChecker {
    * verdict.
    */
   #checkSequence(node: NodeId, sequence: number): void {
-    if (this.settings.nodes.includes(node) || this.settings.services.includes(node)) return;
-    if (sequence !== (this.#nextSequence.get(node) ?? 0)) {
-      this.violations.addUnknownReason(`some steps of ${this.violations.label(node)} are missing from the recording`);
-    }
+    if (!this.#isClient(node)) return;
+    if (sequence !== (this.#nextSequence.get(node) ?? 0)) this.#reportMissingSteps(node);
     this.#nextSequence.set(node, sequence + 1);
   }
 
+  /** A program may receive a request whose call is missing. That shows the gap before any read can show the value. */
+  #checkCause({ cause }: StepRecord): void {
+    if (cause !== null && this.#isClient(cause.from) && cause.step >= (this.#nextSequence.get(cause.from) ?? 0))
+      this.#reportMissingSteps(cause.from);
+  }
+
+  #isClient(node: NodeId): boolean {
+    return !this.settings.nodes.includes(node) && !this.settings.services.includes(node);
+  }
+
+  #reportMissingSteps(client: NodeId): void {
+    this.violations.addUnknownReason(`some steps of ${this.violations.label(client)} are missing from the recording`);
+  }
+
   #step(record: StepRecord): void {
+    this.#checkCause(record);
     if (record.effects.length === 0) this.#secondAnswers.recordIgnored(record);
     for (const effect of record.effects) {
       if (effect.type === 'invoke') this.#call(record, effect);

@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host/host-command.js';
+import { reportIgnoredOptions, unlessWorkload } from '../host/ignored-options.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
@@ -100,12 +101,19 @@ export function addGradeCommand(
     )
     .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
     .addHelpText('after', helpText)
-    .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
+    .action(async (submissions: readonly string[], own: GradeCommandOptions, command: Command) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
       const { gradeSubmissions, submissionNames } = await import('./grade.js');
       const { seed: seedText } = program.opts<RunOptions>();
       const seed = seedText === undefined ? null : Number(seedText);
-      if (workload !== undefined || bin !== undefined) {
+      const isCourse = workload === undefined && bin === undefined;
+      const courseOnly = !isCourse && 'it applies only to the course, not with -w or --bin';
+      const programsOnly = isCourse && 'it applies only with -w or --bin';
+      reportIgnoredOptions(command, {
+        ...{ config: courseOnly, mayLeave: courseOnly, nodeCount: programsOnly },
+        consistencyModels: unlessWorkload(workload ?? '', 'txn-*'),
+      });
+      if (!isCourse) {
         const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
         const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed } as const;
         const kind = createNodeSubmissionKind(options, installation);

@@ -1,8 +1,6 @@
 /** The command `host`, which runs and judges programs that implement a distributed algorithm. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import {
-  type ConsistencyModel,
-  consistencyModels,
   defaultWorkloadSizes,
   hostedWorkloads,
   latencyDistributions,
@@ -13,6 +11,17 @@ import {
 } from '../../schema/hosted-settings.js';
 import type { Concurrency, HostOptions } from './host.js';
 import type { HostCourseOptions } from './host-course.js';
+import { reportIgnoredOptions, unlessWorkload } from './ignored-options.js';
+import {
+  addMaelstromOptions,
+  addServeCommand,
+  type MaelstromOptions,
+  parseConsistencyModels,
+  parseNodeNames,
+  testCountMax,
+} from './maelstrom-options.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { isHeadless } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import { parseAcceptors, parseRatio, parseSeconds, wholeNumberParser } from '../basics/option-parsers.js';
 import { parseRatioText } from '../basics/ratio.js';
@@ -95,12 +104,13 @@ Exit codes:
   1  a property is violated
   2  bad usage, or the program does not exist
   3  a node did not start, exited by itself or stopped answering
-  4  the verdict is unknown
+  4  the verdict is unknown; for example, no read ever showed a write
 `;
 
 type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
   Omit<HostCourseOptions, 'course' | 'rate'> &
-  LogOptions & { readonly bin?: string; readonly course?: string; readonly testCount?: string };
+  LogOptions &
+  MaelstromOptions & { readonly bin?: string; readonly course?: string };
 
 /** The global options that apply to `host`. They are listed in `host --help`. */
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
@@ -118,25 +128,18 @@ type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; reado
 
 /** Options that are valid only with --bin. */
 const binOnlyOptions = [
-  ...['bin', 'workload', 'nodeCount', 'nodes', 'concurrency', 'topology', 'availability', 'cwd'],
+  ...['bin', 'workload', 'nodeCount', 'nodes', 'node', 'nodesFile', 'concurrency', 'topology', 'availability', 'cwd'],
   ...['consistencyModels', 'keyCount', 'maxTxnLength', 'maxWritesPerKey'],
 ];
 const courseOnlyOptions = ['config', 'values', 'acceptors', 'settle', 'mayLeave'];
-/** Maps each workload-specific option to the workloads that accept it. In 'txn-*', the * is a wildcard. */
-const workloadsByOption: { readonly [name: string]: readonly string[] } = {
-  topology: ['broadcast'],
-  consistencyModels: ['txn-*'],
-  keyCount: ['kafka', 'txn-*'],
-  maxTxnLength: ['txn-*'],
-  maxWritesPerKey: ['txn-*'],
-};
 
 export function addHostCommand(
   program: Command,
   installation: Installation,
   setExitCode: (code: number) => void,
 ): void {
-  program
+  addServeCommand(program, setExitCode);
+  const hostCommand = program
     .command('host')
     .alias('test')
     .description('run your own implementation (in any language), inject faults and check the results')
@@ -216,16 +219,12 @@ export function addHostCommand(
     .option(
       '--max-writes-per-key <n>',
       'for the txn workloads: number of writes to a key before clients move on to a new key',
-      parseCount,
+      wholeNumberParser(1, 9_999_999_999),
       defaultWorkloadSizes.writesPerKeyMax,
     )
     .option('--log-stderr', 'with --headless: show what the nodes print on standard error (like --log-level info)')
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
-    .option(
-      '--test-count <n>',
-      'has no effect; lets you reuse commands written for Maelstrom, another tester of distributed systems',
-    )
     .option('--cwd <folder>', 'run all nodes in the given folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option(
@@ -271,22 +270,63 @@ export function addHostCommand(
         setExitCode(exitWithUsageError(`${flag} works only with ${own.course === undefined ? '--course' : '--bin'}`));
         return;
       }
-      if (own.testCount !== undefined) printNotice('--test-count is ignored: this command always runs one test');
-      for (const [name, workloads] of Object.entries(workloadsByOption)) {
-        if (isGiven(name) && !workloads.some((each) => own.workload.startsWith(each.replace('*', ''))))
-          printNotice(`${flagOf(name)} is ignored: it applies only if the workload (-w) is ${workloads.join(' or ')}`);
-      }
       const options = { ...program.opts<RunOptions>(), ...logLevelOf(own, program) };
+      const named = [...(own.nodesFile ?? []), ...(own.nodes ?? []), ...(own.node ?? [])];
+      const nodes = named.length === 0 ? {} : { nodes: [...new Set(named)] };
+      const testCount = /^\d+$/.test(own.testCount ?? '') ? Number(own.testCount) : 0;
+      if (testCount > testCountMax || named.length > nodeCountMax) {
+        const limit =
+          testCount > testCountMax
+            ? `--test-count: expected at most ${testCountMax} runs`
+            : `expected at most ${nodeCountMax} names of nodes`;
+        setExitCode(exitWithUsageError(limit));
+        return;
+      }
+      const logReason = isHeadless(options)
+        ? program.getOptionValueSource('logLevel') === 'cli' && '--log-level takes precedence'
+        : 'the dashboard shows logs and messages anyway; to print them, add --headless';
+      reportIgnoredOptions(command, {
+        topology: unlessWorkload(own.workload, 'broadcast'),
+        consistencyModels: unlessWorkload(own.workload, 'txn-*'),
+        keyCount: unlessWorkload(own.workload, 'kafka', 'txn-*'),
+        maxTxnLength: unlessWorkload(own.workload, 'txn-*'),
+        maxWritesPerKey: unlessWorkload(own.workload, 'txn-*'),
+        nodeCount: named.length > 0 && 'the names of the nodes determine their number',
+        latencyDist: own.latency === 0 && 'it applies only with --latency',
+        nemesisInterval: own.nemesis.length === 0 && 'it applies only with --nemesis',
+        testCount:
+          (testCount === 0 && `expected a whole number from 1 to ${testCountMax}`) ||
+          (testCount > 1 && !isHeadless(options) && 'the dashboard shows one run; to repeat the test, add --headless'),
+        ...{ logStderr: logReason, logNetSend: logReason, logNetRecv: logReason },
+      });
+      const runCount = isHeadless(options) ? Math.max(1, testCount) : 1;
       if (own.course !== undefined) {
         const { hostCourseFolder } = await import('./host-course.js');
         const course = { ...own, course: own.course, rate: isGiven('rate') ? own.rate : null };
-        setExitCode(await hostCourseFolder(course, options, installation));
+        if (programArguments.length > 0) printNotice('the words after "--" are ignored: they apply only with --bin');
+        setExitCode(await repeatTest(runCount, options, (each) => hostCourseFolder(course, each, installation)));
         return;
       }
       const { runHostCommand } = await import('./host.js');
-      const host = { ...own, bin: own.bin ?? null, programArguments };
-      setExitCode(await runHostCommand(host, options, installation));
+      const host = { ...own, ...nodes, bin: own.bin ?? null, programArguments };
+      setExitCode(await repeatTest(runCount, options, (each) => runHostCommand(host, each, installation)));
     });
+  addMaelstromOptions(hostCommand);
+}
+
+/** Runs the test until a run does not pass. With --seed, each further run takes the next seed. */
+async function repeatTest(
+  count: number,
+  options: RunOptions,
+  run: (options: RunOptions) => Promise<number>,
+): Promise<number> {
+  for (let done = 0; done < count; done++) {
+    if (count > 1) printNotice(`run ${done + 1} of ${count}`);
+    const seed = options.seed === undefined ? {} : { seed: String((Number(options.seed) + done) % 2 ** 32) };
+    const code = await run({ ...options, ...seed });
+    if (code !== exitCodes.success) return code;
+  }
+  return exitCodes.success;
 }
 
 /**
@@ -309,34 +349,16 @@ export const createConsistencyOption = (): Option =>
     .argParser(parseConsistencyModels)
     .default('strict-serializable');
 
-/** Parses a list of consistency models. The strongest one is returned, since it includes the others. */
-function parseConsistencyModels(text: string): ConsistencyModel {
-  const names = text.split(',').map((name) => name.trim());
-  const strongest = consistencyModels.findLast((model) => names.includes(model));
-  if (strongest !== undefined && names.every((name) => consistencyModels.some((model) => model === name)))
-    return strongest;
-  throw new InvalidArgumentError(`expected one or more of ${consistencyModels.join(', ')}, separated by commas`);
-}
-
-function parseNodeNames(text: string): readonly string[] {
-  const names = text.split(',').map((name) => name.trim());
-  const isValid = names.every((name) => /^[a-z][\w.-]{0,39}$/i.test(name) && !/^c\d+$/.test(name));
-  if (isValid && names.length <= nodeCountMax && new Set(names).size === names.length) return names;
-  throw new InvalidArgumentError(
-    'expected distinct names such as n1,n2,n3; the names c1, c2, ... are reserved for clients',
-  );
-}
-
 /** Parses --node-count of `host` and `grade`. */
 export const parseNodeCount = wholeNumberParser(1, nodeCountMax);
 
 function parseRate(text: string): number {
   if (/^\d{1,6}(?:\.\d{1,3})?$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected a number of requests per second, such as 100');
+  throw new InvalidArgumentError('expected a number of requests per second from 0 to 999999, such as 100');
 }
 
 function parseConcurrency(text: string): Concurrency {
-  const [, digits, each] = /^(\d{1,3})(n?)$/.exec(text) ?? [];
+  const [, digits, each] = /^(\d{1,6})(n?)$/.exec(text) ?? [];
   if (digits !== undefined && Number(digits) > 0) return { count: Number(digits), isEach: each === 'n' };
   throw new InvalidArgumentError('expected a number such as 10, or "4n" for four clients per node');
 }

@@ -52,6 +52,7 @@ export type HostOptions = {
 export type Concurrency = { readonly count: number; readonly isEach: boolean };
 
 const headlessTimeLimitS = 60;
+const clientCountMax = 100_000;
 
 /** Runs the programs. Resolves to the exit code when all of them have exited. */
 export async function runHostCommand(
@@ -83,6 +84,9 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
   if (folder !== null && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
     return `--cwd ${cwd}: there is no such folder`;
   }
+  const clients = concurrency.count * (concurrency.isEach ? nodeCount : 1);
+  if (clients > clientCountMax)
+    return `--concurrency: expected at most ${clientCountMax} clients in all, found ${clients}`;
   const limitS = own.timeLimit ?? (isHeadless(options) ? headlessTimeLimitS : null);
   return {
     bin,
@@ -93,7 +97,7 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
     workload: own.workload,
     nodes: nodeCount,
     ...(nodes === undefined ? {} : { nodeNames: nodes }),
-    clients: concurrency.count * (concurrency.isEach ? nodeCount : 1),
+    clients,
     requestsPerSecond: own.rate,
     timeLimitMs: limitS === null ? null : limitS * 1_000,
     rules: networkFaultRules(own),

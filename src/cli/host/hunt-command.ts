@@ -9,6 +9,7 @@ import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
+import { reportIgnoredOptions, unlessWorkload } from './ignored-options.js';
 
 const helpText = `
 Your program is started once for each node and exchanges JSON messages, as in
@@ -67,10 +68,30 @@ export function addHuntCommand(
     .option('--out <file>', 'save the steps of a failing run to this file (default: hunt-SEED.txt)')
     .option('--replay <file>', 'repeat the steps saved in this file instead of searching')
     .addHelpText('after', helpText)
-    .action(async (programArguments: readonly string[], own: Omit<HuntCommandOptions, 'programArguments'>) => {
-      const { runHuntCommand } = await import('./hunt.js');
-      setExitCode(await runHuntCommand({ ...own, programArguments }, program.opts<RunOptions>(), installation));
-    });
+    .action(
+      async (
+        programArguments: readonly string[],
+        own: Omit<HuntCommandOptions, 'programArguments'>,
+        command: Command,
+      ) => {
+        const isReplay = own.replay !== undefined;
+        const inFile = isReplay && 'with --replay, the line "cluster" of the file sets it';
+        const noSearch = isReplay && 'it applies to a search, and --replay only repeats the steps of the file';
+        reportIgnoredOptions(command, {
+          ...{
+            workload: inFile,
+            nodeCount: inFile,
+            timeLimit: noSearch,
+            faults: noSearch,
+            out: noSearch,
+            seed: noSearch,
+          },
+          consistencyModels: !isReplay && unlessWorkload(own.workload, 'txn-*'),
+        });
+        const { runHuntCommand } = await import('./hunt.js');
+        setExitCode(await runHuntCommand({ ...own, programArguments }, program.opts<RunOptions>(), installation));
+      },
+    );
 }
 
 function parseFaults(text: string): readonly HuntFault[] {

@@ -164,6 +164,7 @@ async function search(
   process.stdout.write(
     options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount, ...unknown }) : text,
   );
+  if (options.record !== undefined) printNotice(`${options.record} was not written: --record saves only a failing run`);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
     const why =

@@ -33,6 +33,9 @@ type HostedRunReport = JunitTarget & {
   readonly harderTestLines?: (faults: SeenFaults) => readonly string[];
 };
 
+/** All runs of a repeated test share one watch, so that a signal between two runs is not lost. */
+let signalWatch: ReturnType<typeof watchForInterruption> | null = null;
+
 /** Runs the programs. Resolves to the exit code when all of them have exited. */
 export async function runHostedCluster(
   open: () => Promise<HostedCluster>,
@@ -42,7 +45,8 @@ export async function runHostedCluster(
 ): Promise<number> {
   const problem = outputFileProblem(report.junitFile, options);
   if (problem !== null) return exitWithUsageError(problem);
-  const interruption = isHeadless(options) ? watchForInterruption() : null;
+  if (isHeadless(options)) signalWatch ??= watchForInterruption();
+  const interruption = signalWatch;
   const cluster = await open();
   if (options.record !== undefined) cluster.keepTrace(options.record);
   try {

@@ -7,12 +7,13 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createJudge } from '../../checker/judge.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { OrphanGuard } from '../../cluster/run/guard.js';
 import { seededRandom } from '../../faults/random.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { update } from '../../paxos/update.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
-import { createEndRecord, type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
+import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
 import { hostedMessageParts, hostedMessageWords } from '../../views/words/hosted-words.js';
 import { comparableText } from '../clients/client-load.js';
 import { HostedClient } from '../clients/clients.js';
@@ -210,8 +211,9 @@ export class HuntedCluster {
 
   /** Ends the schedule, and judges all that is left, exactly as `check` judges the recording. */
   finish(): ScheduleEnd {
-    this.#fold(createEndRecord('the schedule ends here', this.#supervisorSequence++, this.#nowMs()));
-    return { failure: this.failure, unjudged: this.#judge.verdict().unknown, recording: [...this.trace] };
+    const { verdict, endRecord } = this.#judge.finish({ kind: 'over', reason: 'the schedule ends here' });
+    this.failure ??= failureOf(verdict);
+    return { failure: this.failure, unjudged: verdict.unknown, recording: [...this.trace, endRecord] };
   }
 
   async close(): Promise<void> {
@@ -497,12 +499,14 @@ export class HuntedCluster {
     this.trace.push(record);
     const before = this.#judge.verdictVersion();
     this.#judge.fold(record);
-    if (this.#judge.verdictVersion() === before || this.failure !== null) return;
-    const [violation] = this.#judge.verdict().violations;
-    if (violation === undefined) return;
-    const { property, text, evidence } = violation;
-    this.failure = { property, text, evidence: evidence.map((each) => each.text) };
+    if (this.#judge.verdictVersion() !== before) this.failure ??= failureOf(this.#judge.verdict());
   }
+}
+
+function failureOf({ violations: [violation] }: Verdict): Failure | null {
+  if (violation === undefined) return null;
+  const { property, text, evidence } = violation;
+  return { property, text, evidence: evidence.map((each) => each.text) };
 }
 
 /** Formats a message that went to several nodes as one line, such as "n0 -> n1, n2 prepare ballot 3". */

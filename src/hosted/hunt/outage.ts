@@ -21,17 +21,16 @@ export type Outage = {
  * of several timers, and election timeouts commonly range up to twice their minimum.
  */
 const pausesPerOutage = 2;
-const requestsDuringOutage = 24;
-const requestsAfterOutage = 12;
+const requestsPerPhase = 16;
 /** A program may answer a request only after its next heartbeats. We wait for this many timers. */
 const waitsPerRequestMax = 3;
 
 /** The messages from and to the node are only delayed, so an outage needs neither of the faults `loss` and `kill`. */
 export async function playOutage({ cluster, random, play, requestTo, shouldStop }: Outage): Promise<void> {
   const names = cluster.nodes.map(({ name }) => name);
-  const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
+  const anyOf = (nodes: readonly string[]): string => nodes[random.between(0, nodes.length - 1)] ?? '';
   // The node that sends on its own is most likely the leader.
-  let cutOff: string | null = (random.between(0, 3) > 0 ? cluster.lastSpontaneousSender : null) ?? anyNode();
+  let cutOff: string | null = (random.between(0, 3) > 0 ? cluster.lastSpontaneousSender : null) ?? anyOf(names);
   const mayPass = ({ from, to }: InFlight): boolean =>
     cluster.isUp(to) && (from === to || (from !== cutOff && to !== cutOff));
   const deliverAll = async (): Promise<void> => {
@@ -44,12 +43,9 @@ export async function playOutage({ cluster, random, play, requestTo, shouldStop 
   };
   const waitingFor = (isNode: (name: string) => boolean): number =>
     cluster.clients.filter(({ pendingTarget }) => pendingTarget !== null && isNode(pendingTarget.name)).length;
-  const sendRequests = async (count: number): Promise<void> => {
+  const sendRequests = async (count: number, nodes: readonly string[]): Promise<void> => {
     for (let left = count; left > 0 && !shouldStop(); left--) {
-      const node = anyNode();
-      // The node that is cut off may never answer. Half of the clients stay free for the other nodes.
-      const isCrowded = node === cutOff && waitingFor((name) => name === cutOff) >= cluster.clients.length / 2;
-      const request = isCrowded ? null : requestTo(node);
+      const request = requestTo(anyOf(nodes));
       const waiting = waitingFor((name) => name !== cutOff);
       if (request === null || !(await play(request))) continue;
       await deliverAll();
@@ -63,8 +59,11 @@ export async function playOutage({ cluster, random, play, requestTo, shouldStop 
   const untilMs = performance.now() + pausesPerOutage * cluster.longestPauseMs;
   do await deliverAll();
   while (performance.now() < untilMs && !shouldStop() && (await play({ type: 'wait' })));
-  await sendRequests(requestsDuringOutage);
+  const others = names.filter((name) => name !== cutOff);
+  await sendRequests(requestsPerPhase, others);
+  // The node that is cut off comes last: by then it has missed something, and it may keep all clients waiting.
+  await sendRequests(requestsPerPhase, [cutOff]);
   cutOff = null;
   await deliverAll();
-  await sendRequests(requestsAfterOutage);
+  await sendRequests(requestsPerPhase, names);
 }

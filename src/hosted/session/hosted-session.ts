@@ -17,6 +17,7 @@ import type { MessageBody } from '../../schema/hosted-settings.js';
 import { update } from '../../paxos/update.js';
 import { stringifyExactJson } from '../../schema/exact-json.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../../schema/session.js';
+import { cutOffTag } from '../../schema/trace.js';
 import { RunCostFold, runCostSentence } from '../../views/trace/run-cost.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
@@ -421,6 +422,8 @@ class HostedSession {
   /** Finishes the run: ends all faults, restarts killed programs, waits for the answers, and makes the final reads. */
   async #finish(): Promise<void> {
     this.#phase = 'finishing';
+    // Until the final reads have settled, a node that lacks a value may still be catching up.
+    this.#run.endReason = `${cutOffTag}it was ended during the final reads`;
     this.#load.stop();
     this.#run.note('info', 'the time limit is reached: ending all faults, then waiting for the last answers');
     await this.cluster.request({ type: 'faults', rules: [], groups: [] });

@@ -228,3 +228,17 @@ test('a node that repeatedly returns an invented value is reported once', () => 
     'nothing-invented: n2 returned the value 7, which no client had sent in this run',
   ]);
 });
+
+test('a node that lags behind in one final read is not accused while the next read is unanswered', () => {
+  const add: Exchange = [{ type: 'add', element: 5 }, ok('add')];
+  const unanswered: Exchange = [{ type: 'read', final: true }, null];
+  expect(verdictOf('g-set', [add, ...final({ value: [] })]).state).toBe('violated');
+  expect(verdictOf('g-set', [add, ...final({ value: [] }), unanswered, unanswered]).state).toBe('unknown');
+});
+
+test('a run that is cut off during its final reads has lost nothing', () => {
+  const judge = createJudge();
+  const exchanges: readonly Exchange[] = [[{ type: 'add', element: 5 }, ok('add')], ...final({ value: [] })];
+  for (const record of traceOf('g-set', exchanges).slice(0, -1)) judge.fold(record);
+  expect(judge.finish().verdict).toMatchObject({ state: 'unknown', violations: [] });
+});

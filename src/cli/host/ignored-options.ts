@@ -1,0 +1,20 @@
+/** Tells the user which options of `host`, `hunt` or `grade` have no effect beside the other options. */
+import type { Command } from 'commander';
+import { printNotice } from '../basics/say.js';
+
+/** `reasons` has, for the name of each option, why it has no effect in this run, or false if it has one. */
+export function reportIgnoredOptions(command: Command, reasons: { readonly [name: string]: string | false }): void {
+  for (const owner of [command, command.parent]) {
+    for (const option of owner?.options ?? []) {
+      const name = option.attributeName();
+      const reason = reasons[name] ?? false;
+      if (reason !== false && owner?.getOptionValueSource(name) === 'cli')
+        printNotice(`${option.long} is ignored: ${reason}`);
+    }
+  }
+}
+
+/** Returns the reason to ignore an option that only some workloads use, or false. In 'txn-*', the * is a wildcard. */
+export const unlessWorkload = (workload: string, ...wanted: readonly string[]): string | false =>
+  !wanted.some((each) => workload.startsWith(each.replace('*', ''))) &&
+  `it applies only if the workload (-w) is ${wanted.join(' or ')}`;
