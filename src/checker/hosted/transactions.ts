@@ -55,7 +55,7 @@ class KeyHistory {
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
   readonly conflicts: { readonly reader: Transaction; readonly elements: readonly string[] }[] = [];
-  /** Whether a value was written twice. We then cannot tell which write a read saw. */
+  /** Whether a value was written twice, or has no known writer. We then cannot tell which write a read saw. */
   isAmbiguous = false;
 
   constructor(
@@ -267,6 +267,7 @@ export class TransactionChecker implements WorkloadChecker {
       // A read of 0 gets a hint, since it is a common mistake: in many languages, a map returns 0 for a missing key.
       const hint = invented === '0' ? '. If a key has no value, your program must return null, not 0' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);
+      key.isAmbiguous = true;
       return;
     }
     this.#hasSeenOthersWrite ||= values.some((value) => key.writers.get(value) !== reader);
