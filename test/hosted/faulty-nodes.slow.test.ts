@@ -17,7 +17,7 @@ const host = (workload: string, fault: string, ...words: string[]) =>
     ...['--time-limit', '1', '--rate', '100', ...words, '--', workload, fault],
   );
 
-test.concurrent.each([
+test.each([
   ['g-set', 'refuses-but-acts', 1, 'VIOLATED nothing-invented: n0 refused '],
   ['kafka', 'acts-twice', 1, 'more often than clients had added it'],
   ['kafka', 'shows-nothing', 4, 'safety is unknown: no poll returned a message'],
@@ -31,13 +31,13 @@ test.concurrent.each([
   expect((await run('check', recording)).code).toBe(code === 3 ? 4 : code);
 });
 
-test.concurrent('a peer\'s message waits until its receiver has answered "init"', async () => {
+test('a peer\'s message waits until its receiver has answered "init"', async () => {
   const { code, stdout } = await host('echo', 'starts-late', '--node-count', '2', '--log-stderr');
   expect(stdout).toMatch(/n1 +\| n0 greets/);
   expect(code).toBe(0);
 });
 
-test.concurrent.each(['lin-kv', 'g-counter', 'kafka', 'txn-list-append'])(
+test.each(['lin-kv', 'g-counter', 'kafka', 'txn-list-append'])(
   'a correct %s run is never called violated when steps of a client are missing',
   async (workload) => {
     const recording = path.join(folder, `${workload}.ndjson`);
@@ -54,7 +54,7 @@ test.concurrent.each(['lin-kv', 'g-counter', 'kafka', 'txn-list-append'])(
   },
 );
 
-test.concurrent('a command line of Maelstrom works, and says what it ignores', async () => {
+test('a command line of Maelstrom works, and says what it ignores', async () => {
   const words =
     '--test-count 2 --max-writes-per-key 10000000 --leave-db-running --no-ssh --node a --latency-dist uniform';
   const { code, stdout, stderr } = await host(
@@ -74,7 +74,7 @@ test.concurrent('a command line of Maelstrom works, and says what it ignores', a
   expect(code).toBe(0);
 });
 
-test.concurrent('a repeated test stops at the first run that fails', async () => {
+test('a repeated test stops at the first run that fails', async () => {
   const { code, stderr } = await host('g-set', 'refuses-but-acts', '--test-count', '3');
   expect(stderr.match(/run \d of 3/g)).toEqual(['run 1 of 3']);
   expect(code).toBe(1);
@@ -82,7 +82,7 @@ test.concurrent('a repeated test stops at the first run that fails', async () =>
 
 const write = 'ask c1->n0 {"type":"write","key":0,"value":1}';
 
-test.concurrent.each([
+test.each([
   ['the last answer is judged', 'ask c1->n1 {"type":"read","key":0}', 1, 1, 'linearizability is violated'],
   ['a write that was read holds', 'ask c1->n0 {"type":"read","key":0}', 0, 0, 'all properties hold so far'],
   ['a write that nobody read is not judged', '', 0, 4, 'not judged: no client ever found a value'],
@@ -95,7 +95,7 @@ test.concurrent.each([
   expect((await run('check', recording)).code).toBe(checkCode);
 });
 
-test.concurrent('a shrunk schedule ends with the answer that is wrong', async () => {
+test('a shrunk schedule ends with the answer that is wrong', async () => {
   const words = ['-w', 'lin-kv', '--node-count', '2', '--faults', 'none', '--seed', '1', '--json'];
   const { code, stdout } = await run(
     'hunt',
@@ -111,7 +111,7 @@ test.concurrent('a shrunk schedule ends with the answer that is wrong', async ()
   expect(code).toBe(1);
 });
 
-test.concurrent('a search in which no read shows a write has an unknown result', async () => {
+test('a search in which no read shows a write has an unknown result', async () => {
   const words = ['-w', 'kafka', '--node-count', '1', '--faults', 'none', '--seed', '1', '--time-limit', '1'];
   expect((await run('hunt', '--bin', bin, ...words, '--', 'kafka', 'shows-nothing')).code).toBe(4);
 });

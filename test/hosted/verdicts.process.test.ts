@@ -53,7 +53,9 @@ describe.concurrent('correct programs pass under faults', () => {
     // A run proves nothing if the machine was so slow that no request was answered. The next seed replaces it.
     for (let [seed, proven] = [1, 0]; proven < seeds; seed++) {
       const { code, stdout, stderr } = await host(program, seed, words);
-      expect(`seed ${seed}\n${stdout}${stderr}`).toContain('safety holds: no property was violated');
+      expect(`seed ${seed}\n${stdout}${stderr}`).toMatch(
+        code === 0 ? /^safety holds/m : /^safety (?:holds|is unknown)/m,
+      );
       expect(code === 0 || seed < 2 * seeds + 5).toBe(true);
       if (code === 0) proven++;
     }

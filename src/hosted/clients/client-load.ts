@@ -29,8 +29,8 @@ const unstableReadsTimeoutMs = 60_000;
 const finalReadIntervalMs = 500;
 
 export class ClientLoad {
-  /** Whether any request has succeeded so far (got an answer other than an error). */
-  hasFulfilledRequest = false;
+  /** Number of requests that have succeeded so far (got an answer other than an error). */
+  fulfilledCount = 0;
   readonly #options: ClientLoadOptions;
   #isRunning = false;
 
@@ -90,7 +90,7 @@ export class ClientLoad {
     const request = workload.nextRequest(place);
     onRequest();
     const answer = await client.sendRequest(request);
-    this.hasFulfilledRequest ||= answer.type !== 'error';
+    if (answer.type !== 'error') this.fulfilledCount++;
     workload.observeAnswer(request, answer, place);
   }
 
@@ -122,7 +122,7 @@ export class ClientLoad {
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
     // If no request has ever succeeded, the run is inconclusive anyway, so there is no point in waiting.
-    if (!this.hasFulfilledRequest) return [];
+    if (this.fulfilledCount === 0) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
       const probe = workload.probeRequest();

@@ -71,6 +71,8 @@ const nothingObserved: ObservedOutput = {
   isSlowReaderReported: false,
 };
 
+/** It may take this many requests until a read shows a write. A busy machine gets more time for them. */
+const tellingRequestCount = 20;
 const trafficCheckIntervalMs = 1_000;
 /**
  * We show at most this many invalid output lines per program in each `invalidLineWindowMs`. Further lines are only
@@ -413,7 +415,8 @@ class HostedSession {
 
   #finishAfter(limitMs: number): void {
     this.#run.schedule(limitMs, () => {
-      const isUntested = this.#plan.requestsPerSecond > 0 && !this.#load.hasFulfilledRequest;
+      const plannedCount = (this.#plan.requestsPerSecond * limitMs) / 1_000;
+      const isUntested = this.#load.fulfilledCount < Math.min(tellingRequestCount, plannedCount / 4);
       if (isUntested && this.#run.extendTimeLimit(limitMs)) this.#finishAfter(limitMs);
       else void this.#finish();
     });

@@ -30,7 +30,7 @@ test.each([
     random: seededRandom(1),
     onRequest: () => {},
   });
-  load.hasFulfilledRequest = true;
+  load.fulfilledCount = 1;
   await load.readFinalState();
   expect(Math.floor(nowMs / 1_000)).toBe(seconds);
 });
