@@ -44,7 +44,7 @@ export async function loadStandaloneCluster(
   file: string,
   { toleratedFailures, app, skipSlot, allowsRemoteHosts = false }: StandaloneClusterOptions,
 ): Promise<StandaloneClusterResult> {
-  const text = await readSmallFile(file);
+  const text = readSmallFile(file);
   if (!text.ok) return text;
   const other = wrongFileKindReason('config', file, text.text);
   if (other !== null) return { ok: false, reason: other };

@@ -48,7 +48,7 @@ const defaultNodeCounts = { clients: 2, proposers: 2, learners: 2 };
 const broadcastLogSettings = { window: 64, batchMax: 256, snapshotEvery: 1_000_000_000 };
 
 export async function loadPaxosConf(file: string, wishes: MulticastOptions): Promise<PaxosConfLoadResult> {
-  const text = await readSmallFile(file);
+  const text = readSmallFile(file);
   if (!text.ok) return text;
   const other = wrongFileKindReason('groups', file, text.text);
   if (other !== null) return { ok: false, reason: other };

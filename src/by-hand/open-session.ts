@@ -111,7 +111,7 @@ async function loadCluster(
   { seed, note }: DashboardContext,
 ): Promise<LoadClusterResult> {
   const { config, key: keyFile, port = 0, f: toleratedFailures = null, app = null, acceptors } = byHand;
-  const text = await readSmallFile(config);
+  const text = readSmallFile(config);
   if (text.ok && isPaxosConf(text.text)) {
     if (keyFile !== undefined) {
       const reason = `--key ${keyFile}: the nodes of ${config} use multicast, which needs no key; leave out --key`;

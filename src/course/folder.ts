@@ -14,6 +14,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import path from 'node:path';
+import { mebibyte, readUserFile } from '../schema/system/user-file.js';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../paxos/settings/groups.js';
 import { formatList } from '../views/words/words.js';
@@ -62,7 +63,9 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   const missing = found.flatMap(([role, name]) => (name === null ? scriptNamesByGroup[role as GroupName][0] : []));
   if (missing.length === found.length && isFile(path.join(folder, pythonMainPath))) {
     const file = config ?? path.join(folder, fixedConfPath);
-    const conf = isFile(file) ? readFileSync(file, 'utf8') : null;
+    const read = isFile(file) ? readUserFile(file, mebibyte) : null;
+    if (read?.ok === false) return failureResult(`${file}: ${read.reason}`);
+    const conf = read?.text ?? null;
     if (conf !== null && isJsonConf(conf)) return { ...place, conventions: pythonConventions(conf), remarks: [] };
     if (config === null) return { ...place, conventions: pythonConventions(null), remarks: [] };
     return failureResult(`${config}: expected JSON with "clients", "proposers", "acceptors" and "learners"`);

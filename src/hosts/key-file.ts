@@ -1,7 +1,7 @@
 /** The file with the secret key that all hosts of a cluster share. */
 import { randomBytes } from 'node:crypto';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import { errorReason } from '../schema/system/system-reason.js';
+import { statSync, writeFileSync } from 'node:fs';
+import { kibibyte, readUserFile } from '../schema/system/user-file.js';
 
 const keyBytes = 32;
 
@@ -13,32 +13,29 @@ export function writeKeyFile(file: string): void {
 type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
 export function readKeyFile(file: string): KeyResult {
-  try {
-    const text = readFileSync(file, 'utf8').trim();
-    if (!new RegExp(`^[0-9a-f]{${2 * keyBytes}}$`, 'i').test(text)) {
-      const expected = `expected the ${2 * keyBytes} hexadecimal digits that "paxos-tui key FILE" writes`;
-      const isCut = /^[0-9a-f]+$/i.test(text) && text.length < 2 * keyBytes;
-      const found =
-        text === ''
-          ? 'an empty file'
-          : isCut
-            ? `only ${text.length} ${text.length === 1 ? 'digit' : 'digits'}. Copy the original key file again`
-            : 'other text';
-      return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
-    }
-    const { mode } = statSync(file);
-    if ((mode & 0o077) !== 0) {
-      return {
-        ok: false,
-        reason: `--key ${file}: other users can read this secret key; to fix this, run: chmod 600 ${file}`,
-      };
-    }
-    return { ok: true, key: Buffer.from(text, 'hex') };
-  } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const why = isAbsent
-      ? `there is no such file; create it with "paxos-tui key FILE"`
-      : `cannot be read (${errorReason(error)})`;
-    return { ok: false, reason: `--key ${file}: ${why}` };
+  const read = readUserFile(file, 64 * kibibyte);
+  if (!read.ok) {
+    const advice = read.isAbsent ? '; create it with "paxos-tui key FILE"' : '';
+    return { ok: false, reason: `--key ${file}: ${read.reason}${advice}` };
   }
+  const text = read.text.trim();
+  if (!new RegExp(`^[0-9a-f]{${2 * keyBytes}}$`, 'i').test(text)) {
+    const expected = `expected the ${2 * keyBytes} hexadecimal digits that "paxos-tui key FILE" writes`;
+    const isCut = /^[0-9a-f]+$/i.test(text) && text.length < 2 * keyBytes;
+    const found =
+      text === ''
+        ? 'an empty file'
+        : isCut
+          ? `only ${text.length} ${text.length === 1 ? 'digit' : 'digits'}. Copy the original key file again`
+          : 'other text';
+    return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
+  }
+  const { mode } = statSync(file);
+  if ((mode & 0o077) !== 0) {
+    return {
+      ok: false,
+      reason: `--key ${file}: other users can read this secret key; to fix this, run: chmod 600 ${file}`,
+    };
+  }
+  return { ok: true, key: Buffer.from(text, 'hex') };
 }

@@ -2,7 +2,7 @@
  * Reads a preset for the library. The caller gives a name, a path or an object. All functions here are synchronous,
  * because `simulate` is.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
 import { checkPreset } from '../preset/check.js';
@@ -13,8 +13,7 @@ import { applyOverrides } from '../preset/overrides.js';
 import { formatPath, type UncheckedPreset, type UncheckedPresetResult } from '../preset/shapes/problem.js';
 import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
-import { decodeUserText } from '../schema/system/user-text.js';
-import { errorReason } from '../schema/system/system-reason.js';
+import { mebibyte, readUserFile } from '../schema/system/user-file.js';
 import { didYouMean } from '../views/words/nearest.js';
 
 /** Settings that replace those of the preset, such as `faults`. */
@@ -57,15 +56,12 @@ const presetOfData = (data: object): UncheckedPresetResult => ({
 function readPresetFile(nameOrPath: string, presetsFolder: string): UncheckedPresetResult {
   const names = readdirSync(presetsFolder).map((name) => basename(name, '.yaml'));
   const file = names.includes(nameOrPath) ? join(presetsFolder, `${nameOrPath}.yaml`) : nameOrPath;
-  let bytes: Buffer;
-  try {
-    bytes = readFileSync(file);
-  } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const reason = isAbsent ? `there is no such preset or file${didYouMean(nameOrPath, names)}` : errorReason(error);
+  const read = readUserFile(file, mebibyte);
+  if (!read.ok) {
+    const reason = read.isAbsent ? `there is no such preset or file${didYouMean(nameOrPath, names)}` : read.reason;
     return { ok: false, reason: `${nameOrPath}: ${reason}` };
   }
-  const text = decodeUserText(bytes)?.text ?? '';
+  const { text } = read;
   const recognised = recogniseFile(file, text);
   if (recognised.kind === 'other') return { ok: false, reason: recognised.reason };
   return parseUserFile(recognised.kind, text, nameOrPath, [], (yaml) => readYaml(yaml, nameOrPath));

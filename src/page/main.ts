@@ -3,6 +3,7 @@ import type { PageData } from './page-data.js';
 import { PlayPage } from './play-page.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { elementById } from './elements.js';
+import { showLecture } from './lecture-bar.js';
 import { RunPage } from './run-page.js';
 
 /** Decodes the data of the run, which are compressed and encoded as base64. */
@@ -17,6 +18,7 @@ const data = JSON.parse(first) as PageData;
 if (data.type === 'play') new PlayPage(data.title, data.script);
 else {
   const records = rest.map((line) => JSON.parse(line) as TraceRecord);
+  if (data.lecture !== undefined) showLecture(data.lecture, location.hash);
   new RunPage(records, data.fromMs);
 }
 document.documentElement.dataset.openedMs = performance.now().toFixed(0);

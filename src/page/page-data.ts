@@ -3,5 +3,11 @@ import type { ScenarioScript } from '../sim/play/script.js';
 
 export type PageData =
   /** A run. Its records follow, one on each line. Events before `fromMs` are not shown. */
-  | { readonly type: 'run'; readonly fromMs: number }
+  | { readonly type: 'run'; readonly fromMs: number; readonly lecture?: PageLecture | undefined }
   | { readonly type: 'play'; readonly title: string; readonly script: ScenarioScript };
+
+/** All steps of the lecture that a run belongs to. `page` is the name of a file, such as "run-2.html". */
+export type PageLecture = {
+  readonly page: string;
+  readonly steps: readonly { readonly page: string; readonly event: number; readonly paragraphs: readonly string[] }[];
+};

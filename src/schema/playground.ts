@@ -68,6 +68,9 @@ export type PlayMessage = {
 
 export type PlayTimer = { readonly node: string; readonly description: string; readonly command: string };
 
+/** What a sentence is about: a value is chosen, or known to be; an acceptor rejects a ballot. */
+export type PlayMood = 'chosen' | 'rejected';
+
 export type PlayedCommand = {
   readonly command: string;
   /** What the command did, in plain English. */
@@ -75,6 +78,8 @@ export type PlayedCommand = {
   /** The comment lines that precede this command in the scenario file. Empty if the user entered the command. */
   readonly comment: readonly string[];
   readonly explanation: readonly string[];
+  /** For each sentence of `explanation`; null for an ordinary one. */
+  readonly moods: readonly (PlayMood | null)[];
   /** The result of the command as a scenario file records it, without an explanation. */
   readonly scenarioOutput: readonly string[];
   /** Total number of events in the trace after this command has run. */
@@ -82,7 +87,12 @@ export type PlayedCommand = {
 };
 
 /** A chosen proposal, and the names of the nodes that have learned it. */
-type PlayChosenValue = { readonly proposal: string; readonly value: string; readonly learnedBy: readonly string[] };
+type PlayChosenValue = {
+  readonly proposal: string;
+  readonly ballot: string;
+  readonly value: string;
+  readonly learnedBy: readonly string[];
+};
 
 /**
  * The user's position in a scenario file. Progress is tracked until the user plays a command that deviates from the

@@ -3,10 +3,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { readLecture } from '../../src/cli/scenarios/lecture.js';
-import { writeFigures } from '../../src/cli/play/lecture-files.js';
+import { writeFigures, writeHandout } from '../../src/cli/play/lecture-files.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { runHere } from './run-here.js';
@@ -21,7 +22,7 @@ const lectures = readdirSync(installation.lecturesFolder).map((file) => path.bas
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {
-    3: /restarts\. Its disk holds nothing/,
+    3: /a3<.*?class="state"[^>]*>no promise<.*restarts\. Its disk holds nothing/s,
     5: /VIOLATED agreement/,
     7: /restarts\. Its disk holds its promise for ballot 1.p1/,
     8: />accept 1.p0.*>rejected 1.p0/s,
@@ -42,7 +43,7 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', async
   const { steps } = played.lecture;
   expect(steps.length).toBeGreaterThan(5);
   // The text of a step must fit into four rows of a terminal with 100 columns.
-  expect(steps.filter(({ text }) => text.length > 400)).toEqual([]);
+  expect(steps.filter(({ paragraphs }) => paragraphs.join(' ').length > 400)).toEqual([]);
   expect(await writeFigures(path.join(folder, name), played.lecture)).toBeNull();
   const figures = readdirSync(path.join(folder, name));
   expect(figures).toHaveLength(steps.length);
@@ -63,6 +64,14 @@ test.each([
   ['run case-1\n\nuntil the moon rises\nText.', /^x.txt:3: "until the moon rises" matches nothing in the rest of/],
   ['run case-1\n\nThen this.', 'x.txt:3: expected a line such as "run duel" or "until 2.0s", found "Then this."'],
   ['run case-1', /has no steps/],
+  ['run case-1\n\nuntil 1.Amy\nText.\n\nuntill 2s\nText.', /^x.txt:6: expected a line such as/],
+  [
+    'format 2\nrun case-1\n\nuntil Amy has a quorum\nText.',
+    /^x.txt:4: "Amy has a quorum" is not a moment.* promises, /,
+  ],
+  ['format 2\nrun case-1\n\nuntil 1.Amy\nAmy waits\nuntil Ben answers.', /^x.txt:6: .* indent it$/],
+  ['format 3\nrun case-1', /^x.txt:1: this file has format 3/],
+  ['run simulation\n\nuntil 1s\nStep.\n\n'.repeat(200), /^x.txt:251: a lecture can have 50 runs, and this one has 200/],
 ])('refuses %j', async (text, reason) => {
   const file = path.join(folder, 'x.txt');
   writeFileSync(file, text);
@@ -71,6 +80,62 @@ test.each([
   expect(played.reason.replace(file, 'x.txt')).toEqual(
     typeof reason === 'string' ? reason : expect.stringMatching(reason),
   );
+});
+
+async function lectureOf(text: string) {
+  const file = path.join(folder, 'mine.txt');
+  writeFileSync(file, text);
+  const played = await readLecture(file, installation);
+  if (!played.ok) expect.fail(played.reason);
+  return played.lecture;
+}
+
+test.each([
+  ['no blank line between steps', 'until 1.Amy\nOne.\nuntil learns\nTwo.', [['One.'], ['Two.']], 1],
+  ['text that begins with #1', 'until 1.Amy\n#1 rule.\n# A comment.', [['#1 rule.']], 0],
+  ['no-break spaces', 'until\u00a0 Amy\u00a0prepares\nOne\u00a0step.', [['One step.']], 0],
+  ['two paragraphs', 'until 1.Amy\nOne.\n\nWho is next?', [['One.', 'Who is next?']], 0],
+  [
+    'text that wraps before "until"',
+    'until 1.Amy\nAmy waits\nuntil everybody\nsays so.',
+    [['Amy waits until everybody says so.']],
+    1,
+  ],
+  ['indented text', 'until 1.Amy\nAmy waits\n until learns', [['Amy waits until learns']], 0],
+  ['a setting that a scenario cannot take', 'seed: 3\n\nuntil 1.Amy\nOne.', [['One.']], 1],
+])('nothing vanishes from a lecture with %s', async (_case, text, paragraphs, noteCount) => {
+  const { steps, notes } = await lectureOf(`run case-1\n${text}`);
+  expect(steps.map((step) => step.paragraphs)).toEqual(paragraphs);
+  expect(notes).toHaveLength(noteCount);
+});
+
+test('a preset is found beside the lecture', async () => {
+  const preset =
+    'title: Own\nteaches: Mine.\nnodes: { proposers: 1, acceptors: 3, learners: 1 }\nclients: [{ value: 55 }]';
+  writeFileSync(path.join(folder, 'own.yaml'), preset);
+  const { steps } = await lectureOf('run ./own.yaml\n\nuntil 55 is CHOSEN\nChosen.');
+  expect(steps[0]?.records[0]).toMatchObject({ preset: { title: 'Own' } });
+});
+
+test('the figures of a hundred steps sort in the order of the steps', async () => {
+  const figures = path.join(folder, 'many');
+  await writeFigures(figures, await lectureOf(`run case-1\n\n${'until event 2\nStep.\n\n'.repeat(100)}`));
+  expect(readdirSync(figures).sort().slice(98)).toEqual(['step-099.svg', 'step-100.svg']);
+});
+
+test('a page of the handout has the text of every step', async () => {
+  const pagePath = path.join(folder, 'page.html');
+  writeFileSync(pagePath, '/*DATA*/');
+  const lecture = await lectureOf('run case-1\n\nuntil event 30\nOne.\n\nrun case-2\n\nuntil event 40\nTwo.');
+  await writeHandout(path.join(folder, 'pages'), lecture, { ...installation, pagePath });
+  const packed = Buffer.from(readFileSync(path.join(folder, 'pages/run-2.html'), 'utf8'), 'base64');
+  expect(JSON.parse(gunzipSync(packed).toString().split('\n')[0] ?? '').lecture).toEqual({
+    page: 'run-2.html',
+    steps: [
+      { page: 'run-1.html', event: 30, paragraphs: ['One.'] },
+      { page: 'run-2.html', event: 40, paragraphs: ['Two.'] },
+    ],
+  });
 });
 
 test('the run of a preset records the pace at which it was simulated', async () => {

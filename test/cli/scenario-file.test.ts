@@ -10,17 +10,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const text = '# für alle\ncluster friends=Zoë,Ben,Cal\n';
 
-test('a scenario is read from UTF-16, but a command in Latin-1 is refused', async () => {
+test('a scenario is read from UTF-16, but a command in Latin-1 is refused', () => {
   const file = path.join(folder, 'mine.txt');
   writeFileSync(file, Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le'));
-  expect(await readScenarioText(file)).toEqual({ ok: true, text });
+  expect(readScenarioText(file)).toEqual({ ok: true, text });
   writeFileSync(file, Buffer.from(text, 'latin1'));
   const found = '"cluster friends=Zoë,Ben,Cal"';
-  expect(await readScenarioText(file)).toEqual({
+  expect(readScenarioText(file)).toEqual({
     ok: false,
     isAbsent: false,
     reason: `the line ${found} is not valid UTF-8; save the file as UTF-8`,
   });
   writeFileSync(file, Buffer.from(text.replace('ë', 'e'), 'latin1'));
-  expect(await readScenarioText(file)).toMatchObject({ ok: true });
+  expect(readScenarioText(file)).toMatchObject({ ok: true });
 });

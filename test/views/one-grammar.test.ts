@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { parseSchedule } from '../../src/hosted/hunt/command.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import { commandSentence } from '../../src/sim/play/script.js';
+import { moveSentence } from '../../src/sim/play/move-sentence.js';
+import { playedMove } from '../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { helpLines } from '../../src/tui/help.js';
 import { FaultyRun } from '../tui/faulty-run.js';
@@ -119,8 +120,8 @@ test('the help page says that "crash" without a crash point kills the node', () 
 });
 
 test('the playground describes both spellings of a command alike', () => {
-  expect(commandSentence('wipe a2')).toBe('a2 restarts with an empty disk.');
-  expect(commandSentence('restart a2 wiped')).toBe('a2 restarts with an empty disk.');
+  expect(moveSentence(playedMove('wipe a2'))).toBe('a2 restarts with an empty disk.');
+  expect(moveSentence(playedMove('restart a2 wiped'))).toBe('a2 restarts with an empty disk.');
 });
 
 test('a hunt schedule reads a message as a scenario names it', () => {

@@ -1,12 +1,8 @@
-/**
- * paxos-tui hosts FILE --print TOOL: reads the replicas and their hosts from FILE, and prints a configuration for the
- * deployment tool TOOL. That tool can then start each replica on its host; this command starts nothing.
- */
-import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/settings/app.js';
-import { decodeUserText } from '../../schema/system/user-text.js';
+import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { loadClusterWithKey, type LoadedCluster } from '../../by-hand/by-hand.js';
 import { exitCodes } from '../basics/exit-codes.js';
@@ -182,7 +178,11 @@ const yamlOf = (data: object): string =>
   stringify(data, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 });
 
 /** The text of a file that has been read and accepted before, in whichever encoding it was saved. */
-const textOf = (file: string): string => decodeUserText(readFileSync(file))?.text ?? '';
+function textOf(file: string): string {
+  const read = readUserFile(file, mebibyte);
+  if (!read.ok) throw new Error(`${file}: ${read.reason}`);
+  return read.text;
+}
 
 function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }: Deployment): string {
   const name = statefulSetName(hosts);

@@ -4,6 +4,7 @@
  */
 import { decisionUnitOf, labelOf, multicastGroupOf } from '../../paxos/configuration.js';
 import path from 'node:path';
+import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
 import { createMachine } from '../../paxos/machine.js';
 import { diagramOf } from '../../recording/diagram/diagram.js';
 import { withSharedLifelines } from '../../recording/diagram/folded.js';
@@ -23,7 +24,6 @@ import { textDiagramOf } from '../output/export-text.js';
 import type { Installation } from '../basics/installation.js';
 import { pageRecordsMax, runPageText } from '../output/export-page.js';
 import { recordingChunks } from '../output/record-file.js';
-import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, parseDocument } from 'yaml';
 import { type PaceName, paces } from '../../faults/pace.js';
@@ -185,9 +185,10 @@ async function presetWithManualFaults(
     return { problem: 'Only a run that you opened from a preset can be saved as a preset.' };
   }
   const isShipped = (await presetNames(presetsFolder)).includes(openedTarget.name);
-  const document = parseDocument(
-    await readFile(isShipped ? path.join(presetsFolder, `${openedTarget.name}.yaml`) : openedTarget.name, 'utf8'),
-  );
+  const file = isShipped ? path.join(presetsFolder, `${openedTarget.name}.yaml`) : openedTarget.name;
+  const read = readUserFile(file, mebibyte);
+  if (!read.ok) return { problem: `${file}: ${read.reason}.` };
+  const document = parseDocument(read.text);
   writeOverrides(document, changes);
   const clock = createPresetClock(records, first.preset);
   const { configuration } = first.preset;

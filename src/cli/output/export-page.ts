@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { endRecordAfter } from '../../recording/session.js';
-import type { PageData } from '../../page/page-data.js';
+import type { PageData, PageLecture } from '../../page/page-data.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { formatThousands } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
@@ -33,7 +33,7 @@ type PageResult =
 
 export function runPageText(
   records: readonly TraceRecord[],
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  { fromMs, toMs, lecture }: { readonly fromMs: number; readonly toMs: number; readonly lecture?: PageLecture },
   installation: PageInstallation,
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
@@ -49,5 +49,5 @@ export function runPageText(
   const last = shown.at(-1);
   const end =
     last === undefined || last.kind === 'end' ? [] : [endRecordAfter(shown, last, 'the run is shown only up to here')];
-  return { ok: true, text: pageText({ type: 'run', fromMs }, [...shown, ...end], installation) };
+  return { ok: true, text: pageText({ type: 'run', fromMs, lecture }, [...shown, ...end], installation) };
 }

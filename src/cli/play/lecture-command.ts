@@ -24,6 +24,7 @@ Examples:
 
 A lecture file looks like this:
   # Two proposers in a duel
+  format 2
 
   run duel
   seed: 3
@@ -41,7 +42,8 @@ students should read during the pause. For example:
   "until 1.p1"      pauses when ballot 1.p1 next appears
   "until slot 7"    pauses when a value is chosen for slot 7
   "until event 92"  pauses at event number 92
-  "until r0 leads"  pauses when the event log next says "r0 leads"
+  "until r0 leads"  pauses at the next fact of the form [NODE] VERB [DETAIL],
+                    such as "a3 promises 1.p1", "chosen x" or "r0 crashes"
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };
@@ -67,6 +69,10 @@ export function addLectureCommand(
       else if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
       else {
         const { showTarget } = await import('../dashboard/dashboard.js');
+        const { readLecture } = await import('../scenarios/lecture.js');
+        // The notes stay on the terminal, where they are seen when the lecture ends.
+        const played = await readLecture(name, installation);
+        for (const note of played.ok ? played.lecture.notes : []) printNotice(note);
         setExitCode(await showTarget({ type: 'lecture', file: name, step: 0 }, options, installation));
       }
     });
@@ -97,12 +103,13 @@ async function writeLecture(
   const played = await readLecture(name, installation);
   if (!played.ok) return exitWithUsageError(played.reason);
   const { lecture } = played;
+  for (const note of lecture.notes) printNotice(note);
   if (figures === undefined && handout === undefined) {
     const { indentText, reportColumns } = await import('../output/why-lines.js');
-    const steps = lecture.steps.flatMap(({ text }, index) => [
+    const steps = lecture.steps.flatMap(({ paragraphs }, index) => [
       '',
       `${index + 1}.`,
-      ...indentText(text, reportColumns()),
+      ...paragraphs.flatMap((text, place) => [...(place === 0 ? [] : ['']), ...indentText(text, reportColumns())]),
     ]);
     process.stdout.write(`${[lecture.title, ...steps].join('\n')}\n`);
     return exitCodes.success;

@@ -8,6 +8,7 @@ import { nodesOfRow, slideRowsOf } from '../../recording/diagram/slide-rows.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 import { judgeEndedTrace } from '../../sim/scenario/verdict.js';
+import { createClusterView } from '../../views/cluster/cluster-view.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
 import type { Installation } from '../basics/installation.js';
 import { runPageText } from '../output/export-page.js';
@@ -19,11 +20,13 @@ import type { Lecture, LectureStep } from '../scenarios/lecture.js';
  */
 export function writeFigures(folder: string, { title, steps }: Lecture): Promise<string | null> {
   const figures = steps.map((step, index) => figureOf(step, steps[index - 1]));
+  // All names have the same length, so that they sort in the order of the steps.
+  const digits = Math.max(2, String(steps.length).length);
   const files = figures.map((figure, index) => {
     // All figures of one run show the same nodes, so that the columns do not move from slide to slide.
     const rows = figures.filter(({ records }) => records === figure.records).flatMap((each) => each.rows);
     const slide = slideOf({ ...figure, title, nodes: new Set(rows.flatMap(nodesOfRow)) });
-    return [`step-${String(index + 1).padStart(2, '0')}.svg`, slide] as const;
+    return [`step-${String(index + 1).padStart(digits, '0')}.svg`, slide] as const;
   });
   return writeFiles(folder, files);
 }
@@ -41,9 +44,11 @@ function figureOf({ records, event }: LectureStep, previous: LectureStep | undef
   const known = judgeEndedTrace(shown.slice(0, Math.max(1, after))).violations.map(({ text }) => text);
   const violation = judgeEndedTrace(shown).violations.find(({ text }) => !known.includes(text));
   const log = createEventLog(Number.POSITIVE_INFINITY);
+  const cluster = createClusterView();
   const downNodes = new Set<NodeId>();
   for (const record of shown) {
     log.fold(record);
+    cluster.fold(record);
     if (record.kind === 'process' && record.event.type === 'exited') downNodes.add(record.subject);
     if (record.kind === 'step') downNodes.delete(record.node);
   }
@@ -52,7 +57,7 @@ function figureOf({ records, event }: LectureStep, previous: LectureStep | undef
   const lastEvent = line === undefined ? '' : `${line.label}: ${line.text}`.replace(/^: /, '');
   const caption = violation === undefined ? lastEvent : `VIOLATED ${violation.property}: ${violation.text}`;
   const rows = slideRowsOf(shown, after, layout);
-  return { records, layout, downNodes, rows, caption, isViolation: violation !== undefined };
+  return { records, layout, downNodes, nodeViews: cluster.nodes, rows, caption, isViolation: violation !== undefined };
 }
 
 /** Writes a page for each run, and index.html with the steps. Each step links to its moment in the run. */
@@ -63,14 +68,17 @@ export async function writeHandout(
 ): Promise<string | null> {
   const runs = [...new Set(steps.map(({ records }) => records))];
   const pages: (readonly [string, string])[] = [];
-  for (const [index, records] of runs.entries()) {
-    const page = runPageText(records, { fromMs: 0, toMs: Number.POSITIVE_INFINITY }, installation);
+  const pageOf = (records: LectureStep['records']): string => `run-${runs.indexOf(records) + 1}.html`;
+  const pageSteps = steps.map(({ records, event, paragraphs }) => ({ page: pageOf(records), event, paragraphs }));
+  for (const records of runs) {
+    const lecture = { page: pageOf(records), steps: pageSteps };
+    const page = runPageText(records, { fromMs: 0, toMs: Number.POSITIVE_INFINITY, lecture }, installation);
     if (!page.ok) return page.reason;
-    pages.push([`run-${index + 1}.html`, page.text]);
+    pages.push([lecture.page, page.text]);
   }
-  const items = steps.map(({ records, event, text }) => {
-    const address = `run-${runs.indexOf(records) + 1}.html#event-${event}`;
-    return `<li><p>${escapeXml(text)}</p><p><a href="${address}">Open this moment</a></p></li>`;
+  const items = pageSteps.map(({ page, event, paragraphs }) => {
+    const text = paragraphs.map((paragraph) => `<p>${escapeXml(paragraph)}</p>`).join('');
+    return `<li>${text}<p><a href="${page}#event-${event}">Open this moment</a></p></li>`;
   });
   const style = 'body{font:1.2em/1.5 sans-serif;max-width:40em;margin:2em auto;padding:0 1em}li{margin-bottom:2em}';
   const meta = '<meta charset="utf-8"><meta name="viewport" content="width=device-width">';

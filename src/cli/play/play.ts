@@ -6,6 +6,7 @@ import { createEventLog, type EventLogLine } from '../../views/sentences/event-l
 import { wrapText } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import type { Installation } from '../basics/installation.js';
+import { playedMove } from '../../sim/scenario/parse-move.js';
 import { endRecordOf, findingSentences } from '../../sim/scenario/verdict.js';
 import { pageOutputProblem, pageText } from '../output/export-page.js';
 import { whyNotWritable, writeOutput } from '../output/record-file.js';
@@ -90,8 +91,9 @@ function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult
       record,
       lines: linesByEvent.get(before + place + 1) ?? [],
     }));
-    const explanation = layout === undefined ? null : explainCommand(command.replace(/^quietly /, ''), events, layout);
-    const finding = findingSentences(command, trace.slice(0, eventCount));
+    const move = playedMove(command);
+    const explanation = layout === undefined ? null : explainCommand(move, events, layout);
+    const finding = findingSentences(move, trace.slice(0, eventCount));
     return { command, comment, explanation: explanation ?? finding ?? outputs[index] ?? [] };
   });
   process.stdout.write(playedCommandLines(explained, closingComment).map(printable).join('\n'));
@@ -126,10 +128,9 @@ function summaryLines(
   // The state lists only the values of the latest decree.
   const decrees = records.flatMap((record) => (record.kind === 'decree' ? record.decree : []));
   const where = decrees.length === 0 ? '' : ` in decree ${Math.max(...decrees)}`;
-  const each = chosenValues.map(({ proposal, learnedBy }) => {
-    const chosen = proposal.replace(/^(\S+) = (.*)$/, '$2 in ballot $1');
-    return `${chosen} (${knownByText(learnedBy, friends.length)})`;
-  });
+  const each = chosenValues.map(
+    ({ value, ballot, learnedBy }) => `${value} in ballot ${ballot} (${knownByText(learnedBy, friends.length)})`,
+  );
   const choice = each.length === 0 ? `Nothing is chosen${where}` : `Chosen${where}: ${formatList(each)}`;
   const held = messages.filter(({ isHeld }) => isHeld).length;
   const flying = messages.length - held;

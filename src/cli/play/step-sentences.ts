@@ -1,7 +1,9 @@
 /** Explains one command of a scenario of a replicated log or a broadcast, mostly in the words of the event log. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
-import { commandSentence } from '../../sim/play/script.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf, paxosProtocolOf, rolesOf } from '../../paxos/configuration.js';
+import { moveSentence } from '../../sim/play/move-sentence.js';
+import { isQuery, type Move } from '../../sim/scenario/move.js';
+import type { MessageType } from '../../paxos/message.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { withoutRepeats } from '../../views/explain/explain.js';
 import type { EventLogLine } from '../../views/sentences/event-log.js';
@@ -18,26 +20,28 @@ const mainSentences = ({ lines }: LoggedEvent): readonly string[] =>
 
 /** Explains a command and its events. Returns null for a command such as `verdict`, which only prints something. */
 export function explainCommand(
-  command: string,
+  move: Move,
   events: readonly LoggedEvent[],
   layout: ClusterLayout,
 ): readonly string[] | null {
   const records = events.map(({ record }) => record);
-  const sentence = commandSentence(command, records);
-  if (events.length === 0) {
-    if (sentence === `${command}.`) return null;
-    return [command.startsWith('deliver ') ? 'No node handles a message in this step.' : sentence];
-  }
-  if (/^(?:drop |start \S+ again)/.test(command)) return [sentence];
+  if (isQuery(move)) return null;
+  const sentence = moveSentence(move, records);
+  const isDelivery = move.type === 'deliver' || move.type === 'deliver-everything';
+  if (events.length === 0) return [isDelivery ? 'No node handles a message in this step.' : sentence];
+  if (move.type === 'drop' || move.type === 'start-again') return [sentence];
   const main = events.flatMap(mainSentences);
-  if (command.startsWith('cluster ')) {
+  if (move.type === 'cluster') {
     // The details of the start matter only if the replicas are left waiting to form their cluster.
     const isFormed = records.some((record) => record.kind === 'step' && hasEffect(record, 'configured'));
-    if (isFormed || command.includes(' broadcast')) return [sentence];
-    return [sentence, ...main.filter((text) => !text.endsWith(' starts.'))];
+    if (isFormed || paxosProtocolOf(layout) === 'broadcast') return [sentence];
+    // The first line of a boot says that the node starts, which `sentence` has said.
+    const isBoot = (record: TraceRecord): boolean => record.kind === 'step' && record.input.type === 'boot';
+    const rest = events.map(({ record, lines }) => ({ record, lines: isBoot(record) ? lines.slice(1) : lines }));
+    return [sentence, ...rest.flatMap(mainSentences)];
   }
   if (main.length === 0) return [...new Set([sentence, ...events.flatMap((event) => detailSentences(event, layout))])];
-  if (!/^deliver (?!everything)/.test(command)) return withoutRepeats(command, main);
+  if (move.type !== 'deliver') return withoutRepeats(move.type === 'wait', main);
   return events.flatMap((event) => [...mainSentences(event), ...voteSentences(event.record, layout)]);
 }
 
@@ -56,14 +60,19 @@ function voteSentences(record: TraceRecord, layout: ClusterLayout): readonly str
   return votes.length === 0 && isAsked ? [`${name} does not vote.`] : [...new Set(votes)];
 }
 
+const typesWithOwnSentence: readonly MessageType[] = [
+  'slot-accepted',
+  'broadcast-accepted',
+  'slot-promise',
+  'snapshot',
+];
+
 /** Returns the event log's debug lines without disk writes, and with short sentences instead of raw messages. */
 function detailSentences({ record, lines }: LoggedEvent, layout: ClusterLayout): readonly string[] {
   if (record.kind !== 'step') return record.kind === 'fate' ? lines.map(lineSentence) : [];
   const { node, input, effects } = record;
   const label = (each: NodeId): string => labelOf(layout, each);
   const sends = effects.filter((effect) => effect.type === 'send');
-  const isRaw = (text: string): boolean =>
-    sends.some(({ message }) => text.startsWith(`sends ${messageName(message.type)} `));
   const sent = sends.flatMap(({ to, group, message }) => {
     const name = messageName(message.type);
     const receivers =
@@ -74,11 +83,15 @@ function detailSentences({ record, lines }: LoggedEvent, layout: ClusterLayout):
           )
         : `the ${group}`;
     const hasOwnSentence =
-      ['accepted', 'promise', 'snapshot'].includes(name) ||
-      (name === 'accept' && hasEffect(record, 'propose')) ||
-      (input.type === 'timer' && input.timer.type === name);
+      typesWithOwnSentence.includes(message.type) ||
+      (message.type === 'slot-accept' && hasEffect(record, 'propose')) ||
+      (input.type === 'timer' && input.timer.type === message.type);
     if (hasOwnSentence || receivers === '' || isRoutineMessage(message)) return [];
     return `${label(node)} sends "${name}" to ${receivers}.`;
   });
-  return [...lines.filter(({ text }) => !isRaw(text)).map(lineSentence), ...voteSentences(record, layout), ...sent];
+  return [
+    ...lines.filter(({ quotesMessage }) => quotesMessage !== true).map(lineSentence),
+    ...voteSentences(record, layout),
+    ...sent,
+  ];
 }

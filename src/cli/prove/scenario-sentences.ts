@@ -1,6 +1,7 @@
 /** What the command `scenario` says about a replay. */
 import type { Comparison, OtherOutcome } from '../../sim/scenario/comparison.js';
-import { type CommandBlock, formatLine, type Replay } from '../../sim/scenario/replay.js';
+import { formatLine } from '../../sim/scenario/format-line.js';
+import type { CommandBlock, Replay } from '../../sim/scenario/replay.js';
 import { judgeEndedTrace } from '../../sim/scenario/verdict.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';

@@ -36,7 +36,7 @@ async function playScenario(
   const { file, isShipped } = await locateScenario(name, scenariosFolder);
   if (isShipped && options.write === true)
     return exitWithUsageError(`--write needs a file of your own; "${name}" is a built-in scenario`);
-  const read = await readScenarioText(file);
+  const read = readScenarioText(file);
   if (!read.ok) {
     const unknown = read.isAbsent ? await unknownScenarioText(name, scenariosFolder) : null;
     return exitWithUsageError(unknown ?? `${file}: ${read.reason}`);

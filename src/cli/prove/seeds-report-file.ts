@@ -2,14 +2,14 @@
  * The report file of `sim --seeds --report`, which holds the results so far. It is also a checkpoint: running the same
  * command again skips the seeds that are already in the file. `sim --merge` combines the reports of several machines.
  */
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
 import * as v from 'valibot';
 import { writeWholeLines } from '../../schema/system/line-file.js';
 import { describeCoverageGoal } from '../../sim/seeds/coverage-goals.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { SeedRange } from '../basics/run-options.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 const textSchema = v.pipe(v.string(), v.maxLength(10_000));
@@ -126,12 +126,9 @@ export type ReadReportResult =
   { readonly ok: true; readonly report: SeedsReportFile } | { readonly ok: false; readonly reason: string };
 
 export function readReportFile(file: string): ReadReportResult {
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
-  } catch (error) {
-    return { ok: false, reason: `${file}: cannot be read (${errorReason(error)})` };
-  }
+  const read = readUserFile(file, 256 * mebibyte);
+  if (!read.ok) return { ok: false, reason: `${file}: ${read.reason}` };
+  const { text } = read;
   const parsed = v.safeParse(reportFileSchema, parseJson(text), { abortEarly: true });
   if (parsed.success) return { ok: true, report: parsed.output };
   const isCut = parseJson(text) === undefined && (text.trim() === '' || reportStartPattern.test(text));

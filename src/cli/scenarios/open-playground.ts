@@ -12,7 +12,9 @@ import type { Playground, PlayState } from '../../schema/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { brokenVersionOf } from '../../sim/gallery/broken-versions.js';
 import { createPlayground } from '../../sim/play/playground.js';
-import { commandSentence, type ScenarioScript } from '../../sim/play/script.js';
+import { moveSentence } from '../../sim/play/move-sentence.js';
+import { playedMove } from '../../sim/scenario/parse-move.js';
+import type { ScenarioScript } from '../../sim/play/script.js';
 import { playQuestion } from '../../sim/play/questions.js';
 import { withCurrentNamesInCommand } from '../../sim/scenario/released/names.js';
 import { endRecordOf } from '../../sim/scenario/verdict.js';
@@ -68,8 +70,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
     comment = [...comment, ...step.comment];
     if (step.eventCount === event) continue;
     const records = trace.slice(event, step.eventCount);
-    const command = withCurrentNamesInCommand(step.command);
-    const sentence = commandSentence(command, records, outcomeOf(event, step.eventCount));
+    const move = playedMove(withCurrentNamesInCommand(step.command));
+    const sentence = moveSentence(move, records, outcomeOf(event, step.eventCount));
     event = step.eventCount;
     shown.push({ text: [...comment, sentence].join(' '), event });
     comment = [];
@@ -229,8 +231,8 @@ export async function openLecture(name: string, index: number, installation: Ins
   if (shown === undefined) return { ok: false, reason: `${name} has ${steps.length} steps` };
   const guide: Guide = {
     title,
-    steps: steps.map(({ records, event, text }, at) => ({
-      text,
+    steps: steps.map(({ records, event, paragraphs }, at) => ({
+      text: paragraphs.join(' '),
       event,
       ...(records === shown.records ? {} : { target: { type: 'lecture', file: name, step: at } as const }),
     })),
@@ -274,6 +276,7 @@ const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>
       command: page.command.replace(/ quirk=\S+/, ''),
       // The first command only starts the cluster, so it needs no explanation.
       explanation: index === 0 ? [] : page.scenarioOutput,
+      moods: [],
     })),
   }));
 

@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createMachine } from '../../paxos/machine.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { type ScenarioScript, parseScript } from '../../sim/play/script.js';
+import { playedMove } from '../../sim/scenario/parse-move.js';
+import { isPlayableMove, type ScenarioScript, parseScript } from '../../sim/play/script.js';
 import { parseQuestions, type Question } from '../../sim/play/questions.js';
 import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
 import { formatList } from '../../views/words/words.js';
@@ -63,7 +64,7 @@ export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOp
  */
 export async function loadScenarioScript(name: string, folder: string): Promise<PlayScriptResult> {
   const { file, isShipped } = await locateScenario(name, folder);
-  const read = await readScenarioText(file);
+  const read = readScenarioText(file);
   if (!read.ok) {
     const unknown = read.isAbsent ? await unknownScenarioText(name, folder) : null;
     return { ok: false, reason: unknown ?? `${file}: ${read.reason}` };
@@ -100,7 +101,7 @@ function replayAsScript(text: string): ParsedScript {
 
 /** Whether a user can play the scenario by hand. This works for single decrees, but not for a log or a broadcast. */
 export const isPlayable = ({ steps }: ScenarioScript): boolean =>
-  !steps.some(({ command }) => /^cluster (?:.* )?(?:broadcast|replicas)\b/.test(command));
+  steps.every(({ command }) => isPlayableMove(playedMove(command)));
 
 /** Returns the given options as text: "--acceptors and --names". */
 export function givenOptionNames({ acceptors, proposers, names }: FreePlayOptions): string {

@@ -1,15 +1,13 @@
 /** Looks up a built-in scenario by name. Also lists these scenarios by topic, with the rule that each demonstrates. */
-import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { type Stats, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { wrapText } from '../../tui/terminal/width.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/shapes/problem.js';
-import { decodeUserText } from '../../schema/system/user-text.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
 
 type ShippedScenario = {
   /** Name of the folder that contains the scenario. */
@@ -29,7 +27,7 @@ const scenarioExtension = '.txt';
 
 export async function listShippedScenarios(folder: string): Promise<readonly ShippedScenario[]> {
   const files = (await readdir(folder, { recursive: true })).filter((file) => file.endsWith(scenarioExtension));
-  const scenarios = await Promise.all(files.map((file) => readShippedScenario(folder, file)));
+  const scenarios = files.map((file) => readShippedScenario(folder, file));
   const place = ({ topic }: ShippedScenario): number => {
     const known = topics.indexOf(topic);
     return known < 0 ? topics.length : known;
@@ -39,9 +37,9 @@ export async function listShippedScenarios(folder: string): Promise<readonly Shi
   );
 }
 
-async function readShippedScenario(folder: string, relative: string): Promise<ShippedScenario> {
+function readShippedScenario(folder: string, relative: string): ShippedScenario {
   const file = path.join(folder, relative);
-  const read = await readScenarioText(file);
+  const read = readScenarioText(file);
   const [first = ''] = read.ok ? read.text.split('\n') : [];
   const rule = first.replace(/^#\s*/, '');
   return { topic: path.dirname(relative), name: path.basename(relative, scenarioExtension), rule, file };
@@ -59,10 +57,12 @@ export async function locateScenario(
   folder: string,
 ): Promise<{ readonly file: string; readonly isShipped: boolean }> {
   const wanted = nameOrPath.replace(/[^/]+$/, (name) => renamedScenarios.get(name) ?? name);
-  const shipped = (await listShippedScenarios(folder)).find(
-    ({ topic, name }) => name === wanted || `${topic}/${name}` === wanted,
+  const shipped = (await readdir(folder, { recursive: true })).find((file) =>
+    [file, path.basename(file)].includes(`${wanted}${scenarioExtension}`),
   );
-  return { file: shipped?.file ?? nameOrPath, isShipped: shipped !== undefined };
+  return shipped === undefined
+    ? { file: nameOrPath, isShipped: false }
+    : { file: path.join(folder, shipped), isShipped: true };
 }
 
 /**
@@ -94,42 +94,30 @@ export async function printShippedScenarios(folder: string, isJson: boolean): Pr
 /** Width at which a scenario's one-sentence summary (`rule`) wraps. With its indent, a line fits in 80 columns. */
 const ruleColumnsMax = 72;
 
-const fileBytesMax = 1024 * 1024;
-
 type ScenarioTextResult =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly isAbsent: boolean; readonly reason: string };
 
 /** Reads the text of a scenario. The file size is limited to 1 MiB. */
-export async function readScenarioText(file: string): Promise<ScenarioTextResult> {
+export function readScenarioText(file: string): ScenarioTextResult {
+  const refusal = (reason: string): ScenarioTextResult => ({ ok: false, isAbsent: false, reason });
+  const stats = statOrNull(file);
+  if (stats?.isFile() === false) return refusal(stats.isDirectory() ? 'is a folder, not a scenario' : 'is not a file');
+  const read = readUserFile(file, mebibyte);
+  // The user may have passed a recording by mistake. Check this first: "too large" would be a less helpful error.
+  const advice = recordingAdvice(file, read.ok ? read.text : read.beginning);
+  if (advice !== null) return refusal(advice);
+  if (!read.ok) return read;
+  const guessed = read.windows1252Lines.find((line) => !line.startsWith('#'));
+  if (guessed === undefined) return { ok: true, text: read.text };
+  return refusal(`the line ${quote(guessed.trim())} is not valid UTF-8; save the file as UTF-8`);
+}
+
+function statOrNull(file: string): Stats | null {
   try {
-    const stats = await stat(file);
-    if (stats.isDirectory()) return { ok: false, isAbsent: false, reason: 'is a folder, not a scenario' };
-    if (!stats.isFile()) return { ok: false, isAbsent: false, reason: 'is not a file' };
-    const bytes = await buffer(createReadStream(file, { end: fileBytesMax }));
-    // The user may have passed a recording by mistake. Check this first: "too large" would be a less helpful error.
-    const advice = recordingAdvice(file, bytes.toString());
-    if (advice !== null) return { ok: false, isAbsent: false, reason: advice };
-    if (stats.size > fileBytesMax)
-      return {
-        ok: false,
-        isAbsent: false,
-        reason: `the file is too large: ${stats.size} bytes, and the limit is 1 MiB`,
-      };
-    const decoded = decodeUserText(bytes);
-    if (decoded === null) return { ok: false, isAbsent: false, reason: 'expected a text file, found binary data' };
-    const guessed = decoded.windows1252Lines.find((line) => !line.startsWith('#'));
-    if (guessed === undefined) return { ok: true, text: decoded.text };
-    const reason = `the line ${quote(guessed.trim())} is not valid UTF-8; save the file as UTF-8`;
-    return { ok: false, isAbsent: false, reason };
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    const isAbsent = code === 'ENOENT';
-    return {
-      ok: false,
-      isAbsent,
-      reason: isAbsent ? 'there is no such file' : `cannot be read (${errorReason(error)})`,
-    };
+    return statSync(file);
+  } catch {
+    return null; // Reading the file fails in the same way, and says why.
   }
 }
 

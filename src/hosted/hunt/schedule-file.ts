@@ -1,7 +1,6 @@
 /** Reads the file of a schedule, and formats a played schedule as text or JSON. */
-import { readFileSync } from 'node:fs';
 import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
 import { printable } from '../../views/words/printable.js';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
 import type { PlayedSchedule } from './hunt.js';
@@ -12,13 +11,9 @@ export type ReadSchedule = ScheduleSetting & { readonly commands: readonly HuntC
 
 /** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
 export function readSchedule(file: string): ReadSchedule | string {
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    return `--replay ${file}: ${errorReason(error)}`;
-  }
-  const parsed = parseSchedule(text);
+  const read = readUserFile(file, 16 * mebibyte);
+  if (!read.ok) return `--replay ${file}: ${read.reason}`;
+  const parsed = parseSchedule(read.text);
   if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
   const { setting, commands } = parsed;
   if (setting.nodeCount < 1 || setting.nodeCount > nodeCountMax)

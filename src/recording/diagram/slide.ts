@@ -3,9 +3,11 @@
  * of its own, so labels never overlap.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
 import { foldedColumns, lifelineOrder } from '../../views/diagram/drawing.js';
 import { limitTextLength } from '../../views/words/printable.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { formatProposal, formatQuantity } from '../../views/words/words.js';
 import type { SlideRow } from './slide-rows.js';
 import { arrowTip, boxColoursOf, colours, phaseColours, roleFills } from './svg.js';
 import { element, escapeXml, textElement } from './svg-element.js';
@@ -18,6 +20,8 @@ export type Slide = {
   readonly nodes: ReadonlySet<NodeId>;
   /** The nodes whose process has exited. */
   readonly downNodes: ReadonlySet<NodeId>;
+  /** The state of each node at the end of the slide. */
+  readonly nodeViews: ReadonlyMap<NodeId, NodeView>;
   readonly rows: readonly SlideRow[];
   /** The sentence at the bottom. */
   readonly caption: string;
@@ -25,7 +29,7 @@ export type Slide = {
 };
 
 const [width, height, margin] = [1600, 900, 30];
-const [rowsTop, rowsBottom] = [150, 812];
+const [rowsTop, rowsBottom] = [150, 752];
 const [lineHeight, arrowHeight, rowGapMax] = [28, 44, 40];
 const textWidth = width - 2 * margin;
 
@@ -33,6 +37,7 @@ const styleSheet = [
   'text{font:24px Helvetica,Arial,"DejaVu Sans",sans-serif;text-anchor:middle}',
   '.title{font-size:40px;font-weight:bold;text-anchor:start}',
   '.caption{font-size:26px;font-weight:bold}',
+  '.state{font-size:22px}',
   '.label{paint-order:stroke;stroke:#ffffff;stroke-width:8px;stroke-linejoin:round}',
 ].join('');
 
@@ -73,7 +78,28 @@ function lifelineElement(nodes: readonly NodeId[], slide: Slide, nodeX: NodeX, c
     element('rect', { x: x - boxWidth / 2, y: 78, width: boxWidth, height: 64, rx: 8, fill, stroke: colours.quiet }),
     textElement({ class: 'caption', x, y: 105 }, name ?? labelOf(layout, node)),
     textElement({ x, y: 132, fill: isDown ? colours.lost : colours.ink }, isDown ? 'down' : roleText),
+    ...stateTexts(nodes.length === 1 ? slide.nodeViews.get(node) : undefined, layout).map((text, at) =>
+      textElement(
+        { class: 'state', x, y: rowsBottom + 26 + at * 26, fill: colours.ink },
+        limitTextLength(text, Math.max(4, Math.floor(columnWidth / (0.85 * widthOf('n'))))),
+      ),
+    ),
   ].join('');
+}
+
+/** Says in at most two lines what a node has promised, accepted or learned. They stand below its lifeline. */
+function stateTexts(view: NodeView | undefined, layout: ClusterLayout): readonly string[] {
+  if (view === undefined) return [];
+  const ballotText = ballotFormatterOf(layout);
+  const { roles, ballot, promisedBallot, acceptedProposal, decidedProposal, replica } = view;
+  const promise = promisedBallot === null ? 'no promise' : `promised ${ballotText(promisedBallot)}`;
+  if (replica !== null) {
+    const executed = `${formatQuantity((replica.lastAppliedSlot ?? -1) + 1, 'slot')} executed`;
+    return [...(promisedBallot === null ? [] : [promise]), ...(replica.lastAppliedSlot === null ? [] : [executed])];
+  }
+  const knowledge = decidedProposal === null ? [] : [`knows ${decidedProposal.value}`];
+  if (!roles.includes('acceptor')) return [...(ballot === null ? [] : [`ballot ${ballotText(ballot)}`]), ...knowledge];
+  return [promise, acceptedProposal === null ? 'no vote' : `vote ${formatProposal(acceptedProposal, ballotText)}`];
 }
 
 /** Draws the rows. If they do not all fit, the earliest are left out, since the last ones make the slide's point. */

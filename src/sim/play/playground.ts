@@ -16,6 +16,7 @@ import type {
   PlayState,
   PlayBallotProgress,
   PlayMessage,
+  PlayMood,
   PlayNode,
   PlayTimer,
 } from '../../schema/playground.js';
@@ -31,21 +32,20 @@ import { VotingStatus, type BallotProgress } from '../../views/explain/voting-st
 import { formatProposal } from '../../views/words/words.js';
 import type { Datagram } from '../world/process.js';
 import { replayScenario } from '../scenario/replay.js';
-import { commandNames, playCommand } from '../scenario/commands.js';
+import { applyMove } from '../scenario/commands.js';
+import { formatMove, type LinkSelector, type Move } from '../scenario/move.js';
+import { commandNames, parseMove, playedMove } from '../scenario/parse-move.js';
 import { isInjectedMessage } from '../world/manual-world.js';
-import {
-  createScenarioState,
-  describeDatagram as datagramLine,
-  type ScenarioCluster,
-  type ScenarioState,
-} from '../scenario/scenario-world.js';
-import { commandSentence, type ScenarioScript } from './script.js';
+import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../scenario/scenario-world.js';
+import { moveSentence } from './move-sentence.js';
+import type { ScenarioScript } from './script.js';
 import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
 import { nothingLine } from '../scenario/notation/terms.js';
 import { findingSentences } from '../scenario/verdict.js';
 import { isWordPrefix } from '../scenario/selection.js';
 import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
+import { readEffect } from '../../views/trace/step-events.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 
 type PlaygroundOptions = {
@@ -66,6 +66,7 @@ type PlaygroundWorld = {
   lenientJudge: Judge;
   /** Sentences that explain to the user what the current command did. */
   explanations: string[];
+  readonly moods: Map<string, PlayMood>;
   deliveryFaultRecords: DeliveryFaultRecord[];
   records: TraceRecord[];
 };
@@ -163,9 +164,13 @@ class PlaygroundSession implements Playground {
     const [recordsBefore, eventsBefore] = [world.records, world.records.length];
     world.explanations = [];
     world.deliveryFaultRecords = [];
-    const played = playCommand(world.scenario, command);
+    world.moods.clear();
+    const parsed = parseMove(command);
+    if (!parsed.ok) return parsed.reason;
+    const move = parsed.value;
+    const played = applyMove(world.scenario, move);
     // Paxos assumes that messages are never forged. After an `inject` command, even agreement may break.
-    if (/^(?:quietly )?inject /.test(command)) world.votingStatus.isPaxosIntact = false;
+    if (move.type === 'inject') world.votingStatus.isPaxosIntact = false;
     if (!played.ok) {
       // A command that failed halfway may have changed the cluster, so rebuild the cluster by replaying the earlier
       // commands.
@@ -175,25 +180,26 @@ class PlaygroundSession implements Playground {
     const step = this.#isOnScript() ? script.steps[this.#playedCommands.length] : undefined;
     const comment = step?.command === command ? step.comment : [];
     const cluster = clusterOf(world.scenario);
-    const opening = command.startsWith('cluster ') ? explainClusterRoles(world.votingStatus, cluster) : [];
+    const opening = move.type === 'cluster' ? explainClusterRoles(world.votingStatus, cluster) : [];
     const taught = [
       ...opening,
-      ...(findingSentences(command, cluster.trace) ?? []),
+      ...(findingSentences(move, cluster.trace) ?? []),
       ...world.explanations,
-      ...explainMessageCommand(command, before, cluster, played.lines, world.deliveryFaultRecords),
+      ...explainMessageCommand(move, before, world),
     ];
     // The commands `cluster` and `election` start a new list of records.
     const records = world.records.slice(world.records === recordsBefore ? eventsBefore : 0);
     const told = taught.length > 0 ? taught : records.flatMap((record) => eventLogSentences(record, cluster));
     const explanation =
       told.length > 0
-        ? withoutRepeats(command, told)
-        : played.lines.map((line) => (line === nothingLine ? explainNoOutput(command) : line));
+        ? withoutRepeats(move.type === 'wait', told)
+        : played.lines.map((line) => (line === nothingLine ? explainNoOutput(move) : line));
     this.#playedCommands.push({
       command,
-      sentence: commandSentence(command, records),
+      sentence: moveSentence(move, records),
       comment,
       explanation,
+      moods: explanation.map((sentence) => world.moods.get(sentence) ?? null),
       scenarioOutput: played.lines,
       eventCount: world.records.length,
     });
@@ -216,7 +222,7 @@ class PlaygroundSession implements Playground {
       commandCount: steps.length,
       nextComment: next?.comment ?? closingComment,
       nextCommand: next?.command ?? null,
-      nextSentence: next === undefined ? '' : commandSentence(next.command),
+      nextSentence: next === undefined ? '' : moveSentence(playedMove(next.command)),
     };
   }
 
@@ -235,6 +241,7 @@ class PlaygroundSession implements Playground {
       scenarioProgress: this.options.script.steps.length > 1 ? script : null,
       chosenValues: votingStatus.chosenProposals.map((proposal) => ({
         proposal: formatProposal(proposal, cluster.ballotText),
+        ballot: cluster.ballotText(proposal.ballot),
         value: proposal.value,
         learnedBy: votingStatus.nodesThatLearned(proposal.value).map(cluster.label),
       })),
@@ -258,9 +265,13 @@ function createPlaygroundWorld({ createMachine }: PlaygroundOptions): Playground
     }
     world.records.push(record);
     const { cluster } = scenario;
-    if (cluster !== null) world.explanations.push(...explainRecord(record, world.votingStatus, cluster));
+    const sentences = cluster === null ? [] : explainRecord(record, world.votingStatus, cluster);
+    const chosenBefore = world.votingStatus.chosenProposals.length;
+    world.explanations.push(...sentences);
     if (record.kind === 'fate') world.deliveryFaultRecords.push(record);
     world.votingStatus.fold(record);
+    const mood = moodOf(record, world.votingStatus, chosenBefore);
+    if (mood !== null) for (const sentence of sentences) world.moods.set(sentence, mood);
     world.judge.fold(record);
     world.lenientJudge.fold(withoutInjectedCause(record));
   };
@@ -272,10 +283,22 @@ function createPlaygroundWorld({ createMachine }: PlaygroundOptions): Playground
     judge,
     lenientJudge,
     explanations: [],
+    moods: new Map(),
     deliveryFaultRecords: [],
     records: [],
   };
   return world;
+}
+
+/** `status` includes the record, and `chosenBefore` values were chosen before it. */
+function moodOf(record: TraceRecord, status: VotingStatus, chosenBefore: number): PlayMood | null {
+  if (record.kind !== 'step') return null;
+  const events = record.effects.map(readEffect);
+  const isKnown = events.some(
+    (event) => event.type === 'learned' && event.counted && status.isChosen(event.proposal.value),
+  );
+  if (isKnown || status.chosenProposals.length > chosenBefore) return 'chosen';
+  return events.some((event) => event.type === 'send' && event.message.type === 'rejected') ? 'rejected' : null;
 }
 
 function clusterOf({ cluster }: ScenarioState): ScenarioCluster {
@@ -288,20 +311,18 @@ function clusterOf({ cluster }: ScenarioState): ScenarioCluster {
  * or forged a message.
  */
 function explainMessageCommand(
-  command: string,
+  { type }: Move,
   before: readonly Datagram[],
-  cluster: ScenarioCluster,
-  lines: readonly string[],
-  fates: readonly DeliveryFaultRecord[],
+  { scenario, deliveryFaultRecords: fates, explanations }: PlaygroundWorld,
 ): readonly string[] {
+  const cluster = clusterOf(scenario);
   const after = cluster.world.inFlight;
   const taken = before.filter((datagram) => !after.includes(datagram));
   const added = after.filter((datagram) => !before.includes(datagram));
-  const [name] = command.split(' ');
-  if (name === 'drop') return explainManualMoves(taken, 'lost', cluster);
-  if (name === 'duplicate') return explainManualMoves(added, 'twice', cluster);
-  if (name === 'inject') return explainManualMoves(added, 'put', cluster);
-  if (name !== 'deliver') return [];
+  if (type === 'drop') return explainManualMoves(taken, 'lost', cluster);
+  if (type === 'duplicate') return explainManualMoves(added, 'twice', cluster);
+  if (type === 'inject') return explainManualMoves(added, 'put', cluster);
+  if (type !== 'deliver' && type !== 'deliver-everything') return [];
   const metBy = (fate: DeliveryFaultRecord['fate']): readonly Datagram[] =>
     taken.filter(({ key, to }) =>
       fates.some((told) => told.fate === fate && told.node === to && isSameMessageKey(told.message, key)),
@@ -310,24 +331,20 @@ function explainMessageCommand(
   if (lost.length + held.length > 0) {
     return [...explainManualMoves(lost, 'lost', cluster), ...explainManualMoves(held, 'held', cluster)];
   }
-  const unread = taken.flatMap((datagram) => {
-    const line = datagramLine(cluster, datagram);
-    if (lines.includes(`lost, because the receiver is down: ${line}`))
-      return explainManualMoves([datagram], 'nobody', cluster);
+  if (explanations.length > 0 || scenario.unhandledMessages.length < taken.length) return [];
+  return scenario.unhandledMessages.flatMap(({ datagram, isReceiverDown }) => {
     const how = cluster.world.heldDisks.get(datagram.to) == null ? 'waits' : 'writing';
-    return lines.includes(`${line} waits`) ? explainManualMoves([datagram], how, cluster) : [];
+    return explainManualMoves([datagram], isReceiverDown ? 'nobody' : how, cluster);
   });
-  return unread.length === lines.length ? unread : [];
 }
 
 /** Explains a command that printed nothing. */
-function explainNoOutput(command: string): string {
-  const [name, node] = command.replace(/^quietly /, '').split(' ');
-  if (name === 'in-flight') return 'No message is in flight.';
-  if (name === 'held') return 'No message is held back.';
-  if (name === 'timers') return 'No timer is set.';
-  if (name === 'hold-disk') return `From now on, each disk write of ${node} waits for the command "sync ${node}".`;
-  return 'This step has no visible effect.';
+function explainNoOutput(move: Move): string {
+  if (move.type === 'in-flight') return 'No message is in flight.';
+  if (move.type === 'held') return 'No message is held back.';
+  if (move.type === 'timers') return 'No timer is set.';
+  if (move.type !== 'hold-disk') return 'This step has no visible effect.';
+  return `From now on, each disk write of ${move.node} waits for the command "sync ${move.node}".`;
 }
 
 /**
@@ -374,27 +391,27 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
 function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
   const { inFlight, heldMessages } = cluster.world;
   const flying = inFlight.map((datagram, place) => {
-    const selection = messageSelector(datagram, inFlight.slice(0, place), cluster);
+    const messages = messageSelector(datagram, inFlight.slice(0, place), cluster);
     const [type, to] = [datagram.message.type, cluster.label(datagram.to)];
     return {
       ...describeDatagram(datagram, cluster),
       isHeld: false,
-      deliverCommand: `deliver ${selection}`,
-      dropCommand: `drop ${selection}`,
-      duplicateCommand: `duplicate ${selection}`,
+      deliverCommand: formatMove({ type: 'deliver', messages }),
+      dropCommand: formatMove({ type: 'drop', messages }),
+      duplicateCommand: formatMove({ type: 'duplicate', messages }),
       deliverSameTypeCommand: `deliver all ${type} to=${to}`,
       dropSameTypeCommand: `drop all ${type}`,
     };
   });
   const waiting = heldMessages.map((datagram, place) => {
-    const selection = messageSelector(datagram, heldMessages.slice(0, place), cluster);
-    const [deliver, drop] = [`release ${selection}`, `discard ${selection}`];
+    const messages = messageSelector(datagram, heldMessages.slice(0, place), cluster);
+    const [deliver, drop] = [formatMove({ type: 'release', messages }), formatMove({ type: 'discard', messages })];
     return {
       ...describeDatagram(datagram, cluster),
       isHeld: true,
       deliverCommand: deliver,
       dropCommand: drop,
-      duplicateCommand: `copy ${selection}`,
+      duplicateCommand: formatMove({ type: 'copy', messages }),
       deliverSameTypeCommand: deliver,
       dropSameTypeCommand: drop,
     };
@@ -417,12 +434,12 @@ function messageSelector(
   datagram: Datagram,
   earlier: readonly Datagram[],
   { label, ballotText }: ScenarioCluster,
-): string {
+): LinkSelector {
   const begin = withoutValue(formatMessage(datagram.message, ballotText));
   const isMeant = ({ from, to, message }: Datagram): boolean =>
     from === datagram.from && to === datagram.to && isWordPrefix(begin, formatMessage(message, ballotText));
   const nth = earlier.filter(isMeant).length + 1;
-  return `${label(datagram.from)}->${label(datagram.to)} ${begin}${nth === 1 ? '' : ` [${nth}]`}`;
+  return { kind: 'link', from: label(datagram.from), to: [label(datagram.to)], begin, nth };
 }
 
 /** Removes the value from a message's description. A value may contain any text, which could break a command. */
@@ -434,8 +451,8 @@ function withoutValue(words: string): string {
 /** The order in which timers are listed. Timers that make a proposer act come first; all others come last. */
 const timerOrder: readonly Timer['type'][] = ['back-off', 'phase-resend', 'request-retry'];
 
-const timerRank = (words: string): number => {
-  const place = timerOrder.findIndex((type) => words.startsWith(type));
+const timerRank = ({ type }: Timer): number => {
+  const place = timerOrder.indexOf(type);
   return place === -1 ? timerOrder.length : place;
 };
 
@@ -446,10 +463,10 @@ function playTimersOf({ world, label, ballotText }: ScenarioCluster, ballotStatu
     const earlier = seen.filter((known) => isWordPrefix(`${node} ${words}`, known)).length;
     seen.push(`${node} ${words}`);
     if (isTimerObsolete(node, timer, ballotStatus)) return [];
-    const nth = earlier === 0 ? '' : ` [${earlier + 1}]`;
-    return [{ node: label(node), description: words, command: `timer ${label(node)} ${words}${nth}` }];
+    const command = formatMove({ type: 'timer', node: label(node), begin: words, nth: earlier + 1, times: 1 });
+    return [{ rank: timerRank(timer), node: label(node), description: words, command }];
   });
-  return timers.toSorted((one, other) => timerRank(one.description) - timerRank(other.description));
+  return timers.toSorted((one, other) => one.rank - other.rank).map(({ rank: _, ...timer }) => timer);
 }
 
 /** Whether the timer would do nothing if it fired. */

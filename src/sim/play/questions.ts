@@ -10,8 +10,11 @@ import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SearchedText } from '../../views/words/word-search.js';
 import { brokenVersionOf } from '../gallery/broken-versions.js';
-import { type ScenarioScript, parseScript } from './script.js';
+import { isPlayableMove, type ScenarioScript, parseScript } from './script.js';
 import { type CommandBlock, replayScenario } from '../scenario/replay.js';
+import { isQuery, type Move } from '../scenario/move.js';
+import { playedMove } from '../scenario/parse-move.js';
+import { isWordPrefix } from '../scenario/selection.js';
 import { judgeEndedTrace } from '../scenario/verdict.js';
 
 export type Question = {
@@ -107,7 +110,7 @@ export function playQuestion(
   const rule = /^# In correct Paxos, (.*(?:\n# .+)*)/.exec(galleryText)?.[1]?.replaceAll('\n#', '') ?? '';
   const isBrokenAsWritten = scenario.includes(quirk);
   const sound = scenario.replace(quirk, '');
-  const isLog = /^cluster (?:.* )?(?:broadcast|replicas)\b/m.test(sound);
+  const isLog = !isPlayableMove(playedMove(/^cluster .*$/m.exec(sound)?.[0] ?? ''));
   const ending = isBrokenAsWritten ? `\n\n${isLog ? soundLogEnding : soundEnding}\n` : '';
   const right = playLeniently(`${sound}${ending}`, createMachine);
   const wrong = playLeniently(sound.replace(/^cluster .*$/m, `$&${quirk}`), createMachine);
@@ -140,7 +143,7 @@ type PlayedText = {
 function playLeniently(text: string, createMachine: (options: MachineOptions) => Machine): PlayedText {
   const replay = replayScenario(text, createMachine, 'all');
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
-  const played = replay.blocks.filter(({ skipReason, command }) => skipReason === null && !looksOnly.test(command));
+  const played = replay.blocks.filter(({ skipReason, move }) => skipReason === null && !isQuery(move));
   return { text, played, trace: replay.trace };
 }
 
@@ -152,7 +155,7 @@ function questionRunOf(
 ): QuestionRun {
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
-  const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
+  const setUpStepCount = played.findIndex(({ move }) => !setsUp(move));
   // In a scenario file, a comment precedes the commands that it describes. There are two ways to show the comment:
   // - 'with the events': at the first command. We skip the file's opening comment, which is a summary.
   // - 'after the events': after the last command. Until then, the comment waits in `open`.
@@ -184,8 +187,9 @@ function questionRunOf(
 const soundEnding = 'deliver everything';
 /** The scenario commands that let a correct log or broadcast finish. `wait` gives clients time to resend requests. */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';
-const looksOnly = /^(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/;
-const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|timer \S+ heartbeat)\b/;
+const setUpTypes: readonly Move['type'][] = ['cluster', 'found', 'lead', 'start', 'start-again', 'deliver-everything'];
+const setsUp = (move: Move): boolean =>
+  setUpTypes.includes(move.type) || (move.type === 'timer' && isWordPrefix('heartbeat', move.begin));
 const stepsBeforeRuleMax = 3;
 
 /**

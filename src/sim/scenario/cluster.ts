@@ -1,5 +1,5 @@
 /** Parses the first command of a scenario, `cluster`, which lists the nodes and options of the cluster. */
-import { nodeId, type NodeId, type Slot } from '../../paxos/ballot.js';
+import { nodeId, type NodeId } from '../../paxos/ballot.js';
 import {
   allNodes,
   type ClusterLayout,
@@ -9,14 +9,12 @@ import {
 } from '../../paxos/configuration.js';
 import { crashPoints } from '../../paxos/node-runner.js';
 import { parseMessageType } from '../../views/words/message-words.js';
-import { formatList, formatQuantity } from '../../views/words/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
-import { appNames } from '../../paxos/settings/app.js';
-import type { LogSettings } from '../../paxos/settings/log-settings.js';
-import { majorityQuorums } from '../../paxos/quorum.js';
-import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../paxos/settings/groups.js';
 import { crashPointByWord } from '../../views/faults/node-fault-kinds.js';
+import { isBroadcastCluster, parseBroadcastLayout } from './broadcast/cluster.js';
+import { isLogCluster, logClusterUsage, parseLogLayout } from './log/cluster.js';
 
 const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
@@ -24,8 +22,6 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 const clusterUsage =
   'expected proposers=N, acceptors=N, learners=N or clients=N. For a replicated log, write "cluster ' +
   'replicas=3". For an atomic broadcast, write "cluster broadcast". See docs/scenarios.md for more options';
-const broadcastClusterUsage =
-  'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage =
   'expected crash=NODE:WHEN:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
   `just before it sends its first promise. WHEN is one of ${crashPoints.join(', ')} ("persist" is a write to disk)`;
@@ -243,150 +239,3 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
   if (id < 0 || knownPoint === undefined || knownType === null || !/^[1-9]\d*$/.test(nth)) return null;
   return { node: nodeId(id), point: knownPoint, on: knownType, nth: Number(nth) };
 }
-
-// The cluster of a log: "replicas=3 joiners=1 clients=1 app=kv window=4".
-
-const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
-
-const logClusterUsage =
-  'an option has a wrong name or value. Write options such as replicas=3, clients=2 or app=kv. ' +
-  `The apps are ${formatList(appNames)}. See docs/scenarios.md for more options`;
-
-type LogClusterOptions = {
-  replicas: number;
-  joiners: number;
-  clients: number;
-  window: number;
-  batch: number;
-  'snapshot-every': number;
-};
-
-const defaultLogOptions: LogClusterOptions = {
-  replicas: 3,
-  joiners: 0,
-  clients: 1,
-  window: 4,
-  batch: 1,
-  'snapshot-every': 100,
-};
-
-/**
- * Parses the `cluster` options of a replicated log. Ids go first to the initial members, then to replicas that join
- * later, then to clients, as in "r0 r1 r2 r3 c4". By default, 4 slots may be in flight, each slot holds one client
- * command, and snapshots are rare. Returns null for an unknown option.
- */
-function parseLogLayout(words: readonly string[]): ClusterLayout | null {
-  const draft = { ...defaultLogOptions };
-  let app: LogSettings['app'] = 'kv';
-  let quorums: LogSettings['quorums'] | null = null;
-  let skipSlot: Slot | null = null;
-  for (const word of words) {
-    const [name = '', value = ''] = word.split('=');
-    const knownApp = appNames.find((known) => known === value);
-    const [, phase1, phase2] = /^([1-9])\+([1-9])$/.exec(value) ?? [];
-    const isNumber = /^\d{1,5}$/.test(value);
-    if (isLogOptionName(name) && isNumber) draft[name] = Number(value);
-    else if (name === 'app' && knownApp !== undefined) app = knownApp;
-    else if (name === 'quorums' && phase2 !== undefined) quorums = { phase1: Number(phase1), phase2: Number(phase2) };
-    else if (name === 'skip-slot' && isNumber) skipSlot = Number(value) as Slot;
-    else return null;
-  }
-  const { replicas, joiners, clients, window, batch } = draft;
-  if (replicas < 1 || window < 1 || batch < 1 || draft['snapshot-every'] < 1) return null;
-  let next = 0;
-  const take = (count: number): readonly NodeId[] => Array.from({ length: count }, () => nodeId(next++));
-  const [members, joining, asking] = [take(replicas), take(joiners), take(clients)];
-  const log: LogSettings = {
-    members,
-    joiners: joining,
-    quorums: quorums ?? majorityQuorums(replicas),
-    app,
-    window,
-    batchMax: batch,
-    snapshotEvery: draft['snapshot-every'],
-    skipSlot,
-  };
-  return { proposers: [], acceptors: [], learners: [], clients: asking, log };
-}
-
-const isLogOptionName = (name: string): name is keyof LogClusterOptions => Object.hasOwn(defaultLogOptions, name);
-
-// The cluster of an atomic broadcast: "broadcast proposers=2 acceptors=3 learners=1 clients=1".
-
-const isBroadcastCluster = (words: readonly string[]): boolean => words.includes('broadcast');
-
-/** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
-const unusedAddress = { address: '0.0.0.0', port: 0 };
-/** The acceptors of an atomic broadcast never compact their log, so this interval is practically infinite. */
-const snapshotEvery = 1_000_000_000;
-
-const defaultBroadcastOptions = {
-  proposers: 1,
-  acceptors: 3,
-  learners: 1,
-  clients: 1,
-  'acceptors-max': 0,
-  window: 4,
-  batch: 1,
-};
-type BroadcastClusterOptions = typeof defaultBroadcastOptions;
-
-/**
- * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1.
- *
- * The option `acceptors-max` defaults to the number of acceptors, and determines the quorum size. With
- * `acceptors-max=5`, a quorum is 3.
- */
-function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayout> {
-  const invalid = (text: string, usage: string): ParseError => ({
-    ok: false,
-    reason: invalidSettingReason(text, usage),
-  });
-  const draft: BroadcastClusterOptions = { ...defaultBroadcastOptions };
-  for (const word of words) {
-    if (word === 'broadcast') continue;
-    const [name = '', value = ''] = word.split('=');
-    if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
-    if (!/^[1-9]\d{0,4}$/.test(value))
-      return invalid(word, `expected a positive whole number of at most 5 digits, as in "${name}=3"`);
-    draft[name] = Number(value);
-  }
-  const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];
-  const isCrowded = groupNames.some((group) => draft[group] >= idsPerGroup) || acceptorsMax >= idsPerGroup;
-  if (isCrowded) return invalid(words.join(' '), `each role can have at most ${idsPerGroup - 1} nodes`);
-  if (acceptorsMax < draft.acceptors) {
-    return invalid(
-      words.join(' '),
-      `acceptors-max limits the number of acceptors, so it must be at least ${draft.acceptors}`,
-    );
-  }
-  const seats = (group: GroupName): NodeId[] =>
-    Array.from({ length: draft[group] }, (_, index) => nodeInGroup(group, index + 1));
-  const acceptors = seats('acceptors');
-  const layout: ClusterLayout = {
-    proposers: seats('proposers'),
-    acceptors,
-    learners: seats('learners'),
-    clients: seats('clients'),
-    log: {
-      members: acceptors,
-      joiners: [],
-      quorums: majorityQuorums(acceptorsMax),
-      app: 'chat',
-      window: draft.window,
-      batchMax: draft.batch,
-      snapshotEvery,
-      skipSlot: null,
-    },
-    multicast: {
-      groups: { clients: unusedAddress, proposers: unusedAddress, acceptors: unusedAddress, learners: unusedAddress },
-      interface: '127.0.0.1',
-      timeToLive: 0,
-      acceptorsMax,
-    },
-  };
-  return { ok: true, value: layout };
-}
-
-const isBroadcastOptionName = (name: string): name is keyof BroadcastClusterOptions =>
-  Object.hasOwn(defaultBroadcastOptions, name);

@@ -62,8 +62,8 @@ function releasedDifferenceOf(block: CommandBlock, names: NamesOfCluster): Answe
   return answerDifferenceOf({ ...block, expectedLines: inNotation });
 }
 
-const findingOf = ({ command }: CommandBlock): 'verdict' | 'obstacle' | null =>
-  (['verdict', 'obstacle'] as const).find((kind) => command.trim().replace(/^quietly\s+/, '') === kind) ?? null;
+const findingOf = ({ move: { type } }: CommandBlock): 'verdict' | 'obstacle' | null =>
+  type === 'verdict' || type === 'obstacle' ? type : null;
 
 function otherFinding(block: CommandBlock, names: NamesOfCluster): OtherOutcome | null {
   const { line, expectedLines, actualLines } = block;

@@ -9,18 +9,16 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { rolesOf } from '../../paxos/configuration.js';
 import { isNodeFault } from '../../schema/node-faults.js';
 import { type Fault, withFault, withoutFault } from '../../views/faults/fault.js';
-import { type NamedNodes, type ParseResult, partitionGroupsIn } from '../../views/faults/fault-grammar.js';
-import { nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
+import type { NamedNodes, ParseResult } from '../../views/faults/fault-grammar.js';
 import { parseFault } from '../../views/faults/parse-fault.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 import { injectNodeFault, nodeOfProcess } from '../world/nodes.js';
 import { releaseMessage } from '../world/manual-world.js';
-import { selectDatagram } from './selection.js';
+import { formatMove, type LinkSelector } from './move.js';
+import { selectMessages } from './selection.js';
 import {
-  type ScenarioCommand,
   describeNewRecords,
   takeRecordLines,
-  orNothing,
   type CommandResult,
   impossibleNow,
   commandSucceeded,
@@ -29,35 +27,10 @@ import {
   describeDatagram,
 } from './scenario-world.js';
 
-export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
-  ...Object.fromEntries(
-    nodeFaultVerbs.map((verb): [string, ScenarioCommand] => [
-      verb,
-      // We ignore any words after "lie NODE" and "honest NODE", because version 0.1.0 allowed them in scenarios.
-      (scenario, cluster, words) =>
-        nodeFaultCommand(scenario, cluster, verb, verb === 'lie' || verb === 'honest' ? words.slice(0, 1) : words),
-    ]),
-  ),
-  // Version 0.1.0's name for the commands `crash` and `spare`.
-  'plan-crash': (scenario, cluster, words) =>
-    words[1] === 'never'
-      ? nodeFaultCommand(scenario, cluster, 'spare', words.slice(0, 1))
-      : nodeFaultCommand(scenario, cluster, 'crash', words),
-  partition: (_scenario, cluster, words) => partitionCommand(cluster, words),
-  heal: (_scenario, { world }) => {
-    changeFaultSettings(world, { groups: [] });
-    return commandSucceeded(['the partition is healed']);
-  },
-  cut: (_scenario, cluster, words) => cutCommand(cluster, words, true),
-  mend: (_scenario, cluster, words) => cutCommand(cluster, words, false),
-  delay: (_scenario, cluster, words) => delayCommand(cluster, words),
-  hold: (_scenario, cluster, words) => holdCommand(cluster, words),
-  release: (scenario, cluster, words) => releaseCommand(scenario, cluster, words, 'deliver'),
-  discard: (scenario, cluster, words) => releaseCommand(scenario, cluster, words, 'drop'),
-  copy: (scenario, cluster, words) => releaseCommand(scenario, cluster, words, 'duplicate'),
-  held: (_scenario, cluster) =>
-    commandSucceeded(orNothing(cluster.world.heldMessages.map((datagram) => describeDatagram(cluster, datagram)))),
-};
+export function healCommand({ world }: ScenarioCluster): CommandResult {
+  changeFaultSettings(world, { groups: [] });
+  return commandSucceeded(['the partition is healed']);
+}
 
 /**
  * Changes the fault settings, and writes them to the trace. If the cluster gets stuck, the checker uses that record to
@@ -102,19 +75,14 @@ export function nodeFaultCommand(
     : impossibleNow(`${words[0]} is not running`);
 }
 
-/** Converts groups in the syntax of version 0.1.0, one word for each group: "p0,a2 p1" becomes "p0,a2 | p1". */
-export const withGroupBars = (text: string): string => (text.includes('|') ? text : text.replaceAll(' ', ' | '));
-
-function partitionCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
-  const text = withGroupBars(words.join(' '));
-  const fault = parseScenarioFault(cluster, `partition ${text}`);
+export function partitionCommand(cluster: ScenarioCluster, groups: readonly (readonly string[])[]): CommandResult {
+  const fault = parseScenarioFault(cluster, formatMove({ type: 'partition', groups }));
   if (!fault.ok) return fault;
   if (fault.value.type === 'partition') changeFaultSettings(cluster.world, { groups: fault.value.groups });
-  const groups = (partitionGroupsIn(text) ?? []).map((group) => group.join(','));
-  return commandSucceeded([`nothing passes between ${groups.join(' and ')}`]);
+  return commandSucceeded([`nothing passes between ${groups.map((group) => group.join(',')).join(' and ')}`]);
 }
 
-function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: boolean): CommandResult {
+export function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: boolean): CommandResult {
   const { world } = cluster;
   const fault = parseScenarioFault(cluster, [isCut ? 'cut' : 'mend', ...words].join(' '));
   if (!fault.ok) return fault;
@@ -126,7 +94,7 @@ function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: b
 }
 
 /** Slows links down, as in `delay 2s` or `delay 2s r0 -> r1`. Only `wait` lets the time pass; `deliver` ignores it. */
-function delayCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
+export function delayCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
   const { world } = cluster;
   const fault = parseScenarioFault(cluster, ['delay', ...words].join(' '));
   if (!fault.ok) return fault;
@@ -136,12 +104,12 @@ function delayCommand(cluster: ScenarioCluster, words: readonly string[]): Comma
 
 /**
  * Makes matching messages wait at their receivers instead of being handled, as in `hold prepare p0 -> a2`. Each `hold`
- * command replaces the previous one, and `hold nothing` turns holding off.
+ * command replaces the previous one, and `hold nothing` (`words` is null) turns holding off.
  */
-function holdCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
+export function holdCommand(cluster: ScenarioCluster, words: readonly string[] | null): CommandResult {
   const { world } = cluster;
   const others = world.settings.rules.filter(({ isHeld }) => !isHeld);
-  if (words.length === 1 && words[0] === 'nothing') {
+  if (words === null) {
     changeFaultSettings(world, { rules: others });
     return commandSucceeded(['new messages are no longer held']);
   }
@@ -151,14 +119,14 @@ function holdCommand(cluster: ScenarioCluster, words: readonly string[]): Comman
   return commandSucceeded([`messages held from now on: ${words.length === 0 ? 'everything' : words.join(' ')}`]);
 }
 
-function releaseCommand(
+export function releaseCommand(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
-  words: readonly string[],
+  selector: LinkSelector,
   how: ReleaseAction,
 ): CommandResult {
   const { world } = cluster;
-  const selection = selectDatagram(world.heldMessages, words, cluster);
+  const selection = selectMessages(world.heldMessages, selector, cluster);
   if (!selection.ok) {
     const there = world.heldMessages.map((datagram) => describeDatagram(cluster, datagram)).join('; ');
     return { ...selection, reason: `${selection.reason}; held: ${there === '' ? 'nothing' : there}` };

@@ -1,19 +1,18 @@
 /** Commands that deliver, drop, duplicate or forge messages. */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { PaxosProtocol } from '../../paxos/configuration.js';
+import { multicastGroupOf, type PaxosProtocol } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import type { Datagram } from '../world/process.js';
-import {
-  logMessageSyntaxes,
-  messageSyntaxes,
-  parseBroadcastMessage,
-  parseLogMessage,
-  parseMessage,
-  parseNodeWithDisk,
-} from './message-parser.js';
-import { deliverMessage, faultOnDelivery, injectMessage } from '../world/manual-world.js';
-import { selectDatagram, selectAllMatching, type DatagramSelection } from './selection.js';
+import { parseBroadcastMessage, parseNodeWithDisk } from './broadcast/message-parser.js';
+import { messageSyntaxes, parseMessage } from './decrees/message-parser.js';
+import { logMessageSyntaxes, parseLogMessage } from './log/message-parser.js';
+import type { MessageSelector, MoveOf } from './move.js';
+import { describeSend } from './notation/notation.js';
+import { deliverEverythingUsage } from './parse-move.js';
+import { nodeOfProcess } from '../world/nodes.js';
+import { deliverMessage, faultOnDelivery, injectMessage, loseMessage } from '../world/manual-world.js';
+import { selectMessages } from './selection.js';
 import { withCurrentMessageName, withNodeNumbers } from './released/names.js';
 import {
   takeRecordLines,
@@ -35,15 +34,12 @@ const deliveriesMax = 10_000;
 export function forEachSelectedMessage(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
-  words: readonly string[],
+  selector: MessageSelector,
   act: (datagram: Datagram, scenario: ScenarioState, cluster: ScenarioCluster) => readonly string[],
 ): CommandResult {
   const { inFlight } = cluster.world;
   const describe = (datagram: Datagram): string => describeDatagram(cluster, datagram);
-  const selection: DatagramSelection =
-    words[0] === 'all'
-      ? selectAllMatching(inFlight, words.slice(1), cluster)
-      : selectDatagram(inFlight, words, cluster);
+  const selection = selectMessages(inFlight, selector, cluster);
   if (!selection.ok) {
     const there = inFlight.length === 0 ? 'no message is in flight' : `in flight: ${inFlight.map(describe).join('; ')}`;
     return { ...selection, reason: `${selection.reason}; ${there}` };
@@ -58,6 +54,8 @@ export function deliverAndDescribe(
 ): readonly string[] {
   const fate = faultOnDelivery(cluster.world, datagram);
   const isHeard = deliverMessage(cluster.world, datagram);
+  if (!isHeard || (fate === null && scenario.newRecords.length === 0))
+    scenario.unhandledMessages.push({ datagram, isReceiverDown: !isHeard });
   if (scenario.showsOnlyMilestones) return takeRecordLines(scenario, cluster);
   if (!isHeard) return [`lost, because the receiver is down: ${describeDatagram(cluster, datagram)}`];
   const lines = takeRecordLines(scenario, cluster);
@@ -69,18 +67,12 @@ export function deliverAndDescribe(
 export function deliverEverything(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
-  words: readonly string[],
+  among: readonly string[] | null,
 ): CommandResult {
-  const [preposition, list = '', ...more] = words;
-  const members = list.split(',').map((name) => cluster.nodesByName.get(name));
-  const isAmong = preposition === 'among' && more.length === 0 && !members.includes(undefined);
-  if (preposition !== undefined && !isAmong) {
-    return requestRejected(
-      'expected "deliver everything" or "deliver everything among NODE,NODE". ' +
-        'The second form delivers only the messages between the listed nodes',
-    );
-  }
-  const isMeant = ({ from, to }: Datagram): boolean => !isAmong || (members.includes(from) && members.includes(to));
+  const members = among?.map((name) => cluster.nodesByName.get(name)) ?? null;
+  if (members?.includes(undefined) === true) return requestRejected(deliverEverythingUsage);
+  const isMeant = ({ from, to }: Datagram): boolean =>
+    members === null || (members.includes(from) && members.includes(to));
   const lines: string[] = [];
   for (let count = 0; count < deliveriesMax; count++) {
     const first = cluster.world.inFlight.find(isMeant);
@@ -88,6 +80,35 @@ export function deliverEverything(
     lines.push(...deliverAndDescribe(first, scenario, cluster));
   }
   return requestRejected(`gave up after delivering ${deliveriesMax} messages: there are still more in flight`);
+}
+
+export function dropCommand(
+  scenario: ScenarioState,
+  cluster: ScenarioCluster,
+  selector: MessageSelector,
+): CommandResult {
+  const dropped: Datagram[] = [];
+  const played = forEachSelectedMessage(scenario, cluster, selector, (datagram) => {
+    loseMessage(cluster.world, datagram);
+    dropped.push(datagram);
+    return [];
+  });
+  if (!played.ok || scenario.showsOnlyMilestones) return played;
+  return commandSucceeded(datagramLines(cluster, dropped).map((line) => `lost: ${line}`));
+}
+
+/** Describes messages. Copies of one message to several nodes of a group share a line. */
+export function datagramLines(cluster: ScenarioCluster, datagrams: readonly Datagram[]): readonly string[] {
+  const isToGroup = ({ to }: Datagram): boolean =>
+    multicastGroupOf(cluster.preset.configuration, nodeOfProcess(to)) !== null;
+  if (!datagrams.some(isToGroup)) return datagrams.map((datagram) => describeDatagram(cluster, datagram));
+  const copies = new Map<Message, Datagram[]>();
+  for (const datagram of datagrams) copies.set(datagram.message, [...(copies.get(datagram.message) ?? []), datagram]);
+  return [...copies.values()].flatMap((ofOne) => {
+    const [{ from, message }] = ofOne as [Datagram, ...Datagram[]];
+    const to = ofOne.map((datagram) => datagram.to);
+    return cluster.decodeValues(describeSend(from, to, message, cluster.label, cluster.ballotText));
+  });
 }
 
 type MessageParser = {
@@ -132,16 +153,19 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   },
 };
 
-export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: readonly string[]): CommandResult {
+export function injectCommand(
+  cluster: ScenarioCluster,
+  { from: sender, to: receiver, message: words }: MoveOf<'inject'>,
+): CommandResult {
   const { parse, expected, parseSender } = messageParsers[cluster.protocol];
-  const [sender = '', receiver = ''] = arrow.split('->');
   const stray = parseSender(sender, cluster.nodesByName);
   const [from, to] = [stray?.node ?? cluster.nodesByName.get(sender), cluster.nodesByName.get(receiver)];
-  if (from === undefined || to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
-  const text = withCurrentMessageName(words.join(' '), cluster.protocol);
+  if (from === undefined || to === undefined)
+    return requestRejected(`expected "FROM->TO", got "${sender}->${receiver}"`);
+  const text = withCurrentMessageName(words, cluster.protocol);
   const message = parse(text, cluster.nodesByName);
   if (message === null) {
-    return requestRejected(`"${words.join(' ')}" is not a valid message; expected ${expected(firstWordOf(text))}`);
+    return requestRejected(`"${words}" is not a valid message; expected ${expected(firstWordOf(text))}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

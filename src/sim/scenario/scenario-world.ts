@@ -43,6 +43,8 @@ export type ScenarioState = {
   readonly onRecord: (record: TraceRecord) => void;
   /** Records since the current command began. */
   newRecords: TraceRecord[];
+  /** The messages that the current command delivered, but that no node handled: it is down, paused or writing. */
+  unhandledMessages: { readonly datagram: Datagram; readonly isReceiverDown: boolean }[];
   cluster: ScenarioCluster | null;
   /**
    * Whether the command's output shows only the main events. A scenario asks for this by writing `quietly` before a
@@ -70,17 +72,11 @@ export type ScenarioCluster = {
   readonly trace: TraceRecord[];
 };
 
-export type ScenarioCommand = (
-  scenario: ScenarioState,
-  cluster: ScenarioCluster,
-  words: readonly string[],
-) => CommandResult;
-
 export function createScenarioState(
   createMachine: (options: MachineOptions) => Machine,
   onRecord: (record: TraceRecord) => void = () => {},
 ): ScenarioState {
-  return { createMachine, onRecord, newRecords: [], cluster: null, showsOnlyMilestones: false };
+  return { createMachine, onRecord, newRecords: [], unhandledMessages: [], cluster: null, showsOnlyMilestones: false };
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Verdict } from '../../checker/verdict/verdict.js';
 import { BlockedReason } from '../../checker/blocked/blocked-reason.js';
 import { obstacleText } from '../../checker/blocked/obstacle-text.js';
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
+import type { Move } from './move.js';
 import type { RunEndRecord, TraceRecord } from '../../schema/trace.js';
 
 /** Returns one sentence, or one for each violated property. */
@@ -35,9 +36,9 @@ function obstacleSentence(trace: readonly TraceRecord[]): string {
 }
 
 /** Returns the sentences that a screen shows for the commands `verdict` and `obstacle`. Null for other commands. */
-export function findingSentences(command: string, trace: readonly TraceRecord[]): readonly string[] | null {
-  if (command === 'obstacle') return [obstacleSentence(trace)];
-  return command === 'verdict' ? verdictSentences(trace) : null;
+export function findingSentences({ type }: Move, trace: readonly TraceRecord[]): readonly string[] | null {
+  if (type === 'obstacle') return [obstacleSentence(trace)];
+  return type === 'verdict' ? verdictSentences(trace) : null;
 }
 
 /** Checks the trace as a finished run. Without the end record, the checker might wait for more records. */

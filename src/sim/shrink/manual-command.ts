@@ -7,6 +7,7 @@ import type { Ballot, BallotFormatter, Decree, NodeId } from '../../paxos/ballot
 import { isLogTimer, type Timer } from '../../paxos/effect.js';
 import { isLogMessage, type Message } from '../../paxos/message.js';
 import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
+import type { Move } from '../scenario/move.js';
 import type { NodeLabel } from '../scenario/notation/terms.js';
 
 export type ManualCommand = {
@@ -32,46 +33,41 @@ export type ManualAction =
   | { readonly type: 'restart'; readonly node: NodeId; readonly isWiped: boolean }
   | { readonly type: 'open-decree'; readonly decree: Decree };
 
-/** Returns the text of the command in a scenario. */
-export function formatCommand(
+/** Returns the command as a scenario has it. */
+export function moveOfCommand(
   { action, nth }: ManualCommand,
   label: NodeLabel,
   ballotText: BallotFormatter,
-  isBroadcast = false,
-): string {
-  const which = nth === 1 ? '' : ` [${nth}]`;
+  isBroadcast: boolean,
+): Move {
   switch (action.type) {
-    case 'propose':
-      if (isBroadcast) return `submit ${label(action.client)} value=${formatValue(action.value)}`;
-      return (
-        `propose ${label(action.client)} ` +
-        `value=${formatValue(action.value)}${proposerOption(action.proposer, label)}`
-      );
+    case 'propose': {
+      // A value that is padded with dots is abbreviated, as in "x filled=7000".
+      const value = action.value.replace(/\.{8,}$/, '');
+      const filled = value === action.value ? null : action.value.length;
+      const to = isBroadcast || action.proposer === null ? null : label(action.proposer);
+      return { type: isBroadcast ? 'submit' : 'propose', client: label(action.client), value, filled, to };
+    }
     case 'deliver':
-    case 'duplicate':
-      return (
-        `${action.type} ${label(action.from)}->${label(action.to)} ` +
-        `${formatMessage(action.message, ballotText)}${which}`
-      );
+    case 'duplicate': {
+      const begin = formatMessage(action.message, ballotText);
+      return {
+        type: action.type,
+        messages: { kind: 'link', from: label(action.from), to: [label(action.to)], begin, nth },
+      };
+    }
     case 'timer':
-      return `timer ${label(action.node)} ${formatTimer(action.timer, ballotText)}${which}`;
-    case 'crash':
+      return { type: 'timer', node: label(action.node), begin: formatTimer(action.timer, ballotText), nth, times: 1 };
     case 'hold-disk':
     case 'sync':
-      return `${action.type} ${label(action.node)}`;
+      return { type: action.type, node: label(action.node) };
+    case 'crash':
+      return { type: 'process', action: 'kill', node: label(action.node) };
     case 'restart':
-      return `restart ${label(action.node)}${action.isWiped ? ' wiped' : ''}`;
+      return { type: 'process', action: action.isWiped ? 'wipe' : 'restart', node: label(action.node) };
     case 'open-decree':
-      return `open-decree ${action.decree}`;
+      return action;
   }
-}
-
-const proposerOption = (node: NodeId | null, label: NodeLabel): string => (node === null ? '' : ` to=${label(node)}`);
-
-/** Abbreviates a value that is padded with dots. For example, "x" padded to 7000 characters becomes "x filled=7000". */
-function formatValue(value: string): string {
-  const bare = value.replace(/\.{8,}$/, '');
-  return bare === value ? value : `${bare} filled=${value.length}`;
 }
 
 /** Returns the nodes that take part in the action. */

@@ -2,8 +2,9 @@
  * Reduces a failing script by delta debugging (Zeller & Hildebrandt 2002). It tries to remove all faults of one kind,
  * then smaller and smaller groups of commands, then nodes. It stops when no single command can be removed.
  */
+import { causalPast } from './causal-past.js';
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
-import { causalPast, type ScriptRunner, type PlayedScript } from './script-runner.js';
+import type { ScriptRunner, PlayedScript } from './script-runner.js';
 import { isSameBallot } from '../../paxos/ballot.js';
 import { proposerBallotOf, type ManualAction, type ManualCommand } from './manual-command.js';
 import { byScriptProtocol, countNodes, type ShrinkScript, withPlainValues } from './script.js';

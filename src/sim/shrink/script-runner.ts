@@ -3,7 +3,7 @@
  * be replayed exactly: it has only the commands that ran, with the ballot numbers that actually occurred.
  */
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
-import { type Ballot, formatBallot, isSameBallot, type NodeId } from '../../paxos/ballot.js';
+import { type Ballot, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
@@ -21,21 +21,14 @@ import {
   expirePendingTimer,
   holdDisk,
   type ManualWorld,
-  type PendingTimer,
   skipElection,
 } from '../world/manual-world.js';
 import { isWordPrefix } from '../scenario/selection.js';
 import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
-import {
-  proposerBallotOf,
-  identityRenaming,
-  type ManualAction,
-  type ManualCommand,
-  renameAction,
-} from './manual-command.js';
+import { identityRenaming, type ManualAction, type ManualCommand, renameAction } from './manual-command.js';
+import { type CausalIndex, stepKey } from './causal-past.js';
+import { type DeliveryAction, matchingDatagram, matchingTimer, similarDatagram } from './closest-match.js';
 import { byScriptProtocol, presetOfScript, type ShrinkScript } from './script.js';
-import type { Timer } from '../../paxos/effect.js';
-import { isSlotMessage } from '../../schema/wire/messages.js';
 
 export type PlayedScript = {
   /** The commands that were carried out, up to the one that caused the violation. */
@@ -194,8 +187,6 @@ function performAction(
   }
 }
 
-type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicate' }>;
-
 function deliverOrDuplicate(world: ManualWorld, wanted: DeliveryAction, isLoose: boolean): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
   // A node whose disk was replaced ignores messages addressed to its old disk. So we pick the message to deliver only
@@ -241,119 +232,4 @@ function expireMatchingTimer(
   const nth = own.filter(({ timer }) => isWordPrefix(words, formatTimer(timer))).indexOf(pending) + 1;
   expirePendingTimer(world, pending);
   return { action: { type: 'timer', node: wanted.node, timer: pending.timer }, nth, sendingStep: null };
-}
-
-// The script was recorded in an earlier run, so the messages and timers of this replay may differ slightly from it. The
-// functions below find the closest match for a command.
-
-/**
- * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
- * the same type and ballot will do, since this replay may have chosen other values than the original run.
- */
-function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: DeliveryAction): Datagram | null {
-  const ballot = proposerBallotOf(message);
-  const candidates = inFlight.filter(
-    (datagram) =>
-      datagram.from === from &&
-      datagram.to === to &&
-      isSameKind(datagram.message, message) &&
-      isSameBallot(proposerBallotOf(datagram.message), ballot),
-  );
-  if (candidates.length < 2) return candidates[0] ?? null;
-  const words = formatMessage(message);
-  const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
-  // Several messages match. In a replicated log or an atomic broadcast, pick the newest. Nodes there resend their
-  // requests, and ignore replies to earlier attempts.
-  if (isSlotMessage(message)) return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
-  return candidates.find(isAlike) ?? candidates[0] ?? null;
-}
-
-/**
- * Fuzzy match: returns the latest message of the same kind to the same receiver, whatever its ballot. Prefers a message
- * from the same sender.
- */
-function similarDatagram(inFlight: readonly Datagram[], { from, to, message }: DeliveryAction): Datagram | null {
-  const candidates = inFlight.filter((datagram) => datagram.to === to && isSameKind(datagram.message, message));
-  return candidates.findLast((datagram) => datagram.from === from) ?? candidates.at(-1) ?? null;
-}
-
-/** Whether two messages have the same type and concern the same decree, first slot and part number. */
-const isSameKind = (one: MessageFields, other: MessageFields): boolean =>
-  ['type', 'decree', 'first', 'part'].every((field) => one[field] === other[field]);
-
-type MessageFields = { readonly [field: string]: unknown };
-
-/** Returns the most recently set timer that matches `wanted`. Earlier matches are obsolete. */
-function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boolean): PendingTimer | null {
-  const wish = formatTimer(wanted);
-  const exact = own.findLast(({ timer }) => formatTimer(timer) === wish);
-  const similar = isLoose ? own.findLast(({ timer }) => timer.type === wanted.type) : undefined;
-  return exact ?? similar ?? null;
-}
-
-// Finds the script commands in the causal past of a violation. The other commands did not influence the violation, so
-// the shrinker can remove them.
-
-/** Records which command caused each step, and which step sent each delivered message. */
-type CausalIndex = {
-  /** Index of the command that caused a step, by node, incarnation and step number. */
-  readonly commandIndexOfStep: ReadonlyMap<string, number>;
-  /**
-   * For each command that delivers or duplicates a message, the step that sent the message. Null for other commands.
-   */
-  readonly sendingStepOfCommand: readonly (string | null)[];
-};
-
-type StepId = { readonly node: NodeId | null; readonly incarnation: number; readonly sequence: number };
-
-const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
-
-/**
- * Returns the commands that happened before the violation, in Lamport's sense. We start from the two steps that prove
- * the violation. A command depends on:
- * - all earlier commands on the same node
- * - the command that sent its message, if it delivers one
- */
-export function causalPast(
-  commands: readonly ManualCommand[],
-  { commandIndexOfStep, sendingStepOfCommand }: CausalIndex,
-  { evidence }: Violation,
-): readonly ManualCommand[] {
-  const needed = new Set<number>();
-  for (const each of evidence) {
-    const place = commandIndexOfStep.get(stepKey(each));
-    if (place !== undefined) needed.add(place);
-  }
-  /**
-   * The nodes that have a command in `needed` so far. We scan the script backwards, and add all earlier commands of
-   * these nodes to `needed`.
-   */
-  const nodes = new Set<NodeId>();
-  for (let place = commands.length - 1; place >= 0; place--) {
-    const act = commands[place]?.action;
-    if (act === undefined) continue;
-    const subject = changedNode(act);
-    if (subject !== null && !needed.has(place) && !nodes.has(subject)) continue;
-    needed.add(place);
-    if (subject !== null) nodes.add(subject);
-    const sender = commandIndexOfStep.get(sendingStepOfCommand[place] ?? '');
-    if (sender !== undefined) needed.add(sender);
-  }
-  return commands.filter((_, place) => needed.has(place));
-}
-
-/** Returns the one node that the action affects. Returns null for 'open-decree', which has no single node. */
-function changedNode(action: ManualAction): NodeId | null {
-  switch (action.type) {
-    case 'propose':
-      return action.client;
-    case 'deliver':
-    case 'duplicate':
-      // Duplicating a message affects its receiver too, since a later command may deliver the copy.
-      return action.to;
-    case 'open-decree':
-      return null;
-    default:
-      return action.node;
-  }
 }

@@ -8,9 +8,10 @@ import type { BugName } from '../../paxos/bugs.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import type { Preset } from '../../schema/preset.js';
 import { parseCluster } from '../scenario/cluster.js';
-import { identityRenaming, type ManualCommand, renameAction, formatCommand } from './manual-command.js';
+import { identityRenaming, type ManualCommand, renameAction, moveOfCommand } from './manual-command.js';
 import { ballotFormatterOf, labelOf, type PaxosProtocol } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
+import { formatMove } from '../scenario/move.js';
 import { replayScenario } from '../scenario/replay.js';
 
 export type RoleCounts = {
@@ -150,7 +151,7 @@ export function scenarioText(
   const label = (node: NodeId): string => labelOf(configuration, node);
   const isBroadcast = script.broadcast !== undefined;
   const ballotText = ballotFormatterOf(configuration);
-  const commands = script.commands.map((command) => formatCommand(command, label, ballotText, isBroadcast));
+  const commands = script.commands.map((command) => formatMove(moveOfCommand(command, label, ballotText, isBroadcast)));
   const lines = [
     ...about.flatMap(commentLines),
     `cluster ${clusterArguments(script).join(' ')}`,

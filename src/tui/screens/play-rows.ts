@@ -1,6 +1,6 @@
 /** Paints the playground's four lists: nodes, messages in flight, timers, and the history of moves (titled "Story"). */
 import { proposerText, timerActionText } from '../../views/words/play-words.js';
-import type { PlayState, PlayNode, PlayedCommand } from '../../schema/playground.js';
+import type { PlayState, PlayMood, PlayNode, PlayedCommand } from '../../schema/playground.js';
 import { formatQuantity } from '../../views/words/words.js';
 import {
   type Glyphs,
@@ -309,7 +309,7 @@ function playStyledTexts(state: PlayState, playView: PlayView, width: number, gl
 }
 
 function playedCommandLines(
-  { sentence, comment, explanation }: PlayedCommand,
+  { sentence, comment, explanation, moods }: PlayedCommand,
   place: number,
   isLast: boolean,
   width: number,
@@ -318,18 +318,12 @@ function playedCommandLines(
   return [
     ...comment.flatMap((paragraph) => wrapText(paragraph, width).map((text) => ({ text, paint: accent }))),
     ...wrapText(`${place + 1} ${glyphs.pointer} ${sentence}`, width).map((text) => ({ text, paint: dim })),
-    ...explanation.flatMap((sentence) => sentenceLines(sentence, isLast, width)),
+    ...explanation.flatMap((sentence, index) => sentenceLines(sentence, moods[index] ?? null, isLast, width)),
   ];
 }
 
-function sentenceLines(sentence: string, isLast: boolean, width: number): readonly StyledText[] {
-  const paint = / (CHOSEN|KNOWS)\b/.test(sentence)
-    ? good
-    : / rejects .* accept | rejects ballot /.test(sentence)
-      ? warn
-      : isLast
-        ? plainPaint
-        : dim;
+function sentenceLines(sentence: string, mood: PlayMood | null, isLast: boolean, width: number): readonly StyledText[] {
+  const paint = mood === 'chosen' ? good : mood === 'rejected' ? warn : isLast ? plainPaint : dim;
   return wrapText(sentence, width - 2).map((text) => ({ text: `  ${text}`, paint }));
 }
 

@@ -99,9 +99,9 @@ export function eventLogSentences(record: TraceRecord, naming: Naming): readonly
 }
 
 /** Keeps each sentence of a `wait` command once, because timers repeat the same events during a long wait. */
-export function withoutRepeats(command: string, sentences: readonly string[]): readonly string[] {
+export function withoutRepeats(isWait: boolean, sentences: readonly string[]): readonly string[] {
   const distinct = [...new Set(sentences)];
-  if (!/^(?:quietly )?wait /.test(command) || distinct.length === sentences.length) return sentences;
+  if (!isWait || distinct.length === sentences.length) return sentences;
   return [...distinct, 'Repeated lines are left out.'];
 }
 

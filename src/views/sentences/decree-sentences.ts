@@ -12,7 +12,7 @@ import type { Message, RoleLists } from '../../paxos/message.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { findSentMessage, hasEffect } from '../trace/step.js';
-import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
+import { type Sentence, type SentenceContext, debug, info, warning, quotedSend } from './sentence.js';
 import { logEffectWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
 import { formatList, formatNodes, plannedValueText, proposalWords, restartText, valueWords } from '../words/words.js';
@@ -306,7 +306,8 @@ function unansweredMessageSentence(
 function sendSentence({ to, message }: SendEffect, record: StepRecord, context: SentenceContext): Sentence | null {
   const { label, ballotText } = context;
   const { node, input } = record;
-  if (isSlotMessage(message)) return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
+  if (isSlotMessage(message))
+    return quotedSend(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
   switch (message.type) {
     case 'token':
       return (isFirstForward(message.candidate, record) ? info : debug)(

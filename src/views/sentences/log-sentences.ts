@@ -18,7 +18,7 @@ import {
 } from '../words/words.js';
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage } from '../trace/step.js';
-import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
+import { debug, info, type Sentence, type SentenceContext, warning, quotedSend } from './sentence.js';
 import type { DiskEvent } from '../trace/step-events.js';
 
 export type LogSentenceContext = {
@@ -149,7 +149,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   const { record, label, logTracker, ballotText } = context;
   const { node, input } = record;
   const receivers = group === undefined ? formatNodes(to, label) : `the ${group}`;
-  const resent = debug(`sends ${messageWords(message, ballotText)} to ${receivers}`);
+  const resent = quotedSend(`sends ${messageWords(message, ballotText)} to ${receivers}`);
   const once = (key: string, detail: string, text: string): Sentence =>
     logTracker.isFirstMention(`${node} ${key}`, detail) ? info(text) : resent;
   switch (message.type) {

@@ -6,7 +6,8 @@ import { expect, test } from 'vitest';
 import { installationAt } from '../../../src/cli/basics/installation.js';
 import { openPlayground } from '../../../src/cli/scenarios/open-playground.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { commandSentence } from '../../../src/sim/play/script.js';
+import { moveSentence } from '../../../src/sim/play/move-sentence.js';
+import { playedMove } from '../../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 test.each([
@@ -31,7 +32,7 @@ test.each([
   ['partition r0 | r1 r2', 'The network now loses all messages between (r0) and (r1 r2).'],
   ['cluster friends=Amy,Ben quorum=1', 'Amy and Ben start.'],
 ])('%s', (command, sentence) => {
-  expect(commandSentence(command, [], 'r1 leads.')).toBe(sentence);
+  expect(moveSentence(playedMove(command), [], 'r1 leads.')).toBe(sentence);
 });
 
 test('every command of the shipped scenarios has a sentence', () => {
@@ -49,7 +50,8 @@ test('every command of the shipped scenarios has a sentence', () => {
 });
 
 /** Whether the sentence is only the command itself. */
-const isTyped = (command: string): boolean => commandSentence(command) === `${command.replace(/^quietly /, '')}.`;
+const isTyped = (command: string): boolean =>
+  moveSentence(playedMove(command)) === `${command.replace(/^quietly /, '')}.`;
 
 test('a timer is described by what the node does when it fires', () => {
   const text =
@@ -59,7 +61,7 @@ test('a timer is described by what the node does when it fires', () => {
   if (!replay.ok) throw new Error(replay.reason);
   const sentences = replay.blocks.flatMap(({ command, eventCount }, index) => {
     const records = replay.trace.slice(replay.blocks[index - 1]?.eventCount ?? 0, eventCount);
-    return command.startsWith('timer') ? commandSentence(command, records) : [];
+    return command.startsWith('timer') ? moveSentence(playedMove(command), records) : [];
   });
   expect(sentences).toEqual([
     'r0 sends its next heartbeat.',

@@ -4,7 +4,8 @@ import { pathToFileURL } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { installationAt } from '../../../src/cli/basics/installation.js';
 import { type PlayOptions, playByHand } from '../../../src/cli/play/play.js';
-import { commandSentence } from '../../../src/sim/play/script.js';
+import { moveSentence } from '../../../src/sim/play/move-sentence.js';
+import { playedMove } from '../../../src/sim/scenario/parse-move.js';
 
 const installation = installationAt(pathToFileURL(join(import.meta.dirname, '../../../src/main.tsx')).href);
 
@@ -49,5 +50,5 @@ test.each([
   ['deliver p1->a1 [2]', "a1 receives p1's message."],
   ['election', 'The startup election begins. Its winner will hand out the roles.'],
 ])('%s', (command, sentence) => {
-  expect(commandSentence(command)).toBe(sentence);
+  expect(moveSentence(playedMove(command))).toBe(sentence);
 });

@@ -1,0 +1,119 @@
+/**
+ * A command of a scenario as data. `parseMove` (parse-move.ts) is the only code that reads the text of a command,
+ * `formatMove` writes it, and `applyMove` (commands.ts) carries it out. Nodes are given by their labels.
+ */
+import type { ParsedCluster } from './cluster.js';
+
+/** `isQuiet` stands for the word `quietly`: the command prints only the main events. */
+export type Move = { readonly isQuiet?: boolean } & Readonly<
+  | ({ type: 'cluster'; options: readonly string[] } & ParsedCluster)
+  | { type: 'election' | 'heal' | 'hold-nothing' | QueryType }
+  | { type: 'state' | 'ballot' | 'hold-disk' | 'sync' | 'start' | 'start-again' | 'collide'; node: string }
+  /** `filled` is the length to which the value is padded with dots. */
+  | { type: 'propose' | 'submit'; client: string; value: string; filled: number | null; to: string | null }
+  | { type: 'deliver' | 'drop' | 'duplicate'; messages: MessageSelector }
+  | { type: 'release' | 'discard' | 'copy'; messages: LinkSelector }
+  | { type: 'deliver-everything'; among: readonly string[] | null }
+  /** The cluster's protocol parses `message`. */
+  | { type: 'inject'; from: string; to: string; message: string }
+  /** Fires the `nth` timer whose notation begins with `begin`, `times` times in a row. */
+  | { type: 'timer'; node: string; begin: string; nth: number; times: number }
+  | { type: 'wait'; seconds: number }
+  | { type: 'process'; action: ProcessAction; node: string }
+  | { type: 'open-decree'; decree: number }
+  /** `voters` is null if all running nodes take part. */
+  | { type: 'found' | 'campaign' | 'lead'; node: string; voters: readonly string[] | null }
+  | { type: 'partition'; groups: readonly (readonly string[])[] }
+  // `words` are in the grammar of faults, which scenarios share with the dashboard and which needs the cluster.
+  | { type: 'node-fault'; verb: string; words: readonly string[] }
+  | { type: 'hold' | 'delay'; words: readonly string[] }
+  /** `link` is null unless the words name one sender and one receiver. */
+  | { type: 'cut' | 'mend'; words: readonly string[]; link: { readonly from: string; readonly to: string } | null }
+>;
+
+export type MoveOf<Type extends Move['type']> = Move & { readonly type: Type };
+
+export type ProcessAction = 'kill' | 'kill-written' | 'restart' | 'wipe' | 'pause' | 'resume';
+
+export const queryTypes = ['in-flight', 'held', 'timers', 'applied', 'verdict', 'obstacle'] as const;
+type QueryType = (typeof queryTypes)[number];
+
+/** Whether the move only prints something. */
+export const isQuery = ({ type }: Move): boolean => type === 'state' || queryTypes.some((query) => query === type);
+
+/** Selects messages whose notation begins with `begin`. */
+export type MessageSelector = LinkSelector | AllSelector;
+
+/** The `nth` match from the sender to each receiver. In a broadcast, `to` may be one group, such as "acceptors". */
+export type LinkSelector = Readonly<{ kind: 'link'; from: string; to: readonly string[]; begin: string; nth: number }>;
+
+/** All matches that have the senders and receivers in `ends`. */
+export type AllSelector = Readonly<{
+  kind: 'all';
+  begin: string;
+  ends: readonly { readonly side: 'from' | 'to'; readonly node: string }[];
+}>;
+
+export const formatMove = (move: Move): string => joined([move.isQuiet === true ? 'quietly' : '', ...wordsOf(move)]);
+
+export const formatSelector = (selector: MessageSelector): string =>
+  selector.kind === 'link'
+    ? joined([`${selector.from}->${selector.to.join(',')}`, selector.begin, nthWord(selector.nth)])
+    : joined(['all', selector.begin, ...selector.ends.map(({ side, node }) => `${side}=${node}`)]);
+
+export const nthWord = (nth: number): string => (nth === 1 ? '' : `[${nth}]`);
+
+const joined = (words: readonly string[]): string => words.filter((word) => word !== '').join(' ');
+
+const processForms: { readonly [Action in ProcessAction]: readonly [verb: string, option: string] } = {
+  kill: ['crash', ''],
+  'kill-written': ['crash', 'written'],
+  restart: ['restart', ''],
+  wipe: ['restart', 'wiped'],
+  pause: ['pause', ''],
+  resume: ['resume', ''],
+};
+
+function wordsOf(move: Move): readonly string[] {
+  const option = (name: string, value: string | number | null): string => (value === null ? '' : `${name}=${value}`);
+  switch (move.type) {
+    case 'cluster':
+      return [move.type, ...move.options];
+    case 'hold-nothing':
+      return ['hold', 'nothing'];
+    case 'start-again':
+      return ['start', move.node, 'again'];
+    case 'propose':
+    case 'submit':
+      return [move.type, move.client, `value=${move.value}`, option('filled', move.filled), option('to', move.to)];
+    case 'deliver-everything':
+      return ['deliver', 'everything', move.among === null ? '' : `among ${move.among.join(',')}`];
+    case 'inject':
+      return [move.type, `${move.from}->${move.to}`, move.message];
+    case 'timer':
+      return [
+        move.type,
+        move.node,
+        move.begin,
+        nthWord(move.nth),
+        option('times', move.times === 1 ? null : move.times),
+      ];
+    case 'wait':
+      return [move.type, `${move.seconds}s`];
+    case 'process':
+      return [processForms[move.action][0], move.node, processForms[move.action][1]];
+    case 'open-decree':
+      return [move.type, String(move.decree)];
+    case 'found':
+    case 'campaign':
+    case 'lead':
+      return [move.type, move.node, move.voters === null ? '' : `with ${move.voters.join(',')}`];
+    case 'partition':
+      return [move.type, move.groups.map((group) => group.join(' ')).join(' | ')];
+    case 'node-fault':
+      return [move.verb, ...move.words];
+    default:
+      if ('messages' in move) return [move.type, formatSelector(move.messages)];
+      return 'words' in move ? [move.type, ...move.words] : [move.type, 'node' in move ? move.node : ''];
+  }
+}

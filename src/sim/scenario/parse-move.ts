@@ -1,0 +1,183 @@
+/**
+ * Parses the text of a scenario command. docs/scenarios.md has an example of each. Whether its nodes, messages and
+ * timers exist shows only when the move is applied.
+ */
+import { requestRejected } from '../../schema/session.js';
+import { type ParseResult, parsedValue, partitionGroupsIn } from '../../views/faults/fault-grammar.js';
+import { nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
+import { parseProcessCommand, processVerbs } from '../../views/faults/process-command.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import { parseCluster } from './cluster.js';
+import { type AllSelector, type LinkSelector, type Move, queryTypes } from './move.js';
+
+/** Parses the words after the command's name. */
+type MoveParser = (words: readonly string[]) => ParseResult<Move>;
+
+const parsersFor = <Name extends string>(names: readonly Name[], create: (name: Name) => MoveParser) =>
+  Object.fromEntries(names.map((name) => [name, create(name)]));
+
+// Several commands ignore words at their end, because version 0.1.0 allowed them.
+const parsers: { readonly [name: string]: MoveParser } = {
+  cluster: (options) => {
+    const parsed = parseCluster(options);
+    if (!parsed.ok) return parsed;
+    return parsedValue({ type: 'cluster', options, preset: parsed.preset, isStandalone: parsed.isStandalone });
+  },
+  ...parsersFor(['propose', 'submit'], (type) => (words) => parseRequest(type, words)),
+  ...parsersFor(['deliver', 'drop', 'duplicate'], (type) => (words) => {
+    if (type === 'deliver' && words[0] === 'everything') return parseDeliverEverything(words.slice(1));
+    const messages = words[0] === 'all' ? parsedValue(allSelectorOf(words.slice(1))) : parseLinkSelector(words);
+    return messages.ok ? parsedValue({ type, messages: messages.value }) : messages;
+  }),
+  inject: ([arrow = '', ...words]) => {
+    const [from = '', to] = arrow.split('->');
+    if (to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
+    return parsedValue({ type: 'inject', from, to, message: words.join(' ') });
+  },
+  timer: ([node = '', ...words]) => {
+    const [, times] = /^times=([1-9]\d{0,2})$/.exec(words.at(-1) ?? '') ?? [];
+    const { nth, rest } = parseNth(times === undefined ? words : words.slice(0, -1));
+    return parsedValue({ type: 'timer', node, begin: rest.join(' '), nth, times: Number(times ?? 1) });
+  },
+  wait: ([time = '', ...more]) => {
+    const seconds = Number(/^(\d{1,3}(?:\.\d)?)s$/.exec(time)?.[1]);
+    if (seconds > 0 && more.length === 0) return parsedValue({ type: 'wait', seconds });
+    return requestRejected('expected a number of seconds, as in "wait 10s"');
+  },
+  ...parsersFor(nodeFaultVerbs, (verb) => (words) => {
+    const read = verb === 'lie' || verb === 'honest' ? words.slice(0, 1) : words;
+    return parsedValue({ type: 'node-fault', verb, words: read });
+  }),
+  // Version 0.1.0's name for the commands `crash` and `spare`.
+  'plan-crash': (words) =>
+    words[1] === 'never'
+      ? parsedValue({ type: 'node-fault', verb: 'spare', words: words.slice(0, 1) })
+      : parsedValue({ type: 'node-fault', verb: 'crash', words }),
+  ...parsersFor(processVerbs, (verb) => (words) => parseProcessMove(verb, words)),
+  start: ([node = '', how, ...more]) =>
+    more.length > 0 || (how !== undefined && how !== 'again')
+      ? requestRejected(`expected "start ${node}" or "start ${node} again"`)
+      : parsedValue({ type: how === undefined ? 'start' : 'start-again', node }),
+  ...parsersFor(['state', 'hold-disk', 'sync'], (type) => (words) => parsedValue({ type, node: words[0] ?? '' })),
+  ...parsersFor(['ballot', 'collide'], (type) => (words) => {
+    const [node = '', ...more] = words;
+    return more.length > 0 ? requestRejected(`expected "${type} ${node}"`) : parsedValue({ type, node });
+  }),
+  'open-decree': ([number = '']) =>
+    /^\d+$/.test(number)
+      ? parsedValue({ type: 'open-decree', decree: Number(number) })
+      : requestRejected('expected "open-decree NUMBER"'),
+  ...parsersFor(['found', 'campaign', 'lead'], (type) => (words) => {
+    const [node = '', preposition, list = ''] = words;
+    if (preposition !== undefined && preposition !== 'with')
+      return requestRejected(`expected "${node} with NODE,NODE"`);
+    return parsedValue({ type, node, voters: preposition === undefined ? null : list.split(',') });
+  }),
+  partition: (words) => {
+    // Version 0.1.0 had one word for each group: "p0,a2 p1".
+    const groups = partitionGroupsIn(words.join(words.some((word) => word.includes('|')) ? ' ' : ' | '));
+    if (groups === null) return requestRejected('expected two groups or more, as in "partition p0 a2 | p1 a3"');
+    return parsedValue({ type: 'partition', groups });
+  },
+  ...parsersFor(['cut', 'mend'], (type) => (words) => {
+    const [, from, to = ''] = /^(\S+?) ?-> ?(\S+)$/.exec(words.join(' ')) ?? [];
+    return parsedValue({ type, words, link: from === undefined ? null : { from, to } });
+  }),
+  delay: (words) => parsedValue({ type: 'delay', words }),
+  hold: (words) => parsedValue(words.join(' ') === 'nothing' ? { type: 'hold-nothing' } : { type: 'hold', words }),
+  ...parsersFor(['release', 'discard', 'copy'], (type) => (words) => {
+    const messages = parseLinkSelector(words);
+    return messages.ok ? parsedValue({ type, messages: messages.value }) : messages;
+  }),
+  ...parsersFor(['election', 'heal', ...queryTypes], (type) => () => parsedValue({ type })),
+};
+
+/** Names of the commands, for completion while the user types. `stop` is left out, since it is always refused. */
+export const commandNames: readonly string[] = Object.keys(parsers).filter(
+  (name) => name !== 'stop' && name !== 'cluster',
+);
+
+/** Whether a line that begins with this word is a command. */
+export const isCommandName = (word: string): boolean => word === 'quietly' || Object.hasOwn(parsers, word);
+
+export function parseMove(line: string): ParseResult<Move> {
+  const all = line.trim().split(/\s+/);
+  const isQuiet = all[0] === 'quietly';
+  const [name = '', ...words] = isQuiet ? all.slice(1) : all;
+  const parse = Object.hasOwn(parsers, name) ? parsers[name] : undefined;
+  if (parse === undefined) {
+    const names = ['cluster', ...commandNames];
+    const hint = didYouMean(name, names) || `, expected one of ${names.join(', ')}`;
+    return requestRejected(`unknown command "${name}"${hint}`);
+  }
+  const move = parse(words);
+  return move.ok && isQuiet ? parsedValue({ ...move.value, isQuiet }) : move;
+}
+
+/** Parses a command that has been played before. */
+export function playedMove(line: string): Move {
+  const move = parseMove(line);
+  if (!move.ok) throw new Error(`"${line}" is not a command: ${move.reason}`);
+  return move.value;
+}
+
+export const proposeUsage = 'expected "propose CLIENT value=VALUE" or "propose CLIENT value=VALUE to=PROPOSER"';
+
+/** The value may contain spaces. It ends before the option `filled=` or `to=`, or at the end of the line. */
+function parseRequest(type: 'propose' | 'submit', [client = '', ...words]: readonly string[]): ParseResult<Move> {
+  const pattern = /^(?:to=(\S+) )?value=(\S+(?: (?!(?:to|filled)=)\S+)*)(?: filled=(\d{1,5}))?(?: to=(\S+))?$/;
+  const [, before, value, filled, behind] = pattern.exec(words.join(' ')) ?? [];
+  const to = before ?? behind ?? null;
+  if (type === 'submit' && (value === undefined || to !== null))
+    return requestRejected('expected "submit CLIENT value=VALUE"');
+  if (value === undefined || (before !== undefined && behind !== undefined)) return requestRejected(proposeUsage);
+  return parsedValue({ type, client, value, filled: filled === undefined ? null : Number(filled), to });
+}
+
+export const deliverEverythingUsage =
+  'expected "deliver everything" or "deliver everything among NODE,NODE". ' +
+  'The second form delivers only the messages between the listed nodes';
+
+function parseDeliverEverything([preposition, list = '', ...more]: readonly string[]): ParseResult<Move> {
+  if (preposition === undefined) return parsedValue({ type: 'deliver-everything', among: null });
+  if (preposition !== 'among' || more.length > 0) return requestRejected(deliverEverythingUsage);
+  return parsedValue({ type: 'deliver-everything', among: list.split(',') });
+}
+
+/** "crash a2" kills a node at once, and "crash a2 torn accept" plans a crash. */
+function parseProcessMove(verb: string, words: readonly string[]): ParseResult<Move> {
+  const command = parseProcessCommand(
+    [verb, ...(verb === 'pause' || verb === 'resume' ? words.slice(0, 1) : words)],
+    ['kill', 'kill-written', 'restart', 'wipe', 'pause', 'resume'],
+    'a scenario can kill a node, but cannot stop it gracefully',
+  );
+  if (command === null) return parsedValue({ type: 'node-fault', verb, words });
+  return command.ok
+    ? parsedValue({ type: 'process', action: command.value.action, node: command.value.name })
+    : command;
+}
+
+const linkPattern = /^([^\s,]+?) ?(?:->|\u2192) ?([^\s,]+(?:, ?[^\s,]+)*)(?: (.*))?$/u;
+
+/** Parses "p0->a2 prepare 1.p0 [2]", or a pasted line of output such as "p0 -> a2, a3 prepare 1.p0". */
+function parseLinkSelector(words: readonly string[]): ParseResult<LinkSelector> {
+  const { nth, rest } = parseNth(words);
+  const [, from, receivers = '', begin = ''] = linkPattern.exec(rest.join(' ')) ?? [];
+  if (from === undefined) return requestRejected(`expected "FROM->TO" or "all", got "${rest[0] ?? ''}"`);
+  return parsedValue({ kind: 'link', from, to: receivers.split(/, ?/), begin, nth });
+}
+
+/** Reads the words after "all", such as "accepted from=a2 to=l5". */
+function allSelectorOf(words: readonly string[]): AllSelector {
+  const endOf = (word: string): AllSelector['ends'] =>
+    (['from', 'to'] as const).flatMap((side) =>
+      word.startsWith(`${side}=`) ? { side, node: word.slice(side.length + 1) } : [],
+    );
+  return { kind: 'all', begin: words.filter((word) => endOf(word).length === 0).join(' '), ends: words.flatMap(endOf) };
+}
+
+/** Parses a trailing "[n]", with which a command selects the n-th match. n counts from 1, and defaults to 1. */
+function parseNth(words: readonly string[]): { readonly nth: number; readonly rest: readonly string[] } {
+  const [, nth] = /^\[(\d+)\]$/.exec(words.at(-1) ?? '') ?? [];
+  return nth === undefined ? { nth: 1, rest: words } : { nth: Number(nth), rest: words.slice(0, -1) };
+}
