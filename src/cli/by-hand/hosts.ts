@@ -1,3 +1,7 @@
+/**
+ * paxos-tui hosts FILE --print TOOL: reads the replicas and their hosts from FILE, and prints a configuration for the
+ * deployment tool TOOL. That tool can then start each replica on its host; this command starts nothing.
+ */
 import path from 'node:path';
 import path from 'node:path';
 import { stringify } from 'yaml';
