@@ -3,7 +3,6 @@
  * deployment tool TOOL. That tool can then start each replica on its host; this command starts nothing.
  */
 import path from 'node:path';
-import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/settings/app.js';
 import { mebibyte, readUserFile } from '../../schema/system/user-file.js';

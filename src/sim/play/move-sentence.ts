@@ -105,9 +105,12 @@ function sentenceOf(move: Move, records: readonly TraceRecord[]): string | null 
     case 'campaign':
       return `${move.node} tries to become the leader${move.voters === null ? '' : ', and sends prepare messages'}.`;
     case 'lead':
-      return `${move.node} becomes the leader${move.voters === null ? '' : `, with promises from ${move.voters.join()}`}.`;
-    case 'partition':
-      return `The network now loses all messages between ${formatList(move.groups.map((group) => `(${group.join(' ')})`))}.`;
+      if (move.voters === null) return `${move.node} becomes the leader.`;
+      return `${move.node} becomes the leader, with promises from ${move.voters.join()}.`;
+    case 'partition': {
+      const groups = move.groups.map((group) => `(${group.join(' ')})`);
+      return `The network now loses all messages between ${formatList(groups)}.`;
+    }
     case 'heal':
       return 'The network is no longer split.';
     case 'cut':
@@ -158,8 +161,10 @@ function receiptSentence({ from, to, begin }: LinkSelector): string {
 
 function clusterSentence(layout: ClusterLayout, records: readonly TraceRecord[]): string {
   const { names, proposers, acceptors, learners, clients } = layout;
-  const counted = (roles: { readonly [role: string]: readonly NodeId[] }): string =>
-    `${formatList(Object.entries(roles).flatMap(([role, { length }]) => (length === 0 ? [] : formatQuantity(length, role))))} start.`;
+  const counted = (roles: { readonly [role: string]: readonly NodeId[] }): string => {
+    const present = Object.entries(roles).filter(([, nodes]) => nodes.length > 0);
+    return `${formatList(present.map(([role, nodes]) => formatQuantity(nodes.length, role)))} start.`;
+  };
   const byRole = counted({ proposer: proposers, acceptor: acceptors, learner: learners, client: clients });
   return selectByPaxosProtocol(layout, {
     decrees: () => (names === undefined ? byRole : `${formatList(names)} start.`),

@@ -38,7 +38,7 @@ export function moveOfCommand(
   { action, nth }: ManualCommand,
   label: NodeLabel,
   ballotText: BallotFormatter,
-  isBroadcast: boolean,
+  isBroadcast = false,
 ): Move {
   switch (action.type) {
     case 'propose': {

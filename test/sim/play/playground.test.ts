@@ -107,7 +107,7 @@ describe('the playground', () => {
   test('a refused command says why and changes nothing', () => {
     const playground = playedFreely(fiveFriends, 'propose Amy value=Alien');
     const before = playground.state();
-    expect(playground.playCommand('deliver Amy->Zoe prepare')).toContain('expected "FROM->TO"');
+    expect(playground.playCommand('deliver Amy->Zoe prepare')).toContain('no node is called "Zoe"');
     expect(playground.playCommand('crash Zoe')).toBe(
       'no node is called "Zoe", expected one of Amy, Ben, Cal, Dan, Eva',
     );

@@ -11,7 +11,8 @@ import { brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
 import { exhibitPreset } from '../gallery/exhibit-preset.js';
 import { logBugSetupOf } from '../../../src/sim/gallery/bug-setups.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
-import { formatCommand } from '../../../src/sim/shrink/manual-command.js';
+import { moveOfCommand } from '../../../src/sim/shrink/manual-command.js';
+import { formatMove } from '../../../src/sim/scenario/move.js';
 import { createScriptRunner } from '../../../src/sim/shrink/script-runner.js';
 import { scenarioText, clusterArguments, presetOfScript, logClusterSpecOf } from '../../../src/sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
@@ -86,7 +87,7 @@ describe('commandsFromTrace for a log', () => {
     const { configuration } = run.preset;
     const told = commandsFromTrace(replay.trace, configuration, wholeTrace);
     const lines = told.map((command) =>
-      formatCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration)),
+      formatMove(moveOfCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration))),
     );
     const first = lines.findIndex((line) => line.startsWith('propose'));
     expect(lines.slice(first)).toEqual([

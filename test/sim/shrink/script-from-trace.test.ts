@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { decreeNumber } from '../../../src/paxos/ballot.js';
 import { ballotFormatterOf, labelOf } from '../../../src/paxos/configuration.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { formatCommand } from '../../../src/sim/shrink/manual-command.js';
+import { moveOfCommand } from '../../../src/sim/shrink/manual-command.js';
+import { formatMove } from '../../../src/sim/scenario/move.js';
 import { commandsFromTrace, type TraceSelection } from '../../../src/sim/shrink/script-from-trace.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
@@ -25,7 +26,7 @@ function taped(commands: readonly string[], focus = decree0, cluster = ''): read
   if (run?.kind !== 'run') throw new Error('a trace begins with the record of its run');
   const { configuration } = run.preset;
   return commandsFromTrace(replay.trace, configuration, focus).map((command) =>
-    formatCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration)),
+    formatMove(moveOfCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration))),
   );
 }
 
