@@ -6,6 +6,7 @@ import type { HomeTarget, HomeEntry } from './state/menu.js';
 import type { RunSaver } from './run-saver.js';
 import { listenToKeys } from './terminal/keys.js';
 import { updatePanes, ScreenCanvas } from './panes/live-panes.js';
+import { caretOf } from './footer.js';
 import { Root } from './root.js';
 import { CommandRunner, type OpenTargetResult, type InitialContent } from './runner.js';
 import { Screen, describeError, restoreTerminal, listenToTerminal } from './terminal/screen.js';
@@ -89,7 +90,7 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
   const paint = (): void => {
     try {
       updatePanes(store.panes, store.state, store.facts);
-      screen.show(canvas.rows(store));
+      screen.show(canvas.rows(store), caretOf(store.state, store.facts));
     } catch (error) {
       fail(error);
     }

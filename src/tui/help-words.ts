@@ -333,9 +333,7 @@ export const logWordHelp: readonly HelpLine[] = [
   { keys: 'SEQ NUM', text: 'in the output of "paxos-tui replica": the number of slots that the replica has executed' },
   {
     keys: 'decided, executed',
-    text:
-      'two columns with slot numbers. They show up to which slot the replica knows all decisions, and up to which ' +
-      'slot it has executed the commands',
+    text: 'these columns show the newest command that the replica knows as decided, and the slots that it has executed',
   },
   {
     keys: 'history',
@@ -381,19 +379,13 @@ export const broadcastWordHelp: readonly HelpLine[] = [
   },
   { keys: 'submitted, learned', text: 'how many values a client has sent, and how many a learner has printed' },
   { keys: 'group', text: 'all nodes of one role, such as all acceptors. A multicast goes to every node of a group' },
+  { keys: 'known', text: 'on the web page of a run: the acceptor knows that all slots below this number are decided' },
+  { keys: 'top', text: 'on the web page of a run: the acceptor has no votes in this slot or any later one' },
   {
     keys: 'acked',
     text:
       'short for "acknowledged". The leader acknowledges a client\'s value once the value is decided. This column ' +
       'counts these values',
-  },
-  {
-    keys: 'known',
-    text: 'the acceptor knows that all slots below this number are decided. Later slots may be decided, too',
-  },
-  {
-    keys: 'top',
-    text: "where the acceptor's log ends: it has no votes in this slot or any later one",
   },
   {
     keys: 'output OK so far',

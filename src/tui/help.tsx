@@ -1,6 +1,7 @@
 /** The help: keys, commands, marks, and the terms that the screens use. The user searches the help by typing. */
 import { Box, Text } from 'ink';
-import { Line } from './parts/rows.js';
+import { helpOverviewRows } from './help-overview.js';
+import { Line, Row } from './parts/rows.js';
 import { type Glyphs, looks } from './terminal/look.js';
 import { widthOf, wrapText } from './terminal/width.js';
 import { ScrollingRows } from './parts/page-view.js';
@@ -33,25 +34,32 @@ type HelpProps = {
 };
 
 export function Help({ query, offset, screen, scopes, columns, rows, glyphs }: HelpProps) {
-  const lines = helpLines(query, screen, scopes).flatMap((line) => wrappedHelpLine(line, columns));
+  const overview = query === '' ? helpOverviewRows(screen, scopes ?? [], columns) : [];
+  // The whole list begins below the first screen, where the user has to scroll or search to see it.
+  const isFirstScreen = overview.length > 0 && offset === 0;
+  const lines = isFirstScreen ? [] : helpLines(query, screen, scopes).flatMap((line) => wrappedHelpLine(line, columns));
+  const content = [
+    // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
+    ...overview.map((text, index) => <Row key={`first ${index}`} text={text} />),
+    // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
+    ...lines.map((line, index) => <HelpRow key={index} line={line} columns={columns} />),
+  ];
   const typed = (
     <Box paddingLeft={1} columnGap={1}>
-      <Text {...looks.dim}>type to search:</Text>
-      <Text>
-        {query}
-        <Text {...looks.inverse}> </Text>
-      </Text>
+      <Text {...looks.dim}>{searchPrompt}</Text>
+      <Text wrap="truncate-start">{query}</Text>
     </Box>
   );
   return (
     <ScrollingRows title="Help" head={typed} columns={columns} rows={rows} offset={offset} glyphs={glyphs}>
-      {lines.length === 0
-        ? [<Line key="" text="  Nothing here matches." {...looks.dim} />]
-        : // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
-          lines.map((line, index) => <HelpRow key={index} line={line} columns={columns} />)}
+      {content.length === 0 ? [<Line key="" text="  Nothing here matches." {...looks.dim} />] : content}
     </ScrollingRows>
   );
 }
+
+const searchPrompt = 'type to search:';
+
+export const helpCaretColumn = (query: string): number => searchPrompt.length + widthOf(query) + 2;
 
 const keyColumnWidth = (columns: number): number => (columns < 60 ? 8 : 22);
 

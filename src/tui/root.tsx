@@ -54,8 +54,10 @@ type Props = {
 export function Dashboard(props: Props) {
   const { state, facts } = props;
   const { columns, rows } = state;
-  if (isScreenTooSmall(columns, rows))
-    return <Line text={`Too small: ${columns}x${rows}, needs ${screenColumnsMin}x${screenRowsMin}.`} />;
+  if (isScreenTooSmall(columns, rows + state.tourRows))
+    return (
+      <Line text={`Too small: ${columns}x${rows + state.tourRows}, needs ${screenColumnsMin}x${screenRowsMin}.`} />
+    );
   return (
     <Box flexDirection="column" width={columns}>
       <Content {...props} rows={rows - footerRowsFor(state)} />

@@ -196,7 +196,7 @@ describe('the screen after an event', () => {
   test('a stopped simulation shows its newest event, and lists the step keys first', () => {
     const facts = seen(run, simulated);
     expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total} at \\S+ s \\(s: resume\\)`));
-    expect(footerRows(run, facts)[0]).toMatch(/^ "\." next event {2}"," previous event/);
+    expect(footerRows(run, facts)[0]).toMatch(/ l loss {2}"\." next event/);
     expect(seen(run, running).viewedEvent).toBeNull();
   });
 

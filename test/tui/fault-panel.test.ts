@@ -77,8 +77,8 @@ describe('the panel', () => {
 
   test('an invalid command stays in the input line with an error, and Esc returns to the panel', () => {
     const run = new FaultyRun();
-    run.press('B', 'enter', 'ctrl-u').type('loss 20').press('enter');
-    expect(run.state.overlay).toMatchObject({ type: 'input', text: 'loss 20' });
+    run.press('B', 'enter', 'ctrl-u').type('loss 200').press('enter');
+    expect(run.state.overlay).toMatchObject({ type: 'input', text: 'loss 200' });
     expect(footerRows(run.state, run.facts).join('\n')).toContain('A loss must be from 0 to 100%, such as 20% or 0.2.');
     expect(run.press('esc').state.overlay?.type).toBe('faults');
     expect(run.press('esc').state.overlay).toBeNull();

@@ -108,7 +108,7 @@ describe('valid fault commands', () => {
 
 describe('an invalid fault command has an error message', () => {
   test.each([
-    ['loss 20', 'A loss must be from 0 to 100%, such as 20% or 0.2.'],
+    ['loss 200', 'A loss must be from 0 to 100%, such as 20% or 0.2.'],
     [
       'loss a9 20%',
       'There is no node a9. Valid names: p0 to p1, a2 to a4, l5, c6, proposers, acceptors, learners, clients.',

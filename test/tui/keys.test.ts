@@ -126,3 +126,16 @@ test('pasted text is one paste and never keys, whatever is in it and wherever it
   for (let at = 1; at < text.length; at++) expect(names(text.slice(0, at), text.slice(at))).toEqual(names(text));
   expect(names('\u001b[200~\u001b[201~j')).toEqual(['j']);
 });
+
+test('the rest of an arrow key is that key, even if its escape character was taken for Esc', () => {
+  const reader = createKeyReader();
+  const names = (presses: ReturnType<typeof reader.read>) => presses.map((press) => press.type === 'key' && press.name);
+  const afterEsc = (waits: number, chunk: string) => {
+    reader.read('\u001b');
+    for (let wait = 0; wait < waits; wait++) reader.flush();
+    return names(reader.read(chunk));
+  };
+  expect(afterEsc(1, '[B')).toEqual(['down']);
+  expect(afterEsc(1, '[')).toEqual(['[']);
+  expect(afterEsc(2, '[B')).toEqual(['[', 'B']);
+});

@@ -59,9 +59,9 @@ describe('after a decision', () => {
     );
   });
 
-  test('the footer begins with a key for the explanation or for the next step', () => {
+  test('the standing keys are followed by a key for the explanation or for the next step', () => {
     const hints = (facts: RunFacts): string => plain(footerRows(stateAt(120, 30), facts));
-    expect(hints(factsOf(feed))).toMatch(/^ (?:d next decree|\] next|y why) /);
+    expect(hints(factsOf(feed))).toMatch(/ l loss {2}(?:d next decree|\] next|y why) /);
     expect(hints({ ...factsAfter(firstVoted), viewedEvent: null })).not.toMatch(/^ (?:d|\]|y) /);
   });
 

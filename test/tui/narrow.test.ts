@@ -169,7 +169,7 @@ test('the header and the titles of panes end with whole words at 80x24', async (
 
 test('clients and learners have column titles of their own at 80x24', async () => {
   const rows = screenOf(stateAt(80, 24), await feedAt('multicast', 30_000));
-  expect(rows[3]).toMatch(/^ +node +role +state +ballot +promised +known$/);
+  expect(rows[3]).toMatch(/^ +node +role +state +ballot +promised +decided$/);
   expect(rows.slice(9, 12)).toEqual([
     '   node state            progress         node state            progress',
     '   c1   up               100/100 acked    c2   up               100/100 acked',

@@ -176,3 +176,13 @@ test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in 
   expect(run.facts().cluster.typedCommand?.place).toBe(place);
   expect(run.sentence()).toContain(`"${value}" is decided`);
 });
+
+test('the next request dismisses the end of a proposal, but not a proposal that is under way', async () => {
+  const run = await openRun('run', 15_000);
+  const afterKill = () => press(stateAt(80, 24, { selected: run.node('a1') }), run.facts(), 'X').state;
+  await run.enter(['p'], '99');
+  expect(afterKill().isProposalDismissed).toBe(false);
+  run.wait(15_000);
+  expect(headerSentence(afterKill(), run.facts()).text).not.toContain('99');
+  expect(press(afterKill(), run.facts(), 'p', '1', 'enter').state.isProposalDismissed).toBe(false);
+});

@@ -134,7 +134,7 @@ describe('keys on a node', () => {
     const feed = await feedAt('run2', 13_000, [{ atMs: 12_000, request: { type: 'pause', node: a3 } }]);
     expect(requests(['z'], run, factsOf(feed))).toEqual([{ type: 'resume', node: a3 }]);
     expect(footerRows(run, factsOf(feed)).join('')).toContain(' resume ');
-    expect(footerRows(run, facts).join('')).toContain(' pause ');
+    expect(footerRows({ ...run, columns: 200 }, facts).join('')).toContain(' pause ');
   });
 
   test('a wipe asks first, and only y is a yes', async () => {
@@ -152,12 +152,12 @@ describe('keys on a node', () => {
 });
 
 describe('the input line', () => {
-  test('loss for a node and for all takes 20% and 0.2 and refuses a bare 20', () => {
+  test('loss for a node and for all takes 20% and 0.2 and refuses 200', () => {
     expect(requests(['l', '2', '0', '%', 'enter'])).toEqual([{ type: 'loss', node: a3, lossRatio: 0.2 }]);
     expect(requests(['L', '0', '.', '2', 'enter'])).toEqual([{ type: 'loss', node: null, lossRatio: 0.2 }]);
-    const { state, commands } = press(run, facts, 'l', '2', '0', 'enter');
+    const { state, commands } = press(run, facts, 'l', '2', '0', '0', 'enter');
     expect(commands).toEqual([]);
-    expect(state.overlay).toMatchObject({ type: 'input', text: '20', problem: expect.stringContaining('20%') });
+    expect(state.overlay).toMatchObject({ type: 'input', text: '200', problem: expect.stringContaining('20%') });
   });
 
   test('a proposal is a value with an optional proposer', () => {
@@ -269,7 +269,7 @@ describe('the command line', () => {
     expect(footer.length).toBe(footerRowsFor(state));
   });
 
-  test.each(['kill', 'kill a9', 'kill a4 hard', 'pace fast now', 'loss 20', 'dance'])('refuses "%s"', (text) => {
+  test.each(['kill', 'kill a9', 'kill a4 hard', 'pace fast now', 'loss 200', 'dance'])('refuses "%s"', (text) => {
     expect(typed(text)).toEqual([]);
   });
 });

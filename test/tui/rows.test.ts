@@ -161,11 +161,11 @@ describe('pages', () => {
       expect(rows.length).toBe(9);
       for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(40);
     }
-    expect(helpRows(1_000, 80, 23).at(-1)).toBe(helpRows(0, 80, 1_000).findLast((row) => row.trim() !== ''));
+    expect(helpRows(1_000, 80, 23).at(-1)).toBe(helpRows(1, 80, 1_000).findLast((row) => row.trim() !== ''));
   });
 
   test.each([40, 160])('the help cuts no key, term or command at %i columns', (columns) => {
-    const text = helpRows(0, columns, 2_000).join('\n');
+    const text = helpRows(1, columns, 2_500).join('\n');
     expect(text).toContain('all learned');
     expect(text).toContain('accept-respects-promise');
     expect(text).not.toContain('…');

@@ -281,6 +281,7 @@ const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = ne
 export function parseCommand(text: string, state: State, facts: RunFacts): ParsedCommand {
   const [verb = '', ...words] = text.trim().split(/\s+/);
   const rest = words.join(' ');
+  if (verb === '?') return parsedEffect(listCommands);
   if (verb === 'filter') return { ok: true, commands: [], settings: { filter: rest } };
   if (verb === 'search') return parseSearch(rest);
   if (verb === 'level') return parseLogLevel(rest);
@@ -313,6 +314,12 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
     parseRunCommand(verb, words, state, facts)
   );
 }
+
+/** Opens the help at its section of commands. */
+const listCommands: KeyEffect = (state) => ({
+  state: { ...state, overlay: { type: 'help', query: '(type : first)', offset: 0 } },
+  commands: [],
+});
 
 function parseRunCommand(verb: string, words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
   const rest = words.join(' ');

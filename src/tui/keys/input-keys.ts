@@ -38,7 +38,7 @@ import {
   parseCurrentDecreeProposal,
 } from '../protocols/decree-proposal.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
-import { formatRatio, parseRatio } from '../../views/faults/fault-grammar.js';
+import { formatRatio, parseTypedRatio } from '../../views/faults/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { parseFaultCommand, setLossRatio } from './fault-requests.js';
 import { paceNames } from '../../faults/pace.js';
@@ -181,10 +181,10 @@ const lossForm = (
 ): InputForm => ({
   prompt,
   hint: (_text, state, facts) =>
-    'Type the share of messages to lose, such as 20% or 0.2, or 0 for no loss. Current loss: ' +
+    'Type the share of messages to lose, such as 30, 30% or 0.3, or 0 for no loss. Current loss: ' +
     `${formatRatio(ratioNow(state, facts))}.`,
   parse(text, state, facts) {
-    const ratio = parseRatio(text);
+    const ratio = parseTypedRatio(text);
     return ratio === null
       ? requestRejected(ratioExpectedText('A loss'))
       : parsedCommands(setLossRatio(state, facts, nodeOfLoss(state), ratio));
@@ -265,6 +265,7 @@ function commandExamples(state: State, facts: RunFacts): string {
 
 /** Returns the syntax of the typed command, and as many of the possible next words as fit. */
 function commandHint(text: string, state: State, facts: RunFacts): string {
+  if (text.trim() === '?') return 'Press Enter to list all commands.';
   const preset = state.home.entries.find(({ target, name }) => target.type === 'preset' && name === text.trim());
   if (preset !== undefined) return `${preset.name}: ${preset.title}`;
   const form = commandUsageFor(text);

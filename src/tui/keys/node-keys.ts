@@ -114,7 +114,7 @@ export const nodeKeys: KeySection = {
     },
     {
       keys: 'l',
-      hint: 'set loss',
+      hint: 'loss',
       label: 'set the loss rate for messages to and from the selected node',
       effect: ask('node-loss'),
       whyUnavailable: checkSelectedNode(() => null),

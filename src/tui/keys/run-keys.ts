@@ -300,6 +300,10 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       commands: [],
     };
   }
+  // A simulation has no processes, but leaving it throws away its history and the user's faults.
+  const isOwnSimulation = facts.kind === 'simulated' && state.guide === null && state.tour === null;
+  if (isOwnSimulation && command.type !== 'quit')
+    return { state: askQuestion(state, `End this simulation and ${what}?`, [command], true), commands: [] };
   const processes = ownedProcessCount(facts);
   if (processes === 0 && state.screen !== 'opening') return { state, commands: [command] };
   const whose = processes === 0 ? 'the processes' : processes === 1 ? '1 process' : `${processes} processes`;

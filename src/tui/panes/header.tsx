@@ -313,8 +313,8 @@ export function extraHeaderRows(state: State, facts: RunFacts): number {
 }
 
 /**
- * Shortens a sentence by dropping clauses from the end. If even the first clause is too long, the sentence is returned
- * unchanged.
+ * Shortens a text by dropping whole statements from the end. If even the first one is too long, the text is returned
+ * unchanged, and an ellipsis marks where it is cut.
  */
 function fitWholeClauses(text: string, width: number): string {
   if (widthOf(text) <= width) return text;
@@ -388,7 +388,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }
-  if (verdict.isOnlyUnwatched && typedOutcome(facts) === null) {
+  const typed = state.isProposalDismissed ? null : typedOutcome(facts);
+  if (verdict.isOnlyUnwatched && typed === null) {
     const text = 'No violation seen, but earlier events are unknown. Press i for details';
     return { text, look: looks.dim, isUrgent: false };
   }
@@ -403,7 +404,6 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const { nodeLabel, text } = facts.viewedEvent;
     return { text: `${nodeLabel} ${text}`.trimStart(), look: looks.accent, isUrgent: false };
   }
-  const typed = typedOutcome(facts);
   if (typed !== null) return { ...outcomeSegment(typed), isUrgent: true };
   const text = cluster.preset === null ? 'Starting the run...' : (cluster.preset.teaches ?? '');
   return { text: fitWholeClauses(text, state.columns - 1), look: looks.dim, isUrgent: false };

@@ -6,6 +6,8 @@ import { type Arrangement, arrange } from '../picture/arrange.js';
 import type { Picture } from '../picture/model.js';
 import { extraHeaderRows } from './header.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
+import { widthOf } from '../terminal/width.js';
+import { printable } from '../../views/words/printable.js';
 import { currentListPage, type State } from '../state/state.js';
 
 export const screenColumnsMin = 40;
@@ -221,11 +223,28 @@ export const hintSize = ({ columns }: State) => ({
   rowsMax: columns < 60 ? 3 : columns < 140 ? 2 : 1,
 });
 
+/** Whether the footer can begin with the keys that propose, kill, restart and set a loss. */
+export const hasRoomForStandingKeys = ({ screen, overlay, guide, evidence, columns }: State): boolean =>
+  screen === 'run' && overlay === null && guide === null && evidence === null && columns >= 60;
+
+/** The width of " p propose  X kill  r restart  l loss  ". */
+const standingKeysWidth = 39;
+
+/** Where the notice is shown, relative to the keys of the footer. */
+export function noticePlaceOf(state: State): 'beside' | 'above' | 'instead' {
+  if (!hasRoomForStandingKeys(state)) return 'instead';
+  if (widthOf(printable(state.notice?.text ?? '')) <= state.columns - standingKeysWidth) return 'beside';
+  return state.rows < 14 ? 'instead' : 'above';
+}
+
 /** Number of rows that the footer takes. The other parts of the screen share the remaining rows. */
 export function footerRowsFor(state: State): number {
   const { overlay, notice } = state;
   if (overlay?.type === 'question') return paragraphRows(overlay.text, questionSize(state)).length;
-  if (overlay?.type !== 'input') return notice === null ? 1 : paragraphRows(notice.text, noticeSize(state)).length;
+  if (overlay?.type !== 'input') {
+    if (notice === null) return 1;
+    return paragraphRows(notice.text, noticeSize(state)).length + (noticePlaceOf(state) === 'above' ? 1 : 0);
+  }
   const { problem } = overlay;
   return 1 + (problem === null ? hintSize(state).rowsMax : paragraphRows(problem, problemSize(state)).length);
 }

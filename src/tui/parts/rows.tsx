@@ -7,7 +7,7 @@ import { memo } from 'react';
 import { printable } from '../../views/words/printable.js';
 import { titleRow } from './list-pane.js';
 import { type Glyphs, type Look, looks } from '../terminal/look.js';
-import { shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
+import { shorten, widthOf, wrapText } from '../terminal/width.js';
 
 export function Rows({ rows }: { readonly rows: readonly string[] }) {
   return (
@@ -46,7 +46,7 @@ export function paragraphRows(text: string, { columns, rowsMax = Infinity }: Par
   const whole = printable(text);
   const kept = rows.slice(0, rowsMax - 1);
   const end = kept.reduce((from, row) => whole.indexOf(row, from) + row.length, 0);
-  return [...kept, truncate(whole.slice(end).trimStart(), columns)];
+  return [...kept, shorten(whole.slice(end).trimStart(), columns, 0)];
 }
 
 type TitleProps = {

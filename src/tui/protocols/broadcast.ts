@@ -38,6 +38,7 @@ import {
   selectedRunningClient,
   selectedClientText,
 } from './protocol-screen.js';
+import { lastDecidedColumn } from './decided-data.js';
 import { logScreen } from './log.js';
 import { partitionAround, peerLabelOf } from './decrees.js';
 import type { FaultExample } from '../state/faults-in-force.js';
@@ -57,15 +58,12 @@ const columns = columnsByScreen(
   [40, 80, 86,   108,   132], [
   [[5,  5,  5,     5,     5], nameColumn],
   [[9,  9,  9,     9,     9], textColumn('role', leaderOrRole, leaderLook)],
-  [[9, 14, 14,     0,     0], stateAndFaultColumn(stateText)],
+  [[9, 12, 12,     0,     0], stateAndFaultColumn(stateText)],
   [[0,  0,  0,    15,    15], stateColumn(stateText)],
   [[0,  0,  0,     0,     8], pidColumn],
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
-  [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  // An acceptor's highest slot ("top") is usually decided, so this column mostly repeats the previous one. Narrow
-  // screens hide it.
-  [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
+  [[0, '9+', '9+', 15,  15], lastDecidedColumn(textOfBytes)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
   [[8,  8,  8,     9,     9], clientOrLearnerColumn(...broadcastCells.learned, () => looks.good)],

@@ -44,6 +44,7 @@ import {
   selectedRunningClient,
   selectedClientText,
 } from './protocol-screen.js';
+import { lastDecidedColumn, storeRows } from './decided-data.js';
 import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../state/state.js';
 import type { Segment } from '../parts/rows.js';
 import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../parts/load-pane.js';
@@ -71,15 +72,15 @@ const columns = columnsByScreen(
   [ 40, 80,   100,   116,   132,   148], [
   [[ 5,  5,     5,     5,     5,     5], nameColumn],
   [[ 8,  8,     8,     8,     8,     8], role],
-  [[12, 20,     0,     0,     0,     0], stateAndFault],
+  [[12, 17,     0,     0,     0,     0], stateAndFault],
   [[ 0,  0,    17,    17,    17,    17], state],
   [[ 0,  0,     0,     0,     8,     8], pidColumn],
-  [[ 8,  8,     8,     8,     8,     8], ballotColumn],
+  [[ 0,  8,     8,     8,     8,     8], ballotColumn],
   [[ 0,  9,     9,     9,     9,     9], promisedBallotColumn],
-  [[ 0,  0,     0,     0,    10,    10], numberColumn(...replicaCells.accepted)],
-  [[ 9,  9,     9,     9,     9,     9], numberColumn(...replicaCells.decided, () => looks.good)],
-  [[10, 10,    10,    10,    10,    10], numberColumn(...replicaCells.executed)],
-  [[ 5,  7,     7,     7,     7,     7], numberColumn(...replicaCells.lag, () => looks.warn)],
+  [[ 0,  0,     0,     0,    10,    10], textColumn(...replicaCells.accepted)],
+  [[16, 14,    12,    16,    14,    14], lastDecidedColumn((operation) => operation)],
+  [[ 9,  9,     9,     9,     9,     9], numberColumn('executed', executedSlotsText)],
+  [[ 5,  5,     5,     5,     5,     5], numberColumn(...replicaCells.lag, () => looks.warn)],
   [[ 0,  0,    10,    10,    10,    10], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],
   [[ 0,  0,     0,    12,    12,    12], textColumn('  history', historyDigestText, () => looks.dim)],
   [[ 0,  0,     0,     0,     0,     8], numberColumn('in', (node) => `${node.receivedMessages}`)],
@@ -92,7 +93,7 @@ const clientColumns = columnsByScreen(
   [   40,    80,   100,   132], [
   [[   5,     5,     5,     5], nameColumn],
   [[   8,     8,     8,     8], role],
-  [[  12,    20,     0,     0], stateAndFault],
+  [[  12,    17,     0,     0], stateAndFault],
   [[   0,     0,    17,    17], state],
   [[   0,     0,     0,     8], pidColumn],
   [['10+', '10+', '10+', '10+'], textColumn(...clientProgressCell)],
@@ -167,6 +168,11 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
 const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
   currentWaits(node, facts).filter(({ timer }) => timer.type === 'election-timeout');
 
+/** A range, since the number of the last slot alone would read as a count that is one too low. */
+function executedSlotsText({ replica }: NodeView): string {
+  return replica?.lastAppliedSlot == null ? '' : `0..${replica.lastAppliedSlot}`;
+}
+
 /** The digest of all operations that the replica has executed. */
 function historyDigestText({ replica }: NodeView): string {
   return replica?.historyDigest == null ? '' : `  ${formatDigest(replica.historyDigest)}`;
@@ -178,7 +184,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const { replica } = node;
   if (replica === null) return { roleRows: [pageRow('role', 'client')], stateRows: clientRows(node) };
   const log = logViewOf(facts);
-  return { roleRows: membershipRows(node, replica, log), stateRows: replicaRows(node, replica, log, facts) };
+  const stateRows = [...storeRows(replica, facts), pageRow('', ''), ...replicaRows(node, replica, log, facts)];
+  return { roleRows: membershipRows(node, replica, log), stateRows };
 }
 
 const membershipTexts = {

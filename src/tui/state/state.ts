@@ -269,6 +269,8 @@ export type State = {
   readonly messages: ListSettings;
   /** Whether the dashboard receives mouse events. If false, the mouse selects text as usual in a terminal. */
   readonly isMouseEnabled: boolean;
+  /** Whether the user has turned to something else since their last proposal came to its end. */
+  readonly isProposalDismissed: boolean;
   readonly notice: Notice | null;
   readonly backgroundSearch: BackgroundSearch | null;
   /**
@@ -431,6 +433,7 @@ export function initialState(options: {
     diagram: { isShown: false, follow: true, showsAllColumns: false },
     messages: { follow: true, filter: '', search: '', wrap: true },
     isMouseEnabled: false,
+    isProposalDismissed: false,
     notice: null,
     backgroundSearch: null,
     inputHistory: [],

@@ -316,6 +316,8 @@ export type TourStep = {
   isDone(seen: TourScreenState): boolean;
   /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
   offTrackReason?(seen: TourScreenState): string | null;
+  /** Keys that would fail the task. The footer does not offer them. */
+  readonly keysToAvoid?: readonly string[];
   /** Whether the task needs an answer in words. */
   readonly needsAnswer?: true;
   /** The lowest number of commands that completes the task, as a goal for the student. */
@@ -409,6 +411,7 @@ export const challenges: readonly TourStep[] = [
             'ballot is undone. To make a timer expire, press Tab to go to the timers, then Enter.'
         : null;
     },
+    keysToAvoid: ['n'],
     fewestCommands: 40,
   },
 ];

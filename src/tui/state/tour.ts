@@ -1,5 +1,5 @@
 /** The lines at the top of the terminal. They show the tour's current task, or a step-by-step guide to a run. */
-import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
+import { alignLeft, shorten, widthOf, wrapText } from '../terminal/width.js';
 import type { RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
 import type { PlayState } from '../../schema/playground.js';
@@ -180,7 +180,7 @@ export function withGuide(before: State, guide: Guide): State {
 export function stepGuide(state: State, direction: Direction): Transition {
   const { guide } = state;
   if (guide === null) return transitionTo(state);
-  const index = guide.index + direction;
+  const index = adjacentGuideIndex(guide, state.atEvent, direction);
   const step = guide.steps[index];
   if (step === undefined) {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
@@ -201,6 +201,19 @@ export function stepGuide(state: State, direction: Direction): Transition {
     messages: { ...messages, follow: true },
     diagram: { ...diagram, follow: true },
   });
+}
+
+/**
+ * Returns the next or previous step. If the user has moved through the events by hand, skips the steps that they have
+ * passed, so that "next" never goes back in time. A lecture skips none of its texts.
+ */
+function adjacentGuideIndex({ steps, index, isLecture }: Guide, atEvent: number | null, direction: Direction): number {
+  let next = index + direction;
+  if (isLecture || atEvent === null || atEvent === steps[index]?.event) return next;
+  const isPassed = (step: GuideStep | undefined): boolean =>
+    step?.event != null && step.target === undefined && (step.event - atEvent) * direction <= 0;
+  while (isPassed(steps[next]) && steps[next + direction] !== undefined) next += direction;
+  return next;
 }
 
 /** Shows the diagram with only the events that prove a violation. `index` counts violations from 0. */
@@ -266,7 +279,8 @@ function rowsBesideLabel(label: string, text: string, columns: number, rows: num
   const indent = widthOf(label) + 1;
   const lines = wrapBesideLabel(label, text, columns);
   return Array.from({ length: rows }, (_, index) => {
-    const line = lines[index] ?? '';
+    // The last row gets all that is left, so that an ellipsis marks the cut.
+    const line = index < rows - 1 ? (lines[index] ?? '') : shorten(lines.slice(index).join(' '), columns - 1, 0);
     return index === 0 ? alignLeft(line.slice(indent), columns - indent) : alignLeft(` ${line}`, columns);
   });
 }

@@ -31,8 +31,8 @@ type KeyReader = {
    */
   flush(): readonly KeyPress[];
   /**
-   * How long to wait for more input before calling `flush`. Null unless we are in the middle of an escape sequence or a
-   * paste.
+   * How long to wait for more input before calling `flush`. Null unless we may be in the middle of an escape sequence
+   * or a paste.
    */
   readonly flushAfterMs: number | null;
 };
@@ -70,6 +70,9 @@ const escapeSequencePattern =
 /** Matches the beginning of an escape sequence that may still be completed. */
 const partialSequencePattern = /^\u001b(?:\[M[\s\S]{0,2}|\[\[?|\[[0-?]*[ -/]*|O[\d;]*|[\]P_][^\u0007\u001b]*\u001b?)?$/;
 
+/** Matches the rest of a special key, a mouse report or a paste marker. Nobody types this within one chunk of input. */
+const lateSequencePattern = /^(?:\[[\d;<]*[A-DFHMZm~]|O[A-DFHM])/;
+
 const keyByFinalLetter: { readonly [final: string]: string } = {
   A: 'up',
   B: 'down',
@@ -101,6 +104,8 @@ export function createKeyReader(): KeyReader {
   let rest = '';
   /** The text of the paste in progress; null outside a paste. */
   let pasted: string | null = null;
+  /** Whether a lone escape character was just taken for the Esc key. The rest of its sequence may still come. */
+  let wasEscFlushed = false;
 
   /** Consumes one key press or piece of pasted text from `rest`. Returns null if more input is needed. */
   const next = (): readonly KeyPress[] | null => {
@@ -134,6 +139,8 @@ export function createKeyReader(): KeyReader {
   return {
     read(chunk) {
       if (pasted !== null && chunk === ctrlC) [pasted, rest] = [null, ''];
+      if (wasEscFlushed && lateSequencePattern.test(chunk)) rest = '\u001b';
+      wasEscFlushed = false;
       rest += chunk.replaceAll('\u009b', '\u001b[');
       const presses: KeyPress[] = [];
       while (rest !== '') {
@@ -146,13 +153,14 @@ export function createKeyReader(): KeyReader {
     flush() {
       const [text, wasEsc] = [pasted === null ? '' : pasted + rest.replace(/\u001b.*$/, ''), rest === '\u001b'];
       const wasPaste = pasted !== null;
+      wasEscFlushed = wasEsc && !wasPaste;
       [pasted, rest] = [null, ''];
       if (wasPaste) return text === '' ? [] : [{ type: 'paste', text }];
       return wasEsc ? keyPress('esc') : [];
     },
     get flushAfterMs() {
       if (pasted !== null) return pasteTimeoutMs;
-      if (rest === '') return null;
+      if (rest === '') return wasEscFlushed ? sequenceTimeoutMs : null;
       return rest === '\u001b' ? escTimeoutMs : sequenceTimeoutMs;
     },
   };
@@ -229,14 +237,12 @@ export function listenToKeys(input: TerminalInput, press: (presses: readonly Key
     if (timer !== null) clearTimeout(timer);
     timer = null;
   };
-  const deliver = (presses: readonly KeyPress[]): void => {
+  const deliverAndWait = (presses: readonly KeyPress[]): void => {
+    stopTimer();
+    if (reader.flushAfterMs !== null) timer = setTimeout(() => deliverAndWait(reader.flush()), reader.flushAfterMs);
     if (presses.length > 0) press(presses);
   };
-  const onData = (chunk: string): void => {
-    stopTimer();
-    deliver(reader.read(chunk));
-    if (reader.flushAfterMs !== null) timer = setTimeout(() => deliver(reader.flush()), reader.flushAfterMs);
-  };
+  const onData = (chunk: string): void => deliverAndWait(reader.read(chunk));
   if (input.isTTY) input.setRawMode(true);
   input.setEncoding('utf8');
   input.on('data', onData);

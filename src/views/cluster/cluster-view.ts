@@ -78,6 +78,7 @@ class ClusterFold implements UpdatableClusterView {
   learnedValues: LearnedValuesFold | null = null;
   activity: Activity | null = null;
   endReason: string | null = null;
+  typedValue: TypedValue | null = null;
   typedCommand: TypedCommand | null = null;
   private typedValues = new TypedValueFold();
   private election = -1;
@@ -88,10 +89,6 @@ class ClusterFold implements UpdatableClusterView {
     const fork = forkInto(new ClusterFold(), this);
     for (const [id, node] of this.nodes) fork.nodes.set(id, { ...node });
     return fork;
-  }
-
-  get typedValue(): TypedValue | null {
-    return this.typedValues.typed;
   }
 
   get upNodesCount(): number {
@@ -195,7 +192,7 @@ class ClusterFold implements UpdatableClusterView {
       this.typedCommand = typedCommandAfterStep(this.typedCommand, record);
       return;
     }
-    this.typedValues.foldStep(record, this.decree, this.chosenProposal);
+    this.typedValue = this.typedValues.foldStep(record, this.decree, this.chosenProposal);
     applyInput(node, record, this.decree);
     for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
@@ -274,6 +271,7 @@ class ClusterFold implements UpdatableClusterView {
     if (decree <= this.decree) return;
     this.decree = decree;
     this.chosenProposal = null;
+    this.typedValue = null;
     this.typedValues.openDecree();
     for (const node of this.nodes.values()) resetDecreeState(node);
   }

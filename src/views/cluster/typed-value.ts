@@ -10,7 +10,7 @@ type ProposeEffect = Extract<Effect, { type: 'propose' }>;
 
 export class TypedValueFold {
   /** The newest typed value of the current decree. */
-  typed: TypedValue | null = null;
+  private typed: TypedValue | null = null;
   /** What each proposer has last proposed in the current decree. */
   private proposals = new Map<NodeId, ProposeEffect>();
 
@@ -24,7 +24,7 @@ export class TypedValueFold {
   }
 
   /** @param decided The decision of the current decree that was known before this step. */
-  foldStep({ node, input, effects }: StepRecord, decree: Decree, decided: Proposal | null): void {
+  foldStep({ node, input, effects }: StepRecord, decree: Decree, decided: Proposal | null): TypedValue | null {
     if (input.type === 'propose' && input.requestId === typedRequestId && input.decree === decree) {
       const outcome = decided === null ? null : { winner: decided, lostReason: lateReason(decided, input.value) };
       this.typed = { decree, client: node, value: input.value, proposer: null, outcome };
@@ -33,6 +33,7 @@ export class TypedValueFold {
     if (input.type === 'plan-value' && input.value !== null && input.decree === decree && this.typed === null)
       this.typed = { decree, client: node, value: input.value, proposer: null, outcome: null };
     for (const effect of effects) if ('decree' in effect && effect.decree === decree) this.#foldEffect(node, effect);
+    return this.typed;
   }
 
   #foldEffect(node: NodeId, effect: Effect): void {

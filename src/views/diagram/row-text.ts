@@ -175,9 +175,13 @@ export function turningPointWords(turn: ClusterChange, diagramNames: DiagramName
 const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): string =>
   formatList([...voters].sort((a, b) => a - b).map(label));
 
-function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
+function chosenDecreeText(
+  { decree, proposal, voters, isOneOfSeveral }: ChosenValue,
+  diagramNames: DiagramNames,
+): string {
   const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
-  return `${valueWords(proposal.value)} is CHOSEN: ${how}. No node knows this yet`;
+  const where = isOneOfSeveral ? ` in decree ${decree}` : '';
+  return `${valueWords(proposal.value)} is CHOSEN${where}: ${how}. No node knows this yet`;
 }
 
 function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {

@@ -215,6 +215,9 @@ export function parseRatio(text: string): number | null {
   return ratio <= 1 ? ratio : null;
 }
 
+/** Like `parseRatio`, but reads a bare number above 1 as a percentage. Use it where that number cannot be a node. */
+export const parseTypedRatio = (text: string): number | null => parseRatio(text) ?? parseRatio(`${text}%`);
+
 export const formatRatio = (ratio: number): string => `${Math.round(ratio * 1_000) / 10} %`;
 
 /** Formats a ratio so that `parseRatio` returns the same ratio. */

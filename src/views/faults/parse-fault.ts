@@ -20,6 +20,7 @@ import {
   parseNodes,
   partitionGroupsIn,
   parseRatio,
+  parseTypedRatio,
   type ParseResult,
   splitFaultWords,
   ratioCommandText,
@@ -136,9 +137,11 @@ function parseLinkFault(harm: FaultEffect, words: readonly string[], names: Name
 /** Parses "20% p0 -> a3", or "a4 20%". */
 function parseLoss(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   const [first = '', second = ''] = words;
-  const nodeFirst = words.length === 2 && parseNodes([first], names).ok && parseRatio(second) !== null;
+  // A node may be named by its number, so "1 3" is a ratio and a node, and not a node and a percentage.
+  const parseSecond = /^\d/.test(first) ? parseRatio : parseTypedRatio;
+  const nodeFirst = words.length === 2 && parseNodes([first], names).ok && parseSecond(second) !== null;
   const [amount = '', ...place] = nodeFirst ? [second, first] : words;
-  const ratio = parseRatio(amount);
+  const ratio = parseTypedRatio(amount);
   if (ratio === null) {
     const isNode = words.length === 2 && /%$|^0?\.\d+$/.test(second);
     return requestRejected(isNode ? noSuchNodeText(first, names) : ratioExpectedText('A loss'));

@@ -12,7 +12,7 @@ import type { Message, RoleLists } from '../../paxos/message.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { findSentMessage, hasEffect } from '../trace/step.js';
-import { type Sentence, type SentenceContext, debug, info, warning, quotedSend } from './sentence.js';
+import { type Sentence, type SentenceContext, debug, info, warning, ownWork, quotedSend } from './sentence.js';
 import { logEffectWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
 import { formatList, formatNodes, plannedValueText, proposalWords, restartText, valueWords } from '../words/words.js';
@@ -39,7 +39,20 @@ export function stepSentences(record: StepRecord, context: SentenceContext): rea
     const sentence = unansweredMessageSentence(record.node, input.from, input.message, context);
     if (sentence !== null) sentences.unshift(sentence);
   }
-  return sentences;
+  const note = decreeNote(record, context.currentDecree?.() ?? 0);
+  return note === '' ? sentences : sentences.map((sentence) => ({ ...sentence, text: `${note}${sentence.text}` }));
+}
+
+/**
+ * Names the decree of a step that could be mistaken for a step of another decree: any step of an older decree, and a
+ * decision after the first decree. Otherwise two decrees with two values would look like a violation.
+ */
+function decreeNote(record: StepRecord, current: number): string {
+  const { input } = record;
+  const subject = input.type === 'message' ? input.message : input.type === 'timer' ? input.timer : null;
+  if (subject === null || !('decree' in subject)) return '';
+  const isAmbiguous = subject.decree < current || (current > 0 && hasEvent(record, 'learned'));
+  return isAmbiguous ? `(decree ${subject.decree}) ` : '';
 }
 
 /** Whether the effect needs no sentence, like an acknowledgement. */
@@ -69,7 +82,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       // 'act' occurs only in runs of users' own programs. See hosted-sentences.ts.
       return null;
     case 'open-decree':
-      return debug(`opens decree ${input.decree}`);
+      return ownWork(`opens decree ${input.decree}`);
     case 'plan-value':
       return debug(plannedValueText(input));
     case 'load':
@@ -85,7 +98,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
 function bootSentence(
   input: Extract<Input, { type: 'boot' }>,
   mayVote: boolean,
-  { ballotText }: SentenceContext,
+  { ballotText, currentDecree }: SentenceContext,
 ): Sentence {
   if (!input.canVote) {
     const restarts = `${restartText(input.incarnation)} without its disk`;
@@ -93,7 +106,7 @@ function bootSentence(
     return warning(`${restarts}. It has forgotten its promises and ballots, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
-  const held = recoveredStateText(readDisk(input.recovered), ballotText);
+  const held = recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree?.() ?? 0) > 0);
   return info(`${restartText(input.incarnation)}. Its disk holds ${held === '' ? 'nothing' : held}`);
 }
 
@@ -101,14 +114,19 @@ function bootSentence(
  * Describes the recovered state. The disk may hold records from several decrees, so only the newest event of each type
  * is shown.
  */
-function recoveredStateText(recovered: readonly DiskEvent[], ballotText: BallotFormatter): string {
+function recoveredStateText(
+  recovered: readonly DiskEvent[],
+  ballotText: BallotFormatter,
+  namesDecrees: boolean,
+): string {
   const last = new Map<string, string>();
   for (const event of recovered) {
-    if (event.type === 'began-round') last.set(event.type, `its last round number (${event.round})`);
-    else if (event.type === 'promised') last.set(event.type, `its promise for ballot ${ballotText(event.ballot)}`);
+    const of = namesDecrees && 'decree' in event ? ` (decree ${event.decree})` : '';
+    if (event.type === 'began-round') last.set(event.type, `its last round number (${event.round})${of}`);
+    else if (event.type === 'promised') last.set(event.type, `its promise for ballot ${ballotText(event.ballot)}${of}`);
     else if ('proposal' in event) {
       const what = event.type === 'accepted' ? 'its vote for' : 'the decision';
-      last.set(event.type, `${what} ${proposalWords(event.proposal, ballotText)}`);
+      last.set(event.type, `${what} ${proposalWords(event.proposal, ballotText)}${of}`);
     }
   }
   return formatList([...last.values()]);

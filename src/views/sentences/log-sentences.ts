@@ -5,7 +5,7 @@ import { type Effect, type Input, type SendEffect, unreachable } from '../../pax
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { Pvalue } from '../../paxos/message.js';
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
-import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds } from '../words/log-words.js';
+import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, slotWords } from '../words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../words/message-words.js';
 import {
   memberChangeBlockedText,
@@ -18,8 +18,8 @@ import {
 } from '../words/words.js';
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage } from '../trace/step.js';
-import { debug, info, type Sentence, type SentenceContext, warning, quotedSend } from './sentence.js';
-import type { DiskEvent } from '../trace/step-events.js';
+import { debug, info, type Sentence, type SentenceContext, warning, ownWork, quotedSend } from './sentence.js';
+import { type DiskEvent, hasEvent } from '../trace/step-events.js';
 
 export type LogSentenceContext = {
   readonly record: StepRecord;
@@ -241,6 +241,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const text = isActive ? `announces that the acceptors are ${names}` : asks;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
+    case 'slot-accepted':
+    case 'broadcast-accepted': {
+      // A vote that writes nothing to disk repeats an earlier one.
+      if (!hasEvent(record, 'accepted')) return resent;
+      const slots = slotWords(message.first, 'count' in message ? message.count : message.digests.length);
+      return ownWork(`accepts ${slots} in ballot ${ballotText(message.ballot)}, and tells ${receivers}`);
+    }
     default:
       return resent;
   }
@@ -312,7 +319,7 @@ export function decisionSentences(
   const sentences = groupByBallot(news).map((group) => info(decidedSlotsText(group, context)));
   if (known.length === 0) return sentences;
   const slots = formatSlots(known.map(({ decree }) => decree));
-  return [...sentences, debug(`learns that ${slots} ${known.length === 1 ? 'is' : 'are'} decided`)];
+  return [...sentences, ownWork(`learns that ${slots} ${known.length === 1 ? 'is' : 'are'} decided`)];
 }
 
 function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly DecideEffect[])[] {
@@ -463,7 +470,7 @@ export function protocolEventSentences(
   return sentences;
 }
 
-export const appliedSlotsSentence = (slots: readonly number[]): Sentence => debug(`executes ${formatSlots(slots)}`);
+export const appliedSlotsSentence = (slots: readonly number[]): Sentence => ownWork(`executes ${formatSlots(slots)}`);
 
 function protocolEventSentence(
   event: Exclude<ProtocolEvent, { type: 'applied' }>,
@@ -485,7 +492,7 @@ function protocolEventSentence(
     case 'proposed':
     case 'accepted': {
       const slots = formatSlots(event.digests.map((_, index) => event.first + index));
-      return debug(
+      return ownWork(
         `${event.type === 'proposed' ? 'proposes' : 'accepts'} ${slots} in ballot ${ballotText(event.ballot)}`,
       );
     }

@@ -23,6 +23,8 @@ export type ChosenValue = {
   readonly count: number;
   readonly proposal: Proposal;
   readonly voters: readonly NodeId[];
+  /** Set if a single-decree run had opened a second decree by then. */
+  readonly isOneOfSeveral?: true;
 };
 
 export type ClusterChange = ChosenValue | { readonly type: 'leads'; readonly node: NodeId };
@@ -79,6 +81,7 @@ export class TurningPointFold implements TurningPoints {
   private event = 0;
   private presence: PresenceByNode = new Map();
   private quorum = 1;
+  private hasSeveralDecrees = false;
   private leader: NodeId | null = null;
   /** The configurations of a replicated log, in the order of the slots from which they are active. */
   private configurations: MemberConfiguration[] = [];
@@ -103,6 +106,7 @@ export class TurningPointFold implements TurningPoints {
   fold(record: TraceRecord): void {
     this.event++;
     if (record.kind === 'process') this.#foldProcess(record);
+    else if (record.kind === 'decree') this.hasSeveralDecrees = true;
     else if (record.kind === 'run') this.#startRun(record.preset.configuration);
     else if (record.kind === 'step') {
       const { node, input, effects, atMs } = record;
@@ -154,7 +158,7 @@ export class TurningPointFold implements TurningPoints {
         chosen.push({ type: 'chosen', decree, count: 1, proposal: { ballot, value }, voters });
       }
     }
-    for (const deed of chosen) this.#add(deed, atMs);
+    for (const deed of chosen) this.#add(this.hasSeveralDecrees ? { ...deed, isOneOfSeveral: true } : deed, atMs);
   }
 
   /** Returns the phase-2 quorum size for the slot. Returns null if `node` is not a member in that slot. */

@@ -10,8 +10,8 @@ import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js
 import { reduce } from '../../../src/tui/reduce.js';
 import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';
-import { formatGuide } from '../../../src/tui/state/tour.js';
-import { factsOf, feedAt, feedOf } from '../scene.js';
+import { formatGuide, stepGuide } from '../../../src/tui/state/tour.js';
+import { factsOf, feedAt, feedOf, stateAt } from '../scene.js';
 
 const facts = factsOf(await feedAt('run3', 2_000), { kind: 'recorded', mayControl: false, ownsProcesses: false });
 const guide: Guide = {
@@ -146,3 +146,14 @@ test.each(['forgets-promise', 'applies-over-holes', 'counts-votes-without-digest
     expect(whole).toMatchObject({ evidence: null, atEvent: Math.max(...events), diagram: { isShown: false } });
   },
 );
+
+test.each([
+  { atEvent: 20, direction: 1, isLecture: false, to: 21 },
+  { atEvent: 23, direction: 1, isLecture: false, to: 30 },
+  { atEvent: 23, direction: 1, isLecture: true, to: 21 },
+  { atEvent: 9, direction: -1, isLecture: false, to: 5 },
+] as const)('from event $atEvent, a step by $direction goes to event $to', ({ atEvent, direction, isLecture, to }) => {
+  const steps = [5, 10, 20, 21, 23, 30].map((event) => ({ text: '', event }));
+  const guide = { title: '', steps, index: 2, isLecture };
+  expect(stepGuide(stateAt(80, 24, { guide, atEvent }), direction).state.atEvent).toBe(to);
+});

@@ -1,0 +1,84 @@
+/** The standing keys of the footer, the first screen of the help, and the caret of a field. */
+import { stripVTControlCharacters } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/paxos/ballot.js';
+import { caretOf } from '../../src/tui/footer.js';
+import { firstKeys } from '../../src/tui/help-overview.js';
+import { bindingsInScopes } from '../../src/tui/keys/keymap.js';
+import { footerRowsFor } from '../../src/tui/panes/layout.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
+import { type State, withFooterNotice } from '../../src/tui/state/state.js';
+import { factsOf, feedAt, footerRows, helpRows, press, stateAt, widthOf } from './scene.js';
+
+const standing = ' p propose  X kill  r restart  l loss';
+const rowsOf = (state: State, facts: RunFacts) => footerRows(state, facts).map((row) => stripVTControlCharacters(row));
+const facts = factsOf(await feedAt('run', 15_000));
+
+describe('propose, kill, restart and loss', () => {
+  test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
+    'begin the footer of %s from 60 columns on',
+    async (preset) => {
+      for (const atMs of [1_000, 10_000]) {
+        const feed = await feedAt(preset, atMs);
+        const [selected = null] = feed.cluster.nodes.keys();
+        for (const columns of [60, 80, 120])
+          for (const kind of ['live', 'simulated'] as const) {
+            const [row = '', ...others] = rowsOf(stateAt(columns, 24, { selected }), factsOf(feed, { kind }));
+            expect([row.slice(0, standing.length), row.slice(-6), others]).toEqual([standing, '? help', []]);
+            expect(widthOf(row)).toBeLessThanOrEqual(columns);
+          }
+      }
+    },
+  );
+
+  test.each([1, 41, 42, 100])('stay in their place during a notice of %i characters', (length) => {
+    const state = withFooterNotice(stateAt(80, 24), 'x'.repeat(length), 'info');
+    const rows = rowsOf(state, facts);
+    expect(rows).toHaveLength(footerRowsFor(state));
+    expect(rows.at(-1)?.slice(0, standing.length)).toBe(standing);
+    expect(rows.join('').match(/x(?!t)/g)).toHaveLength(length);
+  });
+
+  test('are not offered in a recording', () => {
+    expect(rowsOf(stateAt(80, 24), { ...facts, kind: 'recorded', mayControl: false })[0]).not.toContain('propose');
+  });
+});
+
+describe('the first screen of the help', () => {
+  test('fits 80x24 without scrolling, and the whole list follows it', () => {
+    const text = helpRows(0, 80, 23).join('\n');
+    expect(text).toContain('propose a value');
+    expect(text).toContain('PgDn lists them all.');
+    expect(text).not.toMatch(/1 to \d+ of|…/);
+    expect(helpRows(18, 80, 23)[0]).toMatch(/19 to \d+ of \d{3}/);
+  });
+
+  test.each(['run', 'home'] as const)('of the %s screen names only keys that work there', (screen) => {
+    const bound = bindingsInScopes([screen]).flatMap(({ keys }) => keys);
+    expect(firstKeys[screen].flatMap(([keys]) => keys.split(' ')).filter((key) => !bound.includes(key))).toEqual([]);
+  });
+});
+
+test('the caret stands after the text before it, counted in columns', () => {
+  const { state } = press(stateAt(80, 24), facts, 'p', '한', 'a', 'left');
+  expect(caretOf(state, facts)).toEqual({ row: 21, column: ' Propose for decree 1: '.length + 2 });
+  expect(caretOf(stateAt(80, 24), facts)).toBeNull();
+});
+
+test.each([
+  ['L', '30', null, 0.3],
+  ['L', '1', null, 1],
+  ['L', '0.5', null, 0.5],
+  [':', 'loss 30', null, 0.3],
+  [':', 'loss a1 30', 1, 0.3],
+  [':', 'loss 1 3', 3, 1],
+])('a loss typed as %s %s', (key, text, node, lossRatio) => {
+  const keys = [...text].map((each) => (each === ' ' ? 'space' : each));
+  const { commands } = press(stateAt(80, 24, { selected: nodeId(0) }), facts, key, ...keys, 'enter');
+  expect(commands).toMatchObject([{ request: { type: 'loss', node, lossRatio } }]);
+});
+
+test.each(['[', ']', 'S', 'P'])('%s asks before it throws a simulation away', (key) => {
+  const { state, commands } = press(stateAt(80, 24), { ...facts, kind: 'simulated', ownsProcesses: false }, key);
+  expect([state.overlay?.type, commands]).toEqual(['question', []]);
+});
