@@ -37,6 +37,8 @@ const driverOptions: ReadonlyMap<string, { readonly example: string; ours(value:
 
 /** Returns one sentence with our command for `words`, or null if they are not another system's command line. */
 export function otherSystemAdvice(words: readonly string[]): string | null {
+  const [, seed] = /^(?:multi_paxos )?(\d+)$/.exec(words.join(' ')) ?? [];
+  if (seed !== undefined) return `to simulate with the seed ${seed}, run: paxos-tui sim simulation --seed ${seed}`;
   const ours = ourWordsFor(words);
   return ours === null ? null : `instead of "${words.join(' ')}", run: paxos-tui ${shellQuoted(ours)}`;
 }
@@ -46,7 +48,6 @@ function ourWordsFor(words: readonly string[]): readonly string[] | null {
   const program = first.replace(/^\.\//, '');
   const setting = testSettings.get(words.join(' ').toUpperCase());
   if (setting !== undefined) return [setting];
-  if (/^(?:multi_paxos )?\d+$/.test(words.join(' '))) return ['sim', 'simulation', '--seed', words.at(-1) ?? ''];
   if (words.length === 1 && /^run[23]?\.sh$/.test(program)) return [program.replace('.sh', '')];
   if (courseScripts.has(program) && !rest.some((word) => word.startsWith('-'))) return courseWords(program, rest);
   switch (program) {
