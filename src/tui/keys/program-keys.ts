@@ -74,7 +74,7 @@ export const homeKeys: KeySection = {
     },
     {
       keys: 'tab right',
-      hint: 'next section',
+      hint: 'sections',
       label: 'next section',
       effect: (state) => transitionTo({ ...state, home: chooseNextSection(state.home, 1) }),
     },
