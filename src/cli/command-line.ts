@@ -23,6 +23,7 @@ import { addLectureCommand } from './play/lecture-command.js';
 import { addPlayCommand } from './play/play-command.js';
 import { addRecordingCommands } from './recordings/recording-commands.js';
 import { addHostsCommands, addReplicaCommand } from './by-hand/replica-command.js';
+import { reportOptionsWithoutEffect } from './run-kinds.js';
 import { runPreset } from './run/run.js';
 import type { RunOptions } from './basics/run-options.js';
 import { exitWithUsageError } from './basics/say.js';
@@ -40,6 +41,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
     code = exit;
   };
   const program = createProgram(installation.version);
+  program.hook('preAction', reportOptionsWithoutEffect);
   program.action(async (nameOrPath: string | undefined) => {
     setExitCode(await runPreset(nameOrPath ?? null, program.opts<RunOptions>(), installation));
   });

@@ -30,7 +30,7 @@ describe('one seed', () => {
   });
 
   test('is the same run with --pace, and a notice says so', async () => {
-    const stderr = 'paxos-tui: --pace has no effect on a simulation without the dashboard\n';
+    const stderr = 'paxos-tui: --pace is ignored: it has no effect on a simulation without the dashboard\n';
     expect(await runHere('sim', 'run', '--pace', 'slow')).toEqual({ ...(await runHere('sim', 'run')), stderr });
   });
 

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host/host-command.js';
-import { reportIgnoredOptions, unlessWorkload } from '../host/ignored-options.js';
+import { reportIgnoredOptions, unlessWorkload } from '../basics/ignored-options.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';

@@ -11,7 +11,7 @@ import {
 } from '../../schema/hosted-settings.js';
 import type { Concurrency, HostOptions } from './host.js';
 import type { HostCourseOptions } from './host-course.js';
-import { reportIgnoredOptions, unlessWorkload } from './ignored-options.js';
+import { reportIgnoredOptions, unlessWorkload } from '../basics/ignored-options.js';
 import {
   addMaelstromOptions,
   addServeCommand,

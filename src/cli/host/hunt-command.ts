@@ -9,7 +9,7 @@ import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
-import { reportIgnoredOptions, unlessWorkload } from './ignored-options.js';
+import { reportIgnoredOptions, unlessWorkload } from '../basics/ignored-options.js';
 
 const helpText = `
 Your program is started once for each node and exchanges JSON messages, as in

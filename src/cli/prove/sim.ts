@@ -38,7 +38,6 @@ export async function runSimCommand(
     return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
   const problem = optionsProblem(options);
   if (problem !== null) return exitWithUsageError(problem);
-  if (options.pace !== undefined) printNotice('--pace has no effect on a simulation without the dashboard');
   if (isProtocolFile(nameOrPath)) return simulateProtocolFile(nameOrPath, options);
   const loaded = await loadSimulatedPreset(nameOrPath, options, installation);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);

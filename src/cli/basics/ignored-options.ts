@@ -1,6 +1,6 @@
-/** Tells the user which options of `host`, `hunt` or `grade` have no effect beside the other options. */
+/** Tells the user which of the given options have no effect. */
 import type { Command } from 'commander';
-import { printNotice } from '../basics/say.js';
+import { printNotice } from './say.js';
 
 /** `reasons` has, for the name of each option, why it has no effect in this run, or false if it has one. */
 export function reportIgnoredOptions(command: Command, reasons: { readonly [name: string]: string | false }): void {
@@ -8,8 +8,10 @@ export function reportIgnoredOptions(command: Command, reasons: { readonly [name
     for (const option of owner?.options ?? []) {
       const name = option.attributeName();
       const reason = reasons[name] ?? false;
-      if (reason !== false && owner?.getOptionValueSource(name) === 'cli')
-        printNotice(`${option.long} is ignored: ${reason}`);
+      // --ascii and --no-ascii have the same name. Only the value tells which of them was given.
+      const isGiven =
+        owner?.getOptionValueSource(name) === 'cli' && option.negate === (owner.getOptionValue(name) === false);
+      if (reason !== false && isGiven) printNotice(`${option.long} is ignored: ${reason}`);
     }
   }
 }
