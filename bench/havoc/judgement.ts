@@ -2,7 +2,7 @@
  * Checks the clients' calls and answers, independently of the checker and the log. The history of each key must be
  * linearizable, and every acknowledged append must be in its key's final value exactly once.
  */
-import type { SequentialModel } from '../../src/checker/log/key-histories.js';
+import type { SequentialModel } from '../../src/checker/verdict/linearizability-search.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
 import { findOrder } from './search.js';
 import type { Operation } from './watch.js';

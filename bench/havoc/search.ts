@@ -3,7 +3,7 @@
  * with Lowe's memoization). The checker tracks all possible orders instead, which becomes too expensive with many
  * pending writes.
  */
-import type { LinearizabilityResult, SequentialModel } from '../../src/checker/log/key-histories.js';
+import type { LinearizabilityResult, SequentialModel } from '../../src/checker/verdict/linearizability-search.js';
 import type { Operation } from './watch.js';
 
 /** A call or an answer, in a list that is ordered by time. A linearized call is removed with its answer. */

@@ -1,5 +1,6 @@
 /** `simulate`: runs a preset in virtual time. It returns the verdict, the clients' answers and the recording. */
-import type { ExpectationState, Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
+import type { ExpectationResult } from '../checker/expectation.js';
+import type { Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
 import { customApp, registerCustomApp, stateMachineProblem, watchCustomApp } from '../paxos/log/apps/custom.js';
@@ -93,7 +94,7 @@ function createRun(
   seed: number,
   records: readonly TraceRecord[],
   verdict: CheckerVerdict,
-  { state, text }: ExpectationState,
+  { state, text }: ExpectationResult,
 ): Run {
   const nameOf = (node: NodeId): string => labelOf(configuration, node);
   return {

@@ -98,30 +98,43 @@ function problemText({ processState, mustAbstain, lossRatio }: NodeView): string
 }
 
 /**
- * Shows the verdict at the selected event. `final` is the verdict at the end of the run, and is used to warn that a
- * violation comes later. Pass null to leave out that warning.
+ * Shows the verdict on the whole run, and the violations that have happened by `row`. With `hidesFuture`, or without a
+ * row, the verdict covers only the run up to the selected event, whose verdict is `at`.
  */
-export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory): void {
-  const verdict = sortAgreementFirst(at);
+export function showVerdict(at: Verdict, story: RunStory, row: number | null, hidesFuture: boolean): void {
+  // Some checks run late, so the violations come from the verdict on the whole run.
+  const whole = sortAgreementFirst(row === null ? at : story.verdict);
+  const happened = whole.violations.filter((violation) => row === null || story.rowOfViolation(violation) <= row);
+  const stateSoFar = happened.length > 0 ? 'violated' : at.unknown.length > 0 ? 'unknown' : 'holds';
+  const verdict = hidesFuture ? ({ ...at, state: stateSoFar, violations: happened } as const) : whole;
   const pill = elementById('verdict');
   pill.className = verdict.state;
   pill.textContent = verdictTexts[verdict.state];
-  const isLater = final !== null && final.violationCount > 0 && verdict.violationCount === 0;
+  const [worst] = verdict.violations;
+  const warning = elementById('warning');
+  warning.className = verdict.state;
+  warning.replaceChildren(
+    ...(worst === undefined
+      ? verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`)
+      : happened.length > 0
+        ? []
+        : [`This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')]),
+  );
   elementById('judged').textContent = [
-    'The safety checks cover the run up to this event.',
+    hidesFuture ? 'The checks cover the run up to this event.' : 'The checks cover the whole run.',
     ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
-    ...(isLater ? ['Later in this run, a safety check fails.'] : []),
-    ...(verdict.stuck === null ? [] : [`Not decided yet: ${verdict.stuck}.`]),
+    ...(at.stuck === null ? [] : [`Not decided yet: ${at.stuck}.`]),
   ].join(' ');
   const sentences = propertySentencesOf(verdict.checked);
   const violated = new Set(verdict.violations.map(({ property }) => property));
+  const mark = verdict.unknown.length > 0 ? '? ' : '✓ ';
   elementById('properties').replaceChildren(
     ...verdict.checked.map((name) =>
-      create('li', {}, `${violated.has(name) ? '✕ violated: ' : '✓ '}${sentences[name]}`),
+      create('li', {}, `${violated.has(name) ? '✕ violated: ' : mark}${sentences[name]}`),
     ),
   );
   elementById('evidence').replaceChildren(
-    ...verdict.violations.flatMap(({ property, text, evidence }) => [
+    ...happened.flatMap(({ property, text, evidence }) => [
       create('p', {}, create('b', {}, property), `: ${text}`),
       create(
         'ul',

@@ -183,7 +183,7 @@ export class RunPage {
   }
 
   #describeMoment(): void {
-    const { rows, rowEvents, feed, diagramNames, verdict } = this.#story;
+    const { rows, rowEvents, feed, diagramNames } = this.#story;
     const [row, event] = [rows[this.#row], rowEvents[this.#row]];
     if (row === undefined || event === undefined) return;
     const slider = elementById<HTMLInputElement>('time');
@@ -195,7 +195,7 @@ export class RunPage {
     elementById('lesson').textContent = explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' ');
     const moment = this.#momentAt(event);
     showNodes(moment, this.#momentAt(this.#row === 0 ? event : (rowEvents[this.#row - 1] ?? event)), this.#chosenNode);
-    showVerdict(moment.verdict, this.#diagram.hidesFuture ? null : verdict, this.#story);
+    showVerdict(moment.verdict, this.#story, this.#row, this.#diagram.hidesFuture);
     if (elementById<HTMLDetailsElement>('why').open) showCertificate(this.#story, event);
     this.#showActions(moment);
     const { story = this.#recorded, changes = [] } = this.#diagram.hidesFuture ? {} : (this.#branch ?? {});
@@ -309,12 +309,9 @@ export class RunPage {
   }
 
   #goToViolation(): void {
-    const { violations } = this.#story.verdict;
-    const events = violations.map(({ evidence }) =>
-      Math.max(...evidence.map((each) => this.#story.eventOf(each) ?? 1)),
-    );
-    const event = events.find((each) => this.#story.rowAt(each) > this.#row) ?? events[0];
-    if (event !== undefined) this.go(this.#story.rowAt(event));
+    const rows = this.#story.verdict.violations.map(this.#story.rowOfViolation).sort((a, b) => a - b);
+    const row = rows.find((each) => each > this.#row) ?? rows[0];
+    if (row !== undefined) this.go(row);
     elementById<HTMLDetailsElement>('checked').open = true;
   }
 

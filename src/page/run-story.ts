@@ -1,5 +1,5 @@
 /** What the page shows about a run: the processed records, the diagram's rows, and the arrows between the rows. */
-import type { Verdict } from '../checker/verdict/verdict.js';
+import type { Verdict, Violation } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -32,6 +32,8 @@ export type RunStory = {
   /** Rows with a new leader, a decision or a fault. */
   readonly milestoneRows: readonly number[];
   readonly verdict: Verdict;
+  /** Returns the first row by which all the evidence of a violation has happened. */
+  rowOfViolation(violation: Violation): number;
   /** Returns the row of an event, or the last row before it. */
   rowAt(event: number): number;
   /**
@@ -104,6 +106,12 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
   for (let next = feed.timeline.nextMilestone(0, 1); next !== null; next = feed.timeline.nextMilestone(next, 1)) {
     milestoneRows.add(rowAt(next));
   }
+  const eventOf = (place: RecordPlace): number | null => eventsByPlace.get(placeKey(place)) ?? null;
+  const rowOfViolation = ({ evidence }: Violation): number => {
+    const last = Math.max(...evidence.map((each) => eventOf(each) ?? 1));
+    const row = rowEvents.findIndex((shown) => shown >= last);
+    return row === -1 ? rows.length - 1 : row;
+  };
   return {
     records,
     feed,
@@ -114,7 +122,8 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
     milestoneRows: [...milestoneRows].sort((a, b) => a - b),
     verdict,
     rowAt,
-    eventOf: (place) => eventsByPlace.get(placeKey(place)) ?? null,
+    rowOfViolation,
+    eventOf,
   };
 }
 

@@ -1,5 +1,5 @@
 /** A read-only `Session` that serves a recording from memory. All its records are available at once. */
-import { createEndRecord } from '../schema/trace.js';
+import { createCutOffRecord } from '../schema/trace.js';
 import type { Session } from '../schema/session.js';
 import type { RunEndRecord, TraceRecord } from '../schema/trace.js';
 import { cutShortReason } from './read.js';
@@ -40,9 +40,9 @@ export type OpenedRecording =
     }
   | { readonly ok: false; readonly reason: string };
 
-/** Creates a substitute end record for a recording that lacks one. */
+/** Creates a substitute end record for a recording that lacks one. The run then counts as cut off. */
 export function endRecordAfter(records: readonly TraceRecord[], last: TraceRecord, reason: string): RunEndRecord {
   const sequence =
     1 + records.reduce((max, { node, sequence: each }) => (node === null ? Math.max(max, each) : max), -1);
-  return createEndRecord(reason, sequence, last.atMs);
+  return createCutOffRecord(reason, sequence, last.atMs);
 }

@@ -232,6 +232,7 @@ describe('gaps', () => {
     const note = script.records.at(-1);
     script.supervisor({ kind: 'note', level: 'info', text: 'kept' });
     expect(verdictOf(script.records.filter((record) => record !== note)).unknown).toEqual([
+      'no node has reported a step',
       'the recording is missing step 1 of the supervisor, which reports when nodes start and stop',
     ]);
   });
@@ -245,6 +246,29 @@ describe('gaps', () => {
     expect(unknown).toEqual([expect.stringMatching(/^the recording lacks the cause of \d+ events$/)]);
   });
 
+  test('giving up on one missing cause keeps the order of all other records', () => {
+    const script = new TraceScript();
+    const silent = script.acts(a2, send([a3], accepted('1.0', 'x')));
+    const relayed = script.hears(a3, silent, send([l5], accepted('1.0', 'x')));
+    for (let receipts = 0; receipts < 100; receipts++) script.hears(l5, relayed);
+    const order: (number | null)[] = [];
+    const lost: (number | null)[] = [];
+    const causalOrder = new CausalOrder(
+      {
+        deliver: ({ node }, senderLost) => {
+          order.push(node);
+          if (senderLost) lost.push(node);
+        },
+        onGap: () => {},
+        onMissingCause: () => {},
+      },
+      64,
+    );
+    for (const record of without(script, silent)) causalOrder.fold(record);
+    expect(order).toEqual([a3, ...Array(100).fill(l5)]);
+    expect(lost).toEqual([a3]);
+  });
+
   test('the number of waiting records is bounded', () => {
     const script = new TraceScript();
     const silent = script.acts(a2, writesAccepted('1.0', 'x'), send([l5], accepted('1.0', 'x')));
@@ -252,6 +276,6 @@ describe('gaps', () => {
     const { order, gaps, delivered } = handedOn(without(script, silent), 64);
     expect(order.waiting).toBeLessThanOrEqual(64);
     expect(gaps).toEqual(['gave up on 65']);
-    expect(delivered.length).toBe(65);
+    expect(delivered.length).toBe(100);
   });
 });

@@ -41,6 +41,7 @@ describe('a correct run', () => {
       violationCount: 0,
       unknown: [],
       isOnlyUnwatched: false,
+      obstacle: null,
       pending: 0,
       pendingSinceMs: null,
       stuck: null,

@@ -21,7 +21,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['joiner-votes', 'r3 is not a member, so this vote does not count', 'has not stored'],
   ['wiped-member-votes', 'r1 is not a member, so this vote does not count', 'has not stored'],
   ['forgets-accepted', 'has not stored this vote', 'another value'],
-  ['unites-runs', 'the restart may have come first', 'restarted and forgot'],
+  ['unites-runs', 'two different values are chosen', 'restart'],
   ['answers-before-sync', 'a3 restarted and forgot', 'false alarm'],
   ['unites-runs', 'l2 finished slot 0 without printing "x"', 'learned "x"'],
   ['heeds-unseated-proposers', 'l2 finished slot 0 without printing "x"', 'learned "x"'],
@@ -31,7 +31,6 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['forgets-table-in-force', 'this version of Paxos may have a bug', 'paxos-tui itself'],
   ['raises-mark-at-restart', 'this version of Paxos may have a bug', 'paxos-tui itself'],
   ['never-asks-itself', 'this version of Paxos may have a bug', 'paxos-tui itself'],
-  ['unites-runs', 'l2 applies no-op in slot 0', 'checksum'],
   ['counts-votes-without-digest', 'l1 applies no-op in slot 0', 'checksum'],
 ];
 

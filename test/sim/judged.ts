@@ -9,8 +9,8 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import type { ScheduleOutcome } from '../../src/sim/schedules/rounds.js';
 import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
 
-/** Options that skip the trace hash and the reason why a run is blocked, because both are slow to compute. */
-export const verdictAlone = { isHashed: false, findsBlockedReason: false };
+/** Options that skip the trace hash, which is slow to compute. */
+export const verdictAlone = { isHashed: false };
 
 export const presetsFolder = join(import.meta.dirname, '../../presets');
 

@@ -56,7 +56,7 @@ describe('broken state machines are caught', () => {
     };
     const isStuck = (seed: number, machine: MachineFactory): boolean => {
       const options = { preset, seed, createMachine: machine, logProfile: lasting, onRecord: () => {} };
-      return runWithRandomFaults(options, { isHashed: false, findsBlockedReason: false }).outcome.state === 'failed';
+      return runWithRandomFaults(options, { isHashed: false }).outcome.state === 'failed';
     };
     let seed = process.env.PAXOS_TUI_LONG === undefined ? shownBy : 1;
     while (seed < 1000 && !isStuck(seed, answersReadsToLastAsker)) seed++;

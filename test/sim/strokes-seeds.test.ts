@@ -13,14 +13,14 @@ import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset, shownByHandAlone } from './gallery/log-swarm-preset.js';
 import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds/seeds.js';
 import { expectedCombinationsOf } from '../../src/sim/walk/message-combinations.js';
-import { runQuickWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
+import { runJudgedWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import {
   answersChangesAtOnce,
   checkpointsOmitKnown,
   leavesLateAcceptorsOut,
   type MachineFactory,
 } from './broken-machines.js';
-import { presetChanged, presetNamed } from './judged.js';
+import { presetChanged, presetNamed, verdictAlone } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 /** Multiplies the number of seeds for each kind of cluster. */
@@ -124,7 +124,7 @@ test('the list has every bug that random faults rarely or never expose', () => {
 });
 
 const trialOf = (preset: Preset, seed: number, machine: MachineFactory): SeedResult =>
-  runQuickWalk({ preset, seed, createMachine: machine }).seedResult;
+  runJudgedWalk({ preset, seed, createMachine: machine, onRecord: () => {} }, verdictAlone);
 const isWrong = ({ verdict, outcome }: SeedResult): boolean => verdict.state !== 'holds' || outcome.state === 'failed';
 
 /**

@@ -15,6 +15,7 @@ import { broadcastPropertyNames } from '../verdict/log-property-names.js';
 import { DeliveredLog } from './delivered.js';
 import { LearnerChecker } from './learners.js';
 import { OfferedSlots } from './offered-slots.js';
+import { StoredDecisions } from './stored-decisions.js';
 import { SubmittedValues } from './submissions.js';
 import { ConfigurationChecker } from './configurations.js';
 
@@ -34,6 +35,7 @@ class BroadcastChecker {
   readonly #configurations: ConfigurationChecker;
   readonly #delivered: DeliveredLog;
   readonly #submissions: SubmittedValues;
+  readonly #storedDecisions: StoredDecisions;
   readonly #learners: LearnerChecker;
   readonly #offered = new OfferedSlots();
   /** Disk ids of all processes that were started in this run. */
@@ -49,11 +51,15 @@ class BroadcastChecker {
       properties: broadcastPropertyNames,
       nodesText: `${proposers.length + acceptors.length + learners.length} nodes`,
       isClient,
-      chosen: (history) => this.#delivered.recordChosenValue(history),
+      chosen: (history) => {
+        this.#delivered.recordChosenValue(history);
+        this.#storedDecisions.recordChosenValue(history);
+      },
       protocolChecker: this,
       ignoresEventsBeforeTrace: false,
     });
     this.#logProperties = this.runChecker.logProperties;
+    this.#storedDecisions = new StoredDecisions(this.#logProperties);
     this.#configurations = new ConfigurationChecker(violations, this.#logProperties, multicast);
     this.#delivered = new DeliveredLog(this.#logProperties.slots, (placed) =>
       this.#submissions.recordDeliveredValue(placed),
@@ -120,6 +126,7 @@ class BroadcastChecker {
     const isProposal = input.type === 'message' && input.message.type === 'slot-accept';
     readStep(this.#logProperties, record, senderLost && !(isOfAnotherRun && isProposal));
     this.#offered.observeStep(record);
+    if (groupOf(node) === 'acceptors') this.#storedDecisions.recordStep(record);
     if (!isLearner(node)) return;
     if (input.type === 'boot') {
       // A learner forgets everything at a restart, and learns again from the first slot.

@@ -14,6 +14,8 @@ type Submission = {
   readonly value: string;
   readonly client: NodeId;
   readonly origin: EvidenceRecord;
+  /** Whether we know it only from a message that a node received. Its acknowledgement may never be reported. */
+  readonly isInferred: boolean;
   isDelivered: boolean;
   isAcknowledged: boolean;
 };
@@ -49,10 +51,17 @@ export class SubmittedValues {
     if (this.#sessionOf.has(client)) this.#wasClientKilled = true;
   }
 
-  recordSubmission(client: NodeId, session: number, sequence: number, value: string, origin: EvidenceRecord): void {
+  recordSubmission(
+    client: NodeId,
+    session: number,
+    sequence: number,
+    value: string,
+    origin: EvidenceRecord,
+    isInferred = false,
+  ): void {
     const ofSession = getOrAdd(this.#sessions, session, () => new Map());
     if (ofSession.has(sequence)) return;
-    ofSession.set(sequence, { value, client, origin, isDelivered: false, isAcknowledged: false });
+    ofSession.set(sequence, { value, client, origin, isInferred, isDelivered: false, isAcknowledged: false });
     if (this.#valueDigests.size < submittedValuesMax) this.#valueDigests.add(digestOfText(value));
   }
 
@@ -60,7 +69,7 @@ export class SubmittedValues {
   inferSubmissions(client: NodeId, session: number, commands: string, origin: EvidenceRecord): void {
     this.#knownSessions.add(session);
     for (const { sequence, operation } of commandsOf(commands) ?? []) {
-      if (!this.isDecided(session, sequence)) this.recordSubmission(client, session, sequence, operation, origin);
+      if (!this.isDecided(session, sequence)) this.recordSubmission(client, session, sequence, operation, origin, true);
     }
   }
 
@@ -110,7 +119,7 @@ export class SubmittedValues {
       this.violations.addViolation('validity', text, first, told);
     }
     submission.isDelivered = true;
-    if (submission.isAcknowledged) this.#forget(session, sequence);
+    if (submission.isAcknowledged || submission.isInferred) this.#forget(session, sequence);
   }
 
   /** Whether some client submitted the value. Once we reach `submittedValuesMax`, we cannot tell and return true. */

@@ -3,7 +3,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { evidence, type Violations, shortenedText } from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, type WorkloadChecker, outcomeOf, errorCodeOf } from './operation.js';
 import { noValue, checkLinearizable, type RegisterAccess } from './register-order.js';
-import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '../log/key-histories.js';
+import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '../verdict/linearizability-search.js';
 import { getOrAdd } from '../../paxos/update.js';
 
 type RegisterHistory = {

@@ -41,6 +41,10 @@ type ExecutedLog = Pick<
 /** Limit on the operations that have an answer but no known position in the log. */
 const answersWithoutSlotMax = 100_000;
 
+/** Limit on the requests that are kept although their client has not reported them. */
+export const unreportedCallsMax = 10_000;
+const tooManyUnreportedText = 'too many requests came from clients that do not report, so some were not checked';
+
 const unknownPositionText = (client: string): string =>
   `${client} got an answer that cannot be checked, because the recording does not show which slot holds the request`;
 
@@ -59,6 +63,8 @@ export class ClientChecker {
   readonly #clientOf = new Map<number, NodeId>();
   readonly #lostReads: ReadsOfKilledReplicas;
   readonly #commandsWithoutCall = new CommandsWithoutCall();
+  /** Operations known only from a message that a replica received, oldest first. No record may ever answer them. */
+  readonly #inferred = new Set<ClientOperation>();
   #wasKilled = false;
   #total: string | null = null;
   readonly #unknownReasons = new Set<string>();
@@ -131,8 +137,17 @@ export class ClientChecker {
   /** Infers a client's requests from a message that a node received, when the client's own trace record is lost. */
   inferCalls(client: NodeId, session: number, commands: string, origin: EvidenceRecord): void {
     for (const { sequence, operation } of commandsOf(commands) ?? []) {
-      if (this.#sessions.get(session)?.has(sequence) !== true) this.onUnreportedCall(operation);
+      if (this.#sessions.get(session)?.has(sequence) === true) continue;
+      this.onUnreportedCall(operation);
       this.recordCall(client, session, sequence, operation, origin);
+      const asked = this.#sessions.get(session)?.get(sequence);
+      if (asked !== undefined) this.#inferred.add(asked);
+    }
+    if (this.#inferred.size <= unreportedCallsMax) return;
+    this.#addUnknownReason(tooManyUnreportedText);
+    for (const asked of [...this.#inferred].slice(0, unreportedCallsMax / 2)) {
+      if (asked.executedCommand === null) this.#lossySessions.add(asked.session);
+      this.#forget(asked);
     }
   }
 
@@ -208,7 +223,12 @@ export class ClientChecker {
       if (!executed.isReported) return;
       // We normally see a client's request before its command is executed. If a killed process lost a trace record in
       // between, we may see the request later. So the command may have to wait.
-      const mayWait = this.violations.followsLostStep(executed.origin) && !this.#commandsWithoutCall.isFull;
+      const mayWait =
+        this.violations.followsLostStep(executed.origin) && this.#commandsWithoutCall.size < lateRequestsMax;
+      if (this.#commandsWithoutCall.size >= unreportedCallsMax) {
+        this.#addUnknownReason(tooManyUnreportedText);
+        for (const each of this.#commandsWithoutCall.takeAll(() => true)) this.onUnreportedCall(each.command.operation);
+      }
       if (this.#wasKilled || mayWait) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
       return;
@@ -243,6 +263,7 @@ export class ClientChecker {
     this.#unplacedAnswers.delete(asked);
     const ofSession = this.#sessions.get(asked.session);
     ofSession?.delete(asked.sequence);
+    if (this.#inferred.delete(asked) && ofSession?.size === 0) this.#sessions.delete(asked.session);
   }
 
   #judgeResult(asked: ClientOperation, executed: ReplayedCommand, answer: ReceivedAnswer): void {
@@ -464,8 +485,8 @@ export type ClientOperation = {
 class CommandsWithoutCall {
   readonly #waiting = new Map<string, ReplayedCommand>();
 
-  get isFull(): boolean {
-    return this.#waiting.size >= lateRequestsMax;
+  get size(): number {
+    return this.#waiting.size;
   }
 
   add(executed: ReplayedCommand): void {
@@ -499,7 +520,7 @@ class CommandsWithoutCall {
  * Maximum number of executed commands that wait for the client's trace record of the request. Without the limit, a
  * client that never reports would fill the memory.
  *
- * We stop enforcing the limit once we learn that any node was killed.
+ * Once we learn that any node was killed, the limit is `unreportedCallsMax`.
  */
 const lateRequestsMax = 1_000;
 

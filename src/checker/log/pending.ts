@@ -62,6 +62,12 @@ export class ReportTimes {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
     return last !== null && (this.clocks.msBetween(before, last) ?? 0) > eventReportDelayMaxMs;
   }
+
+  /** Whether the node's records end before `origin`, so that the trace may lack what the node did until then. */
+  endsBefore(node: NodeId, origin: EvidenceRecord): boolean {
+    const last = this.#lastReports.get(node);
+    return last === undefined || (this.clocks.msBetween(origin, last) ?? 0) < 0;
+  }
 }
 
 // Cross-checks leaders against acceptors: if a leader reports that it counted a promise, the acceptor must have
@@ -115,7 +121,8 @@ export class PromiseCrossCheck {
     this.#unconfirmed = this.#unconfirmed.filter((counted) => {
       if (this.#wasGiven(counted)) return false;
       if (!isOver && !this.reportTimes.hasReportedSince(counted.acceptor.node, counted.origin)) return true;
-      this.#charge(counted);
+      if (this.reportTimes.endsBefore(counted.acceptor.node, counted.origin)) this.#doubt(counted);
+      else this.#charge(counted);
       return false;
     });
   }
@@ -132,6 +139,11 @@ export class PromiseCrossCheck {
     const { recoveredState } = acceptor;
     if (recoveredState === null || !recoveredState.isAfterLostReports || recoveredState.promised === null) return false;
     return compareBallots(recoveredState.promised, ballot) >= 0;
+  }
+
+  #doubt({ leader, acceptor }: CountedPromise): void {
+    const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
+    this.violations.addUnknownReason(`the records of ${whose} end before the promise that ${who} counted`);
   }
 
   #charge({ leader, ballot, acceptor, origin }: CountedPromise): void {
@@ -162,6 +174,7 @@ type PendingQuorum = {
   readonly digest: number;
   readonly node: NodeId;
   readonly origin: EvidenceRecord;
+  readonly isCausal: boolean;
 };
 
 /** At most this many quorum checks can wait for late votes. Further checks are skipped, and the verdict is unknown. */
@@ -215,7 +228,7 @@ export class PendingQuorums {
       );
       return;
     }
-    const claim: PendingQuorum = { history, digest, node, origin };
+    const claim: PendingQuorum = { history, digest, node, origin, isCausal };
     this.#pending.set(history.slot, claim);
     if (isCausal) this.#judgeQuorum(claim, true);
   }
@@ -260,7 +273,10 @@ export class PendingQuorums {
     const silent = seated.filter(isSilent);
     const isHeard = ({ node }: Acceptor): boolean => isTold || this.reportTimes.hasReportedSince(node, origin);
     if (!silent.every(isHeard)) return;
-    const lost = silent.filter((acceptor) => this.#mayHaveVoted(acceptor, slot));
+    const lost = silent.filter(
+      (acceptor) =>
+        this.#mayHaveVoted(acceptor, slot) || (!claim.isCausal && this.reportTimes.endsBefore(acceptor.node, origin)),
+    );
     const best = Math.max(0, ...ballots.map((voters) => countMemberVotes(configuration, voters)));
     const withLost = [[], ...ballots].map((voters) =>
       countMemberVotes(configuration, [...new Set([...voters, ...lost])]),

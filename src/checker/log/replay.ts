@@ -9,7 +9,12 @@ import { type RunningApp, startApp } from '../../paxos/log/state-machine.js';
 import { type Command, commandsOf } from '../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { emptyHistoryHash, extendHistoryHash } from '../../paxos/encoding/digest.js';
-import { changeMembers, createMembership, type Membership } from '../../paxos/log/membership/membership.js';
+import {
+  changeMembers,
+  createMembership,
+  isMembersOperation,
+  type Membership,
+} from '../../paxos/log/membership/membership.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { type AppliedState, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import { noBugs } from '../../paxos/bugs.js';
@@ -67,6 +72,9 @@ const operationsPerSessionMax = 1_024;
 const replayableSlotsMin = 256;
 const endSessionOperation = 'end-session';
 const sessionEndedResult = 'session ended';
+
+const changesMembers = (batch: string): boolean =>
+  commandsOf(batch)?.some(({ operation }) => isMembersOperation(operation)) === true;
 
 export class LogReplay {
   readonly #appName: AppName;
@@ -211,7 +219,8 @@ export class LogReplay {
     if (decided === null) return null;
     const batch = valueTextOf(history, decided.digest);
     const isReported = !isPassed || slot < this.highestAppliedSlot();
-    return batch === null
+    // Without the first configuration, a membership command has no known result.
+    return batch === null || (this.#membership === null && changesMembers(batch))
       ? null
       : { slot, digest: decided.digest, batch, isReported, node: decided.node, origin: decided.origin };
   }

@@ -123,7 +123,8 @@ export class SlotRunChecker {
       },
       onGap: (node, incarnation, from, to) => {
         const isBeginning = node !== null && from === 0 && this.#isFirstLife(node, incarnation);
-        violations.addUnknownReason(
+        violations.addGap(
+          node,
           missingReportsText(violations, node, incarnation, from, to),
           ignoresEventsBeforeTrace && isBeginning,
         );
@@ -283,8 +284,9 @@ class ProgressChecker {
     const text = `${label} still waits for the answer to "${operation}", although ${noFaults}`;
     const { nodesText } = this.servingNodes;
     const last = `all ${nodesText} were up and reachable for ${seconds} s, but no client got an answer`;
-    this.violations.addMissingEvent(
+    this.violations.addStall(
       'progress',
+      [...new Set([...this.#waiting.values()].map(({ client }) => client))].map((each) => this.violations.label(each)),
       text,
       evidence(origin, `${label} invoked ${operation}`),
       evidence(record, last),

@@ -12,6 +12,8 @@
  * - A node that was started by hand can run without reporting to us. During that time, we do not wait for its records.
  * - A process sends a message, and is killed before it reports the sending. Once we know of the exit, we pass on the
  *   receiver's record with the flag `senderLost`.
+ * - A process is paused, or its records were removed from a recording. In the end we give up on that one process. All
+ *   other records keep their order.
  *
  * We also track which later records depend on a lost record, so that the checker does not mistake the loss for a bug.
  */
@@ -50,6 +52,8 @@ type IncarnationRecords = {
   queueHead: number;
   /** Whether the process of this incarnation has ended, so that nothing more will arrive. */
   hasProcessEnded: boolean;
+  /** Whether we have stopped waiting for this process. We wait again once it reports. */
+  isGivenUp: boolean;
   /** Whether the process ended gracefully, after it had reported everything. */
   isFullyReported: boolean;
   /**
@@ -81,7 +85,7 @@ const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 
 /**
  * A record waits until the record that caused it has arrived, which can take long if a node is paused. If more records
- * than this are waiting, we give up on causal order and deliver them all. The verdict then becomes unknown.
+ * than this are waiting, we give up on the cause that has been missing longest. The verdict then becomes unknown.
  */
 const waitingRecordsMax = 100_000;
 
@@ -112,12 +116,8 @@ export class CausalOrder {
 
   /** Returns the time of the oldest waiting record; null if there is none. */
   get waitingSinceMs(): number | null {
-    let oldest: number | null = null;
-    for (const { queue, queueHead } of this.#streams.values()) {
-      const atMs = queue[queueHead]?.atMs;
-      if (atMs !== undefined && (oldest === null || atMs < oldest)) oldest = atMs;
-    }
-    return oldest;
+    const stream = oldestWaiting(this.#streams.values());
+    return stream?.queue[stream.queueHead]?.atMs ?? null;
   }
 
   /**
@@ -134,14 +134,13 @@ export class CausalOrder {
     if (record.kind === 'step') this.#receive(record, record.node, record.incarnation, record.sequence, record.cause);
     else if (record.node === null) this.#foldSupervisor(record);
     else this.#receive(record, record.node, record.incarnation, record.sequence, null);
-    this.#drainStreams(false);
-    if (this.waiting <= this.waitingMax) return;
-    this.#deliverAll();
+    this.#drainStreams();
+    if (this.waiting > this.waitingMax) this.#giveUpUntil(this.waitingMax / 2);
   }
 
   /** Ends the trace: waiting records are delivered without their causes. */
   endTrace(): void {
-    if (this.waiting > 0) this.#deliverAll();
+    if (this.waiting > 0) this.#giveUpUntil(0);
     for (const stream of this.#streams.values()) stream.hasProcessEnded = true;
   }
 
@@ -179,7 +178,9 @@ export class CausalOrder {
       stream.sequenceGaps.push(gap);
       if (stream.sequenceGaps.length > sequenceGapsMax) stream.sequenceGaps.shift();
       this.listener.onGap(node, incarnation, gap.from, gap.to);
+      this.#recheckWaiters(stream);
     }
+    stream.isGivenUp = false;
     stream.nextArrivalSequence = sequence + 1;
     if (stream.queue.length > 0) {
       stream.queue.push(record);
@@ -187,7 +188,7 @@ export class CausalOrder {
       return;
     }
     const blocker = this.#blockerOf(stream, cause);
-    if (blocker === null) this.#deliver(stream, record, sequence, cause, false);
+    if (blocker === null) this.#deliver(stream, record, sequence, cause);
     else {
       stream.queue.push(record);
       this.waiting++;
@@ -195,36 +196,27 @@ export class CausalOrder {
     }
   }
 
-  #drainStreams(force: boolean): void {
+  #drainStreams(): void {
     for (let stream = this.#streamsToCheck.pop(); stream !== undefined; stream = this.#streamsToCheck.pop())
-      this.#drain(stream, force);
+      this.#drain(stream);
   }
 
-  /**
-   * Delivers the records of `stream` in order, until one has to wait for a record of another process. With `force`, no
-   * record waits: the missing records are treated as lost.
-   */
-  #drain(stream: IncarnationRecords, force: boolean): void {
+  /** Delivers the records of `stream` in order, until one has to wait for a record of another process. */
+  #drain(stream: IncarnationRecords): void {
     for (let record = stream.queue[stream.queueHead]; record !== undefined; record = stream.queue[stream.queueHead]) {
       const cause = causeOf(record);
       const blocker = this.#blockerOf(stream, cause);
-      if (blocker !== null && !force) {
+      if (blocker !== null) {
         blocker.blockedIncarnations.push(stream);
         return;
       }
       this.#dequeue(stream);
-      this.#deliver(stream, record, record.sequence, cause, force);
+      this.#deliver(stream, record, record.sequence, cause);
     }
   }
 
-  #deliver(
-    stream: IncarnationRecords,
-    record: NodeRecord,
-    sequence: number,
-    cause: MessageKey | null,
-    force: boolean,
-  ): void {
-    const senderLost = cause !== null && this.#isLost(cause, force);
+  #deliver(stream: IncarnationRecords, record: NodeRecord, sequence: number, cause: MessageKey | null): void {
+    const senderLost = cause !== null && this.#isLost(cause);
     const isFirst = stream.nextDeliverySequence === 0;
     if (isFirst) for (const before of this.#earlierIncarnations(stream)) before.isSuperseded = true;
     if (stream.lostCause === null) {
@@ -298,17 +290,16 @@ export class CausalOrder {
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
       for (const before of this.#earlierIncarnations(stream)) {
-        if (!before.hasProcessEnded || before.queueHead < before.queue.length) return before;
+        if (mayDeliverMore(before)) return before;
       }
     }
     if (cause === null) return null;
     const { from, incarnation, step } = cause;
     const sender = this.#stream(from, incarnation);
     if (sender.nextDeliverySequence > step) return null;
-    // If the sender's process has ended and never reported the step, the record of the step is lost.
-    const isLost =
-      sender.hasProcessEnded && sender.nextArrivalSequence <= step && sender.queueHead === sender.queue.length;
-    return isLost ? null : sender;
+    // The step is lost if the sender's records skip it, or end before it.
+    const next = sender.queue[sender.queueHead];
+    return (next === undefined ? mayDeliverMore(sender) : next.sequence <= step) ? sender : null;
   }
 
   /**
@@ -327,23 +318,47 @@ export class CausalOrder {
     }
   }
 
-  #isLost({ from, incarnation, step }: MessageKey, force: boolean): boolean {
+  #isLost({ from, incarnation, step }: MessageKey): boolean {
     const sender = this.#stream(from, incarnation);
     if (this.#firstIncarnations?.has(from) === false && !this.#notReporting.has(from)) {
       this.#notReporting.add(from);
       this.listener.onNotReporting?.(from);
     }
-    if (sender.nextDeliverySequence <= step) return force || sender.hasProcessEnded;
+    if (sender.nextDeliverySequence <= step) return true;
     return sender.sequenceGaps.length > 0 && sender.sequenceGaps.some((gap) => step >= gap.from && step <= gap.to);
   }
 
-  #deliverAll(): void {
+  /** Gives up on one missing cause after the other, until at most `waitingMax` records wait. */
+  #giveUpUntil(waitingMax: number): void {
     this.listener.onMissingCause(this.waiting);
-    // Records from before a restart must be delivered first. `#streamsToCheck` is a stack, so we push the oldest
-    // incarnations last.
-    const streams = [...this.#streams.values()].sort((a, b) => b.incarnation - a.incarnation);
-    this.#streamsToCheck.push(...streams);
-    this.#drainStreams(true);
+    while (this.waiting > waitingMax) {
+      this.#giveUpOnOneCause();
+      this.#drainStreams();
+    }
+  }
+
+  /** Follows the chain of waits from the oldest waiting record, and gives up on the cause at its end. */
+  #giveUpOnOneCause(): void {
+    const chain: IncarnationRecords[] = [];
+    let stream = oldestWaiting(this.#streams.values());
+    while (stream !== null && !chain.includes(stream)) {
+      const record = stream.queue[stream.queueHead];
+      if (record === undefined) {
+        stream.isGivenUp = true;
+        this.#recheckWaiters(stream);
+        return;
+      }
+      chain.push(stream);
+      stream = this.#blockerOf(stream, causeOf(record));
+    }
+    // The records wait for each other, so one of them names a cause that it cannot have, as an injected message does.
+    const circle = chain.slice(stream === null ? -1 : chain.indexOf(stream));
+    const first = oldestWaiting(circle.filter((each) => this.#blockerOf(each, null) === null));
+    const record = first?.queue[first.queueHead];
+    if (first === null || record === undefined) throw new Error(`${this.waiting} records wait for nothing`);
+    this.#dequeue(first);
+    this.#deliver(first, record, record.sequence, causeOf(record));
+    this.#streamsToCheck.push(first);
   }
 
   #stream(node: NodeId, incarnation: number): IncarnationRecords {
@@ -358,6 +373,7 @@ export class CausalOrder {
       queue: [],
       queueHead: 0,
       hasProcessEnded: this.#firstIncarnations !== null,
+      isGivenUp: false,
       isFullyReported: false,
       isSuperseded: false,
       concurrentIncarnations: [],
@@ -368,6 +384,22 @@ export class CausalOrder {
     this.#streams.set(key, stream);
     return stream;
   }
+}
+
+const mayDeliverMore = ({ hasProcessEnded, isGivenUp, queue, queueHead }: IncarnationRecords): boolean =>
+  queueHead < queue.length || !(hasProcessEnded || isGivenUp);
+
+/** Returns the process whose next record has waited longest; null if no record waits. */
+function oldestWaiting(streams: Iterable<IncarnationRecords>): IncarnationRecords | null {
+  let oldest: IncarnationRecords | null = null;
+  let oldestAtMs = Number.POSITIVE_INFINITY;
+  for (const stream of streams) {
+    const atMs = stream.queue[stream.queueHead]?.atMs ?? oldestAtMs;
+    if (atMs >= oldestAtMs) continue;
+    oldest = stream;
+    oldestAtMs = atMs;
+  }
+  return oldest;
 }
 
 const isSameRecord = (one: PersistRecord | null, other: PersistRecord | null): boolean =>

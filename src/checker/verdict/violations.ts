@@ -30,11 +30,10 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /**
-   * Whether the checker gave up on causal order. A vote or promise made after a restart may then seem to precede the
-   * restart.
-   */
-  #isOutOfOrder = false;
+  /** The violations that rest on a long wait. A gap in the trace withdraws them, even if it shows only later. */
+  #stalls: readonly Violation[] = [];
+  readonly #nodesWithGap = new Set<NodeId | null>();
+  readonly #lastReportsAtMs = new Map<NodeId, number>();
   /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
@@ -65,10 +64,7 @@ export class Violations {
 
   /** Says that a restart lost a promise or a vote. `deed` is, for example, "promised ballot 2.p1". */
   forgottenText(node: NodeId, deed: string): string {
-    const label = this.label(node);
-    if (!this.#isOutOfOrder) return `${label} restarted and forgot that it ${deed}`;
-    const doubt = 'This may be a false alarm: the recording has a gap, so the restart may have come first';
-    return `${label} ${deed}, but ${label}'s disk did not show this at a restart. ${doubt}`;
+    return `${this.label(node)} restarted and forgot that it ${deed}`;
   }
 
   /**
@@ -161,13 +157,55 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
+  recordReport(node: NodeId, atMs: number): void {
+    this.#lastReportsAtMs.set(node, atMs);
+  }
+
   /**
-   * Notes that the checker has stopped waiting for missing records. `waiting` is the number of records that were held
-   * back. They will now be checked, possibly in the wrong order.
+   * Reports that the nodes labelled `waiting` have waited too long, from `sinceMs` until `second`. A missing record may
+   * have ended the wait, or may show a fault that explains it.
    */
+  addStall(
+    property: PropertyName,
+    waiting: readonly string[],
+    text: string,
+    first: Evidence,
+    second: Evidence,
+    sinceMs = first.atMs,
+  ): void {
+    // A waiting node keeps asking. If its records stop instead, the one that ended its wait may be missing.
+    const halfwayMs = (sinceMs + second.atMs) / 2;
+    if (![...this.#lastReportsAtMs].some(([node, atMs]) => atMs >= halfwayMs && waiting.includes(this.label(node)))) {
+      this.addUnknownReason(`the records of ${formatList(waiting)} stop in the middle of a long wait`);
+      return;
+    }
+    const before = this.violations;
+    this.addMissingEvent(property, text, first, second);
+    this.#stalls = [...this.#stalls, ...this.violations.slice(before.length)];
+  }
+
+  /** Notes that records of `node` are missing between two others. For `isUnwatched`, see `addUnknownReason`. */
+  addGap(node: NodeId | null, reason: string, isUnwatched = false): void {
+    this.#nodesWithGap.add(node);
+    this.addUnknownReason(reason, isUnwatched);
+    this.#withdrawStalls();
+  }
+
+  hasGap(node: NodeId): boolean {
+    return this.#nodesWithGap.has(node);
+  }
+
+  #withdrawStalls(): void {
+    if (this.#stalls.length === 0) return;
+    this.violations = this.violations.filter((violation) => !this.#stalls.includes(violation));
+    this.violationCount -= this.#stalls.length;
+    this.#stalls = [];
+  }
+
+  /** Notes that the checker has stopped waiting for a missing record, which held back `waiting` others. */
   addMissingCause(waiting: number): void {
-    this.#isOutOfOrder = true;
     this.addUnknownReason(missingCauseText(waiting));
+    this.#withdrawStalls();
   }
 
   /** Whether the verdict is unknown only because the checker attached after the run had begun. */

@@ -6,7 +6,7 @@ import type { RunCost } from '../../schema/run-cost.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { quotedBatchWords } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
-import { notCheckedReason, nothingCheckedText, violatedText } from './verdict-lines.js';
+import { notCheckedReason, violatedText } from './verdict-lines.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
@@ -177,7 +177,7 @@ function closingText({ state, violationCount, properties, core }: CheckReport): 
   if (state !== 'violated' && hasReplayMismatch(core)) {
     return 'the recording cannot be trusted: a replay gave different results';
   }
-  if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
+  if (properties.every((finding) => finding.state === 'not checked')) return 'safety is unknown: nothing was checked';
   const violations = properties.flatMap((finding) => finding.violations);
   if (state === 'violated') return violatedText(violations, violationCount);
   return state === 'holds'

@@ -24,7 +24,7 @@ export function printExpectation({ expectation }: RunResult): void {
 export function printResult(verdict: Verdict, result: RunResult, seedText: string, options: RunOptions): void {
   const { checked, notChecked } = verdict;
   const safety = {
-    holds: checked.length === 0 ? nothingCheckedText : 'safety holds: no property was violated',
+    holds: 'safety holds: no property was violated',
     violated: violatedText(verdict.violations, verdict.violationCount),
     unknown: `safety is unknown: ${verdict.unknown[0]}`,
   }[verdict.state];
@@ -33,13 +33,16 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
   const unchecked =
-    notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
+    notChecked.length === 0 || checked.length === 0
+      ? []
+      : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
   // After a violation, leave out `noReasonFoundText`. The violation may be why the run is stuck.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [
       ...violations,
+      ...(verdict.state === 'holds' ? [`checked: ${checked.join(', ')}`] : []),
       safety,
       ...unchecked,
       ...(verdict.limits ?? []),
@@ -68,8 +71,6 @@ export const violatedText = (violations: readonly Violation[], violationCount: n
 /** Formats the seed of a run of real processes, with a note that the same seed gives only a similar run. */
 export const liveSeedText = (seed: number): string =>
   `${seed} (--seed ${seed} gives a similar run: same random choices, different timing)`;
-
-export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
 export const notCheckedReason = (names: readonly string[]): string =>
   names.every((name) => name === 'bank-total')

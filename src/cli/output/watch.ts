@@ -5,7 +5,7 @@ import {
   expectationOfTruncatedRun,
   undecidedReason,
 } from '../../checker/expectation.js';
-import { createJudge } from '../../checker/judge.js';
+import { createJudge, type RunEnding } from '../../checker/judge.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
@@ -18,7 +18,10 @@ import { createLogPrinter, type LogPrinter } from './log-printer.js';
 import type { RunOptions } from '../basics/run-options.js';
 
 export type SessionWatch = {
+  /** Returns the verdict so far. */
   verdict(): Verdict;
+  /** Returns the verdict on the whole run; see `Judge.finish`. */
+  finish(ending?: RunEnding): Verdict;
   /**
    * Returns the run's result so far. After a real cluster has shut down, returns the result from just before the
    * shutdown.
@@ -95,6 +98,7 @@ export function watchSession(
   };
   const watch: SessionWatch = {
     verdict: () => judge.verdict(),
+    finish: (ending) => judge.finish(ending).verdict,
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;

@@ -61,7 +61,7 @@ function formatReport(report: CheckReport, options: RunOptions & { readonly juni
 
 /** Checks a recording, one record at a time. Records are not kept, so a file may be larger than the memory. */
 class RecordingCheck {
-  readonly #judge = createJudge(false);
+  readonly #judge = createJudge();
   readonly #cost = new RunCostFold();
   readonly #decided = new Map<number, readonly string[]>();
   #run: RunStartRecord | null = null;
@@ -82,7 +82,7 @@ class RecordingCheck {
   report(file: string, records: number, cutShort: boolean): CheckReport {
     const run = this.#run;
     if (run === null) throw new Error('the recording lacks its first line, which describes the run');
-    const verdict = this.#judge.verdict();
+    const { verdict } = this.#judge.finish();
     return {
       file,
       preset: run.preset.name,

@@ -74,7 +74,7 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
  */
 class DecisionSearch {
   readonly #certifier: DecisionCertifier;
-  readonly #judge = createJudge(false);
+  readonly #judge = createJudge();
   readonly #finalReason: FinalBlockedReason;
   #run: RunStartRecord | null = null;
   #last: Decree = firstDecree;

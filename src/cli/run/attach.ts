@@ -5,7 +5,6 @@ import { isHeadless, reportHeadlessFallback } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { Session } from '../../schema/session.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
@@ -57,32 +56,16 @@ export async function followSession(
   watch.flush();
   const signal = interruption.receivedSignal();
   if (signal !== null) return reportInterruption(signal);
-  return reportResult(
-    watch,
-    options,
-    watch.isOver() ? null : 'the connection to the cluster was lost before its last events arrived',
-  );
+  return reportResult(watch, options);
 }
 
-/**
- * Prints the verdict of a finished run, and returns the exit code. `missed` explains why the run's last records are
- * missing; it is null if all arrived.
- */
-export function reportResult(watch: SessionWatch, options: RunOptions, missed: string | null = null): number {
+/** Prints the verdict of a finished run, and returns the exit code. */
+export function reportResult(watch: SessionWatch, options: RunOptions): number {
   const preset = watch.preset();
   if (preset === null) return exitWithUsageError('no events of the run were received, so there is no verdict');
-  const verdict = missed === null ? watch.verdict() : withMissingRecords(watch.verdict(), missed);
   const result = watch.result(null);
+  const reason = 'the connection to the cluster was lost before its last events arrived';
+  const verdict = watch.finish({ kind: 'cut-off', reason });
   printResult(verdict, result, String(preset.seed), options);
   return exitCodeOf(verdict, result);
 }
-
-/**
- * Adjusts the verdict of a run whose last records are missing. The missing part may contain a violation, so `holds`
- * becomes `unknown`.
- */
-const withMissingRecords = (verdict: Verdict, missed: string): Verdict => ({
-  ...verdict,
-  state: verdict.state === 'holds' ? 'unknown' : verdict.state,
-  unknown: [missed, ...verdict.unknown],
-});

@@ -93,8 +93,9 @@ async function judgeCluster(
   await cluster.close();
 
   watch.flush();
+  const verdict = watch.finish();
   if (keptPath !== null) {
-    const names = new Set(watch.verdict().violations.map(({ property }) => property));
+    const names = new Set(verdict.violations.map(({ property }) => property));
     printNotice(
       `this run violated ${formatList([...names].map((name) => `"${name}"`))}; its recording is saved in ${keptPath}`,
     );
@@ -105,13 +106,13 @@ async function judgeCluster(
     printNotice(start.reason);
     return exitCodes.fatalError;
   }
-  printResult(watch.verdict(), result, liveSeedText(preset.seed), options);
+  printResult(verdict, result, liveSeedText(preset.seed), options);
   const ownFault = watch.fatalError();
-  if (ownFault !== null && watch.verdict().state !== 'violated') {
+  if (ownFault !== null && verdict.state !== 'violated') {
     printNotice(ownFault);
     return exitCodes.fatalError;
   }
-  return exitCodeOf(watch.verdict(), result);
+  return exitCodeOf(verdict, result);
 }
 
 const hasClusterStarted = (start: Awaited<OwnedClusterSession['ready']> | EndingSignal): boolean =>

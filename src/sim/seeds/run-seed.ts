@@ -3,12 +3,12 @@
  * or a random walk, in which each step is chosen at random. The same options give the same trace, and so the same trace
  * hash, on any machine.
  */
-import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
+import type { TraceRecord } from '../../schema/trace.js';
 import { decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
-import { createExpectation } from '../../checker/expectation.js';
-import { createJudge, type Judge } from '../../checker/judge.js';
-import type { ExpectationState, Verdict, Violation } from '../../checker/verdict/verdict.js';
+import { createExpectation, type ExpectationResult } from '../../checker/expectation.js';
+import { createJudge, type RunEnding } from '../../checker/judge.js';
+import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
 import type { Preset } from '../../schema/preset.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { runBroadcastSchedule } from '../schedules/broadcast-schedule.js';
@@ -21,7 +21,8 @@ import { type WalkOutcome, runRandomWalk } from '../walk/run-walk.js';
 import type { PaceName } from '../../faults/pace.js';
 import { createWorld, simulatedPace } from '../world/world.js';
 import { hasFailed, type ScheduleOutcome } from '../schedules/rounds.js';
-import { toReleasedRecord } from '../../schema/released-names.js';
+import { formatThousands } from '../../views/words/words.js';
+import { createTraceHash, type TraceHash } from './trace-hash.js';
 
 export type SeedRunOptions = {
   readonly preset: Preset;
@@ -33,6 +34,8 @@ export type SeedRunOptions = {
   readonly logProfile?: LogFaultProfile;
   /** The run lasts at least until this time, even if its outcome is known earlier. Only `runPreset` uses this. */
   readonly untilMs?: number;
+  /** The run is cut off after this many events. Only `runPreset` uses this. */
+  readonly eventsMax?: number;
 };
 
 export type SeedResult = {
@@ -42,8 +45,8 @@ export type SeedResult = {
   readonly decrees: number;
   readonly verdict: Verdict;
   /** Whether the run met its goal. The goal is `preset.expect`; under random faults it is to decide everything. */
-  readonly outcome: ExpectationState;
-  /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
+  readonly outcome: ExpectationResult;
+  /** The reason why nothing is decided. Null if something is decided. */
   readonly stuck: string | null;
   /**
    * Results of checking the learners' output (see course-checks.ts). Present only when `runPreset` ran an atomic
@@ -56,10 +59,10 @@ export type SeedResult = {
   readonly strokes?: readonly string[];
 };
 
-/** Selects the optional parts of the result, which are slow to compute. */
-type SeedRunDetails = { readonly isHashed: boolean; readonly findsBlockedReason: boolean };
+/** The hash is optional, since it is slow to compute. */
+type SeedRunDetails = { readonly isHashed: boolean };
 
-const allDetails: SeedRunDetails = { isHashed: true, findsBlockedReason: true };
+const allDetails: SeedRunDetails = { isHashed: true };
 
 /** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
@@ -73,10 +76,17 @@ const logEventsMin = 600;
  * replicated log, since the same work takes more events: a multicast is one event per receiver.
  */
 const broadcastEventsMin = 3_000;
-const eventsMax = 1_000_000;
+const presetEventsMax = 1_000_000;
 
 /** Runs the preset as written, with its fault rules and crashes, until its expectation is met or has failed. */
-export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }: SeedRunOptions): SeedResult {
+export function runPreset({
+  preset,
+  seed,
+  createMachine,
+  onRecord,
+  untilMs = 0,
+  eventsMax = presetEventsMax,
+}: SeedRunOptions): SeedResult {
   const expectation = createExpectation();
   let slots = 0;
   // This run has no dashboard, so we use `headlessPace` instead of `preset.pace`.
@@ -94,9 +104,17 @@ export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }
   const { withinMs } = preset.expect;
   const limitMs = Math.max(withinMs, untilMs) * pace.timeScale;
   const isEarly = world.runUntil(isSettled, { atMs: limitMs, events: eventsMax });
-  const outcome = expectation.state(isEarly ? atFullPaceMs() : withinMs);
+  const isCutOff = !isEarly && world.eventCount() >= eventsMax;
+  const reached = expectation.state(isEarly || isCutOff ? atFullPaceMs() : withinMs);
+  const outcome: ExpectationResult = isCutOff && reached.state === 'open' ? { ...reached, state: 'unknown' } : reached;
+  const reason = `the simulation reached its limit of ${formatThousands(eventsMax)} events`;
   const decided = { decree: world.nodes.currentDecree + 1, slot: slots }[decisionUnitOf(preset.configuration)];
-  const trial = recordConsumer.finish(outcome, world.eventCount(), decided);
+  const trial = recordConsumer.finish(
+    outcome,
+    world.eventCount(),
+    decided,
+    isCutOff ? { kind: 'cut-off', reason } : over,
+  );
   const checks = expectation.checks();
   return checks.length === 0 ? trial : { ...trial, checks };
 }
@@ -143,76 +161,19 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
 }
 
 /** Runs a random walk and checks all properties. The walk continues after a violation, to show the consequences. */
-export function runJudgedWalk({ onRecord, ...options }: SeedRunOptions, parts = allDetails): SeedResult {
+export function runJudgedWalk({ onRecord, ...options }: SeedRunOptions, parts = allDetails): WalkSeedResult {
   const recordConsumer = new TraceJudge(parts, onRecord);
-  const walk = runRandomWalk({
-    ...options,
-    continuesAfterFinding: true,
-    onRecord: (record) => recordConsumer.fold(record),
-  });
+  const walk = runRandomWalk({ ...options, onRecord: (record) => recordConsumer.fold(record) });
   const trial = recordConsumer.finish(judgeWalkOutcome(walk), walk.eventCount, walk.slotCount);
-  return { ...trial, verdict: walkVerdict(walk, trial.verdict), strokes: walk.stepDescriptions };
+  return { ...trial, strokes: walk.stepDescriptions, combinations: walk.combinations };
 }
 
-/**
- * Runs a random walk with a fast, partial check. If this check finds a violation or unfinished work, runs the seed
- * again with the full checker.
- */
-export function runQuickWalk(options: Omit<SeedRunOptions, 'onRecord'>): WalkSeedResult {
-  const walk = runRandomWalk({ ...options, onRecord: () => {} });
-  const { combinations: coverageCounts, finding, pendingWork, eventCount, slotCount: decrees } = walk;
-  if (finding !== null || pendingWork !== null)
-    return { seedResult: runJudgedWalk({ ...options, onRecord: () => {} }), coverageCounts };
-  const verdict = walkVerdict(walk, emptyVerdict);
-  const seedResult = {
-    events: eventCount,
-    records: 0,
-    decrees,
-    verdict,
-    outcome: judgeWalkOutcome(walk),
-    stuck: null,
-    hash: null,
-  };
-  return { seedResult, coverageCounts };
-}
-
-export type WalkSeedResult = { readonly seedResult: SeedResult; readonly coverageCounts: WalkOutcome['combinations'] };
-
-const emptyVerdict: Verdict = {
-  state: 'holds',
-  violations: [],
-  violationCount: 0,
-  unknown: [],
-  isOnlyUnwatched: false,
-  pending: 0,
-  pendingSinceMs: null,
-  obstacle: null,
-  stuck: null,
-  checked: ['agreement'],
-  notChecked: [],
-};
+type WalkSeedResult = SeedResult & Pick<WalkOutcome, 'combinations'>;
 
 function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): ExpectationState {
   const after = `after ${stepDescriptions.length} random steps and some time to recover`;
   if (pendingWork !== null) return { state: 'failed', text: `${after}, ${pendingWork}` };
   return { state: 'held', text: `${after}, every node had finished its work` };
-}
-
-/**
- * Returns the verdict on a random walk. `finding` comes from the quick checker, and `heard` from the full checker. If
- * both checkers found a violation, the full checker wins. We ignore the full checker for walks that it cannot judge
- * (see `canRunFullChecker`).
- */
-function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
-  if (canRunFullChecker && heard.state === 'violated') return heard;
-  if (finding === null) return canRunFullChecker ? heard : emptyVerdict;
-  const { record, text, slot } = finding;
-  const { node = null, incarnation = 1, sequence = 0, atMs = 0 } = record ?? {};
-  const where = slot === null ? text : `in slot ${slot}, ${text}`;
-  const at = { node, incarnation, sequence, atMs, text: 'the checker first notices the violation' };
-  const begin = { node: null, incarnation: 1, sequence: 0, atMs: 0, text: 'the run begins' };
-  const violation: Violation = { property: 'agreement', text: where, evidence: [begin, at] };
-  return { ...emptyVerdict, state: 'violated', violations: [violation], violationCount: 1 };
 }
 
 /**
@@ -239,23 +200,22 @@ export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string
   return hash.digest();
 }
 
+const over: RunEnding = { kind: 'over', reason: 'the simulation is over' };
+
 /**
  * Checks and hashes the records of a run. Also appends the end record that a recording needs; that record is not
  * hashed.
  */
 class TraceJudge {
-  readonly #judge: Judge;
+  readonly #judge = createJudge();
   readonly #hash: TraceHash | null;
   #records = 0;
-  #supervisorRecords = 0;
-  #last: TraceRecord | null = null;
 
   constructor(
-    { isHashed, findsBlockedReason }: SeedRunDetails,
+    { isHashed }: SeedRunDetails,
     private readonly onRecord: (record: TraceRecord) => void,
     private readonly pace: PaceName = 'full',
   ) {
-    this.#judge = createJudge(findsBlockedReason);
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
@@ -265,109 +225,16 @@ class TraceJudge {
    */
   fold(record: TraceRecord): void {
     this.#hash?.fold(record);
-    this.#pass(record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record);
-  }
-
-  finish(outcome: ExpectationState, events: number, decrees: number): SeedResult {
-    const { stuck } = this.#judge.verdict();
-    const hash = this.#hash?.digest() ?? null;
-    this.#pass(createEndRecord('the simulation is over', this.#supervisorRecords, this.#last?.atMs ?? 0));
-    return { events, records: this.#records, decrees, verdict: this.#judge.verdict(), outcome, stuck, hash };
-  }
-
-  #pass(record: TraceRecord): void {
+    const passed = record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record;
     this.#records++;
-    if (record.node === null) this.#supervisorRecords++;
-    this.#last = record;
-    this.#judge.fold(record);
-    this.onRecord(record);
+    this.#judge.fold(passed);
+    this.onRecord(passed);
+  }
+
+  finish(outcome: ExpectationResult, events: number, decrees: number, ending = over): SeedResult {
+    const { stuck } = this.#judge.verdict();
+    const { verdict, endRecord } = this.#judge.finish(ending);
+    this.onRecord(endRecord);
+    return { events, records: this.#records + 1, decrees, verdict, outcome, stuck, hash: this.#hash?.digest() ?? null };
   }
 }
-
-// Hashes a whole trace to 64 bits, to compare two runs of a seed. Only integer arithmetic is used.
-
-type TraceHash = {
-  fold(record: TraceRecord): void;
-  /** Returns 16 hexadecimal digits. */
-  digest(): string;
-};
-
-const hashPrimes = [0x01000193, 0x85ebca6b] as const;
-/** A tag that is hashed before each value, so that 1, "1", [1] and { 1: ... } have different hashes. */
-const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6, list: 7, object: 8, end: 9 } as const;
-
-/**
- * Hashes a trace to 64 bits, using two 32-bit FNV-1a hashes with different constants. Each record is hashed as it would
- * appear in a recording, but without its field names. The names follow from the record's type, and hashing them would
- * take a quarter of the simulation's time.
- */
-function createTraceHash(): TraceHash {
-  const hash = new TwoLaneHash();
-  return { fold: (record) => hash.addValue(toReleasedRecord(withoutBuildId(record))), digest: () => hash.digest() };
-}
-
-/** Removes the build id (`core`), so that the trace hash of a run is the same in every build of the program. */
-function withoutBuildId(record: TraceRecord): TraceRecord {
-  if (record.kind !== 'run') return record;
-  const { core: _core, ...rest } = record;
-  return rest;
-}
-
-class TwoLaneHash {
-  #first = 0x811c9dc5 | 0;
-  #second = 0x9e3779b9 | 0;
-
-  digest(): string {
-    return hexOfLane(this.#first) + hexOfLane(this.#second);
-  }
-
-  addValue(value: unknown): void {
-    if (typeof value === 'string') this.#text(value);
-    else if (typeof value === 'number') this.#number(value);
-    else if (typeof value === 'boolean') this.#word(value ? typeTags.true : typeTags.false);
-    else if (value === null) this.#word(typeTags.null);
-    else if (Array.isArray(value)) this.#list(value);
-    else if (typeof value === 'object') this.#object(value);
-  }
-
-  #object(object: object): void {
-    this.#word(typeTags.object);
-    for (const name in object) this.addValue(object[name as keyof typeof object]);
-    this.#word(typeTags.end);
-  }
-
-  #list(list: readonly unknown[]): void {
-    this.#word(typeTags.list);
-    this.#word(list.length);
-    for (const item of list) this.addValue(item);
-  }
-
-  #number(number: number): void {
-    const whole = Math.floor(number);
-    const isInteger = whole === number;
-    this.#word(isInteger ? typeTags.integer : typeTags.fraction);
-    this.#word(whole);
-    if (whole !== (whole | 0)) this.#word(Math.floor(whole / 2 ** 32));
-    if (!isInteger) this.#word(Math.floor((number - whole) * 2 ** 32));
-  }
-
-  #text(text: string): void {
-    this.#word(typeTags.text + (text.length << 4));
-    let first = this.#first;
-    let second = this.#second;
-    for (let place = 0; place < text.length; place++) {
-      const code = text.charCodeAt(place);
-      first = Math.imul(first ^ code, hashPrimes[0]);
-      second = Math.imul((second ^ (first >>> 15)) + code, hashPrimes[1]);
-    }
-    this.#first = first;
-    this.#second = second;
-  }
-
-  #word(word: number): void {
-    this.#first = Math.imul(this.#first ^ word, hashPrimes[0]);
-    this.#second = Math.imul((this.#second ^ (this.#first >>> 15)) + word, hashPrimes[1]);
-  }
-}
-
-const hexOfLane = (lane: number): string => (lane >>> 0).toString(16).padStart(8, '0');

@@ -1,7 +1,7 @@
 /** Runs seeds one at a time and adds up their results. Can run a seed twice to check determinism. */
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SeedRunOptions } from './run-seed.js';
-import { hashRandomRun, runJudgedWalk, runQuickWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';
+import { hashRandomRun, runJudgedWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';
 import { createCoverageCounter } from './coverage-goals.js';
 
 export type SeedFailure = {
@@ -44,43 +44,38 @@ export const emptyReport: SeedsReport = {
 export function runSeed(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
   const coverageGoals = createCoverageCounter();
   const onRecord = (record: TraceRecord): void => coverageGoals.fold(record);
-  const quick = runWithRandomFaults({ ...options, onRecord }, { isHashed: isRepeated, findsBlockedReason: false });
-  const trial = quick.outcome.state === 'failed' ? { ...quick, stuck: findBlockedReason(options) } : quick;
-  const again = isRepeated ? hashRandomRun(options) : trial.hash;
-  const otherHash = again === trial.hash ? null : again;
-  const { events, decrees } = trial;
-  const { seed } = options;
-  const isFailed = otherHash !== null || trial.verdict.state !== 'holds' || trial.outcome.state === 'failed';
-  const failures = isFailed ? [{ seed, trial, otherHash }] : [];
-  const repeated = isRepeated ? 1 : 0;
-  return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageGoals.counts() };
+  const trial = runWithRandomFaults({ ...options, onRecord }, { isHashed: isRepeated });
+  return reportOf(options.seed, trial, isRepeated ? hashRandomRun(options) : null, coverageGoals.counts());
 }
 
-/**
- * Runs a random walk. If `isRepeated` is set, we also test determinism: we repeat the walk twice with trace hashing
- * turned on, and the two hashes must be equal.
- */
+/** Runs a random walk. With `isRepeated`, the walk runs twice and the hashes of both traces are compared. */
 export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
-  const { seed } = options;
-  const { seedResult: quick, coverageCounts } = runQuickWalk(options);
-  const judged = (): SeedResult =>
-    runJudgedWalk({ ...options, onRecord: () => {} }, { isHashed: true, findsBlockedReason: false });
-  const trial = isRepeated ? judged() : quick;
-  const again = isRepeated ? judged().hash : trial.hash;
-  const otherHash = again === trial.hash ? null : again;
-  const isFailed = otherHash !== null || trial.verdict.state !== 'holds' || trial.outcome.state === 'failed';
-  const { events, decrees } = quick;
-  const failures = isFailed ? [{ seed, trial, otherHash }] : [];
-  const repeated = isRepeated ? 1 : 0;
-  return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageCounts };
+  const walk = () => runJudgedWalk({ ...options, onRecord: () => {} }, { isHashed: isRepeated });
+  const trial = walk();
+  return reportOf(options.seed, trial, isRepeated ? walk().hash : null, trial.combinations);
 }
 
-/**
- * Finds out why a seed decided nothing, by running it again with `findsBlockedReason`. That option is slow, but few
- * seeds need it.
- */
-const findBlockedReason = (options: Omit<SeedRunOptions, 'onRecord'>): string | null =>
-  runWithRandomFaults({ ...options, onRecord: () => {} }, { isHashed: false, findsBlockedReason: true }).stuck;
+/** `secondHash` is null if the seed ran only once. */
+function reportOf(
+  seed: number,
+  trial: SeedResult,
+  secondHash: string | null,
+  sightings: SeedsReport['sightings'],
+): SeedsReport {
+  const otherHash = secondHash === trial.hash ? null : secondHash;
+  const isFailed = otherHash !== null || trial.verdict.state !== 'holds' || trial.outcome.state === 'failed';
+  const { events, decrees } = trial;
+  const failures = isFailed ? [{ seed, trial, otherHash }] : [];
+  return {
+    seeds: 1,
+    events,
+    fewestEvents: events,
+    decrees,
+    repeated: secondHash === null ? 0 : 1,
+    failures,
+    sightings,
+  };
+}
 
 export function addReports(one: SeedsReport, other: SeedsReport): SeedsReport {
   const sightings: { [name: string]: number } = { ...one.sightings };

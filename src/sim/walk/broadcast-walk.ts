@@ -100,7 +100,7 @@ function runCampaignOf(
       for (let turn = 0; turn < 5; turn++) walk.expireTimer(acceptor, 'acceptor-status', true);
   }
   let turns = 0;
-  for (; turns < 6 && !walk.isCandidateOrLeader(node) && !walk.isOver; turns++) {
+  for (; turns < 6 && !walk.isCandidateOrLeader(node); turns++) {
     if (!walk.expireTimer(node, 'acceptor-probe')) break;
     walk.deliverAll(deliveryFilter);
   }

@@ -10,6 +10,7 @@ import type { Random } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { NodeObservation } from '../../schema/trace-level.js';
 import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
+import { secondClusterNote, walkProgram } from '../../schema/walk-records.js';
 import { crashDisk, type Disk, formatDisk, readDisk, syncBatch, writeBatch, hexId } from '../world/disk.js';
 import { createTraceWriter, type TraceWriter } from '../world/process.js';
 import { update } from '../../paxos/update.js';
@@ -52,8 +53,6 @@ export type ManualClusterOptions = {
   readonly createMachine: (options: MachineOptions) => Machine;
   /** Called with every record. `manualProcess` is null for records that belong to no process. */
   readonly onRecord: (record: TraceRecord, manualProcess: ManualProcess | null) => void;
-  /** Called when a broken invariant ends a process. */
-  readonly onFailure: (manualProcess: ManualProcess, reason: string) => void;
   /**
    * Whether the nodes run without a supervisor, as if a user had started each by hand. A supervisor would bar a node
    * with a wiped disk from voting. Without one, the node may try to vote.
@@ -91,7 +90,7 @@ export class ManualCluster {
     this.#trace.writeSupervisorRecord({
       kind: 'run',
       version: traceVersion,
-      program: 'simulation',
+      program: walkProgram,
       cluster: hexId(seed, 0, 0),
       startedAt: '1970-01-01T00:00:00.000Z',
       preset: { ...preset, seed },
@@ -130,14 +129,27 @@ export class ManualCluster {
     );
   }
 
-  /** Kills a process. A write whose sync is still pending survives half of the time. */
-  stopProcess(manualProcess: ManualProcess): void {
+  recordSecondCluster(leftOver: readonly ManualProcess[]): void {
+    this.#trace.writeSupervisorRecord(secondClusterNote(leftOver.map(({ disk }) => disk.id)));
+  }
+
+  /**
+   * Kills a process. A write whose sync is still pending survives half of the time. `failure` is the broken invariant
+   * that ends the process, if there is one.
+   */
+  stopProcess(manualProcess: ManualProcess, failure: string | null = null): void {
     if (manualProcess.runner === null) return;
     this.#recordEvent(manualProcess, { type: 'ending', how: 'kill' });
     crashDisk(manualProcess.disk, this.options.random.between(0, 1) === 1);
     update(manualProcess, { runner: null, machine: null, onDiskSynced: null, hasSlowDisk: false });
     manualProcess.timers.clear();
-    const end = { code: null, signal: 'SIGKILL', expected: true, crashPoint: null, stderrTail: '' } as const;
+    const end = {
+      code: null,
+      signal: 'SIGKILL',
+      expected: failure === null,
+      crashPoint: null,
+      stderrTail: failure ?? '',
+    } as const;
     this.#recordEvent(manualProcess, { type: 'exited', ...end });
   }
 
@@ -191,8 +203,7 @@ export class ManualCluster {
     try {
       act();
     } catch (error) {
-      this.stopProcess(manualProcess);
-      this.options.onFailure(manualProcess, error instanceof Error ? error.message : String(error));
+      this.stopProcess(manualProcess, error instanceof Error ? error.message : String(error));
     }
   }
 

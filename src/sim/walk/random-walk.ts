@@ -10,7 +10,6 @@ import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { formatList } from '../../views/words/words.js';
 import { pick } from '../schedules/faults.js';
 import { initialStatusOf, MessageCombinations, type ProcessStatus, updateStatus } from './message-combinations.js';
-import { QuickChecker } from './quick-checker.js';
 import {
   type InFlightMessage,
   ManualCluster,
@@ -32,22 +31,21 @@ const deliveriesPerStepMax = 400;
 const delayedMessagesMax = 60;
 const duplicateChanceOneIn = 20;
 
-export type WalkOptions = Omit<ManualClusterOptions, 'onRecord' | 'onFailure'> & {
+export type WalkOptions = Omit<ManualClusterOptions, 'onRecord'> & {
   readonly onRecord: (record: TraceRecord) => void;
-  /** Whether to continue after the first violation, so that a checker sees the consequences. */
-  readonly continuesAfterFinding: boolean;
   readonly isBroadcast: boolean;
 };
 
 export class RandomWalk {
   readonly cluster: ManualCluster;
   readonly random: Random;
-  quickChecker: QuickChecker;
   readonly messageCombinations = new MessageCombinations();
   /** Messages that were not delivered at first and may still arrive. */
   readonly delayedMessages: InFlightMessage[] = [];
   readonly stepDescriptions: string[] = [];
   eventCount = 0;
+  /** One above the highest decided slot. */
+  slotCount = 0;
   readonly #statuses = new Map<ManualProcess, ProcessStatus>();
   /** Whether a link is cut, by index of the sender, then of the receiver. */
   readonly #isDisconnected: boolean[][];
@@ -58,34 +56,25 @@ export class RandomWalk {
   /** A message that cannot get through is normally lost. One in this many is kept and delivered later. */
   readonly #delayedOneIn: number;
 
-  readonly #continuesAfterFinding: boolean;
-
   constructor(options: WalkOptions) {
     const { preset, random } = options;
     const { clients } = preset.configuration;
     this.random = random;
-    this.#continuesAfterFinding = options.continuesAfterFinding;
     this.#isBroadcast = options.isBroadcast;
     this.#clients = new Set(clients);
     this.#delayedOneIn = pick(random, [2, 5, 1000]);
-    this.quickChecker = new QuickChecker(this.#isBroadcast);
     this.cluster = new ManualCluster({
       ...options,
       onRecord: (record, manualProcess) => {
         if (record.kind === 'step' && manualProcess !== null) {
-          this.quickChecker.checkStep(record);
+          for (const effect of record.effects)
+            if (effect.type === 'decide') this.slotCount = Math.max(this.slotCount, effect.decree + 1);
           this.#updateStatus(manualProcess, record);
         }
         options.onRecord(record);
       },
-      onFailure: ({ name }, reason) => this.quickChecker.recordFailure(`${name} exits: ${reason}`),
     });
     this.#isDisconnected = this.cluster.manualProcesses.map(() => this.cluster.manualProcesses.map(() => false));
-  }
-
-  /** Whether the walk has ended at a violation. */
-  get isOver(): boolean {
-    return this.quickChecker.finding !== null && !this.#continuesAfterFinding;
   }
 
   statusOf(manualProcess: ManualProcess): ProcessStatus | null {
@@ -110,13 +99,9 @@ export class RandomWalk {
     return posture === 'leader' || posture === 'candidate';
   }
 
-  /**
-   * Replaces the checker when a second cluster bootstraps, since the old decisions no longer count. The new checker
-   * ignores `strangers`, the processes left over from the old cluster.
-   */
+  /** Tells the checker that a second cluster bootstraps. `strangers` are the processes left over from the first. */
   restartChecker(strangers: readonly ManualProcess[]): void {
-    const disks = new Set(strangers.map(({ disk }) => disk.id));
-    if (this.quickChecker.finding === null) this.quickChecker = new QuickChecker(this.#isBroadcast, disks);
+    this.cluster.recordSecondCluster(strangers);
   }
 
   canReceiveFrom(to: ManualProcess, from: ManualProcess): boolean {
@@ -141,7 +126,7 @@ export class RandomWalk {
   /** Delivers all messages in flight, including those sent in response. Messages on cut links are lost or delayed. */
   deliverAll(deliveryFilter: DeliveryFilter = {}): void {
     const { inFlightMessages } = this.cluster;
-    for (let at = 0; at < inFlightMessages.length && at < deliveriesPerStepMax && !this.isOver; at++) {
+    for (let at = 0; at < inFlightMessages.length && at < deliveriesPerStepMax; at++) {
       const inFlight = inFlightMessages[at];
       if (inFlight === undefined) break;
       const isHeard = this.#passes(inFlight, deliveryFilter) && this.deliverMessage(inFlight);

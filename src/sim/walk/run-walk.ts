@@ -21,7 +21,6 @@ import {
 } from './broadcast-walk.js';
 import { VoterTracker, prepareNodeLoss, type LogWalk, makeLogStep, requestFromAllClients } from './log-walk.js';
 import { startLogInAccident, startLogInRareSituation } from './log-situations.js';
-import type { QuickFinding } from './quick-checker.js';
 import type { ManualProcess } from './manual-cluster.js';
 import { processNamesOf, RandomWalk } from './random-walk.js';
 import type { Timer } from '../../paxos/effect.js';
@@ -31,8 +30,6 @@ export type WalkRunOptions = {
   readonly seed: number;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly onRecord: (record: TraceRecord) => void;
-  /** Whether to continue after the first violation. */
-  readonly continuesAfterFinding?: boolean;
   /** Whether the walk ends by stopping all nodes that a quorum does not need. By default, half of the walks do. */
   readonly losesNodes?: boolean;
   /**
@@ -46,16 +43,10 @@ export type WalkOutcome = {
   readonly eventCount: number;
   readonly slotCount: number;
   readonly stepDescriptions: readonly string[];
-  readonly finding: QuickFinding | null;
   /** Names a node that still had work to do at the end of the walk, and the reason. Null if there is none. */
   readonly pendingWork: string | null;
   /** Number of times that each combination of message and receiver was seen. */
   readonly combinations: { readonly [name: string]: number };
-  /**
-   * Whether the full checker can judge the trace. It cannot if the cluster was bootstrapped a second time, or if a node
-   * ran as two processes.
-   */
-  readonly canRunFullChecker: boolean;
 };
 
 const logStepsMax = 160;
@@ -97,7 +88,6 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   const walk: RandomWalk = new RandomWalk({
     ...options,
     createMachine: isLosing ? withRandomSnapshotInterval(options.createMachine, random) : options.createMachine,
-    continuesAfterFinding: options.continuesAfterFinding === true,
     preset,
     random,
     isStandalone,
@@ -138,16 +128,15 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     isAccident || startLogInRareSituation(logWalk, isLosing)
       ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
       : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
-  for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
+  for (let count = 0; count < strokes; count++) makeLogStep(logWalk);
   // Skip the final liveness check if the walk has bootstrapped a second cluster. A replica left over from the first
   // cluster might never finish its work.
   const isFirstRun = !logWalk.hasStartedNewRun;
-  const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
+  const lostProcesses = isLosing && isFirstRun ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);
   return finishWalk(walk, {
     submitMore: isFirstRun ? () => requestFromAllClients(logWalk) : null,
     lostProcesses,
-    isCheckable: isFirstRun && duplicateNodes.length === 0,
   });
 }
 
@@ -204,6 +193,8 @@ const withIdleClients = (preset: Preset): Preset => ({
   ...preset,
   clients: preset.clients.map(({ node }) => ({ node, value: null, proposerIndex: 0, afterMs: 0 })),
   storage: 'disk',
+  // A walk always records every step.
+  ...(preset.trace === undefined ? {} : { trace: 'steps' }),
   rules: [],
   groups: [],
   crashes: [],
@@ -220,7 +211,6 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
   const seating = new PersistedConfigurations(preset);
   const walk = new RandomWalk({
     ...options,
-    continuesAfterFinding: options.continuesAfterFinding === true,
     preset,
     random,
     isStandalone: true,
@@ -267,15 +257,13 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
   const strokes = startBroadcastInRareSituation(broadcastWalk, isLosing)
     ? random.between(0, stepsAfterSituationMax)
     : most;
-  for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
+  for (let count = 0; count < strokes; count++) makeBroadcastStep(broadcastWalk);
   // Skip the liveness check if this walk has bootstrapped a second cluster. A proposer left over from the first cluster
   // could block the second.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
-  if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
+  if (isLosing && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =
-    isLosing && isFirstRun && !walk.isOver
-      ? drawGoneOf(seating, preset.configuration, (from, to) => random.between(from, to))
-      : [];
+    isLosing && isFirstRun ? drawGoneOf(seating, preset.configuration, (from, to) => random.between(from, to)) : [];
   return finishWalk(walk, {
     submitMore: isFirstRun ? () => submitFromAllClients(broadcastWalk) : null,
     findProblem: () => {
@@ -284,7 +272,6 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
       return `${labelOf(preset.configuration, node)} is running, but no leader has made it a voting acceptor`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
-    isCheckable: isFirstRun && duplicateNodes.length === 0,
   });
 }
 
@@ -307,28 +294,23 @@ function finishWalk(
   walk: RandomWalk,
   last: {
     readonly submitMore: (() => void) | null;
-    readonly isCheckable: boolean;
     readonly lostProcesses?: readonly ManualProcess[];
     readonly findProblem?: () => string | null;
   },
 ): WalkOutcome {
-  const { submitMore, isCheckable: canRunFullChecker, lostProcesses = [], findProblem } = last;
+  const { submitMore, lostProcesses = [], findProblem } = last;
   if (lostProcesses.length > 0)
     walk.stepDescriptions.push(
       `${processNamesOf(lostProcesses)} ${lostProcesses.length === 1 ? 'is' : 'are'} gone for good`,
     );
-  const pendingWork =
-    walk.isOver || submitMore === null ? null : runUntilQuiescent(walk, submitMore, lostProcesses, findProblem);
-  const { eventCount, stepDescriptions, quickChecker } = walk;
-  const { finding, slots: slotCount } = quickChecker;
+  const pendingWork = submitMore === null ? null : runUntilQuiescent(walk, submitMore, lostProcesses, findProblem);
+  const { eventCount, stepDescriptions, slotCount } = walk;
   return {
     eventCount,
     slotCount,
     stepDescriptions,
-    finding,
     pendingWork,
     combinations: walk.messageCombinations.countsByName(),
-    canRunFullChecker,
   };
 }
 
@@ -355,8 +337,6 @@ const quiescenceCheckIntervalMs = 50;
 /**
  * Heals the cluster, and runs until no node has work left. Returns null on success, or a description of the unfinished
  * work on a timeout.
- *
- * This function checks only liveness. A safety violation ends the walk early, and the result is then null.
  *
  * @param ask A callback that sends some client requests.
  * @param gone The nodes to stop for good.
@@ -387,7 +367,7 @@ function runUntilQuiescent(
   let restSinceMs: number | null = null;
   let lookedAtMs = cluster.nowMs;
   walk.deliverAll();
-  while (cluster.nowMs < endMs && walk.eventCount < eventsEnd && !walk.isOver) {
+  while (cluster.nowMs < endMs && walk.eventCount < eventsEnd) {
     const next = nextTimer(living);
     if (next === null) break;
     cluster.nowMs = Math.max(cluster.nowMs, next.dueMs);
@@ -399,7 +379,7 @@ function runUntilQuiescent(
     else restSinceMs ??= cluster.nowMs;
     if (restSinceMs !== null && cluster.nowMs - restSinceMs >= quiescenceDurationMs) return null;
   }
-  return walk.isOver ? null : (firstPendingWork(living) ?? lacks());
+  return firstPendingWork(living) ?? lacks();
 }
 
 function nextTimer(manualProcesses: readonly ManualProcess[]) {

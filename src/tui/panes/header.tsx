@@ -256,15 +256,17 @@ function runningNodesText({ cluster }: RunFacts): string {
 
 function verdictSegment(facts: RunFacts): Segment {
   const { verdict, cluster } = facts;
-  const isHeard = [...cluster.nodes.values()].some(({ processState }) => processState !== 'unheard');
-  if (!isHeard && verdict.state === 'holds') return { text: 'nothing to check yet', look: looks.dim };
+  if (verdict.checked.length === 0) {
+    return cluster.preset?.trace === 'counters'
+      ? { text: ' safety not checked ', look: looks.warnChip }
+      : { text: 'nothing to check yet', look: looks.dim };
+  }
   if (verdict.state === 'violated') {
     const shows = verdict.violationCount > 1 ? `${verdict.violationCount} violations` : 'details';
     return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''} (v: ${shows})`, look: looks.alarm };
   }
   if (verdict.isOnlyUnwatched) return { text: ' no violation seen ', look: looks.warnChip };
   if (verdict.state === 'unknown') return { text: ' unknown ', look: looks.warnChip };
-  if (verdict.checked.length === 0) return { text: ' safety not checked ', look: looks.warnChip };
   return isVerdictLate(facts)
     ? { text: ' safe so far ', look: looks.warnChip }
     : { text: ' SAFE ', look: looks.goodChip };
@@ -393,7 +395,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const text = 'No violation seen, but earlier events are unknown. Press i for details';
     return { text, look: looks.dim, isUrgent: false };
   }
-  if (verdict.state === 'unknown' && !verdict.isOnlyUnwatched && verdict.unknown[0] !== undefined) {
+  if (verdict.checked.length > 0 && !verdict.isOnlyUnwatched && verdict.unknown[0] !== undefined) {
     return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.state === 'holds' && isVerdictLate(facts)) {

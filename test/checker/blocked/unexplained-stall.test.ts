@@ -1,9 +1,10 @@
 /** A client waits and nothing happens. Either the reason is named, or the property `progress` is violated. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
-import { noFault } from '../../../src/faults/settings.js';
+import { type FaultRule, type FaultSettings, noFault } from '../../../src/faults/settings.js';
 import type { Verdict } from '../../../src/checker/verdict/verdict.js';
 import { LogScript, c3, r0, r1, r2 } from '../log/log-script.js';
+import { verdictOf } from '../verdict-of.js';
 
 /** A log of three replicas that has answered one command of c3. */
 function up(): LogScript {
@@ -15,11 +16,11 @@ function up(): LogScript {
   return script;
 }
 
-/** Returns the verdict after `seconds` more seconds, in which r0 reports a step every `everyS` seconds. */
-function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
+/** Returns the verdict after `seconds` more seconds, in which `reporter` reports a step every `everyS` seconds. */
+function judgedAfter(script: LogScript, seconds: number, everyS = 1, reporter = c3): Verdict {
   const since = script.records.length;
   const startMs = script.records.at(-1)?.atMs ?? 0;
-  for (let second = everyS; second <= seconds; second += everyS) script.acts(r0);
+  for (let second = everyS; second <= seconds; second += everyS) script.acts(reporter);
   const judge = createJudge();
   for (const [index, record] of script.records.entries()) {
     const passedMs = Math.max(0, index - since + 1) * everyS * 1000;
@@ -80,4 +81,53 @@ describe('a client waits and nothing happens', () => {
 
 test('an idle log does not violate progress if no client waits', () => {
   expect(judgedAfter(up().exits(r2) as LogScript, 500)).toMatchObject({ state: 'holds', stuck: null });
+});
+
+describe('a fault excuses a stall only if it keeps the client from a quorum', () => {
+  const rule = (change: Partial<FaultRule>) => ({ rules: [{ ...noFault, ...change }] });
+  const burst = (enterRatio: number, leaveRatio: number) => rule({ burst: { enterRatio, leaveRatio, lossRatio: 1 } });
+  const slow = rule({ delayMinMs: 2_000, delayMaxMs: 2_000 });
+  const stalled = (faults: Partial<FaultSettings>): LogScript => {
+    const script = up();
+    script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups: [], ...faults } });
+    script.invokes(2, 'put a 2');
+    return script;
+  };
+
+  test.each<readonly [string, Partial<FaultSettings>, seconds: number, Verdict['state']]>([
+    ['a partition around one follower', { groups: [[r0, r1, c3], [r2]] }, 100, 'violated'],
+    ['a partition around the leader', { groups: [[r1, r2, c3], [r0]] }, 100, 'violated'],
+    [
+      'a partition with the client in the minority',
+      {
+        groups: [
+          [r0, r1],
+          [r2, c3],
+        ],
+      },
+      100,
+      'holds',
+    ],
+    ['loss to one follower', rule({ to: r2, lossRatio: 0.9 }), 100, 'violated'],
+    ['loss from the leader', rule({ from: r0, lossRatio: 0.9 }), 100, 'holds'],
+    ['loss on all links', rule({ lossRatio: 0.5 }), 100, 'holds'],
+    ['rare, short bursts', burst(0.01, 0.5), 100, 'violated'],
+    ['long bursts', burst(0.01, 0.01), 100, 'holds'],
+    ['a delay, for less than a hundred times as long', slow, 190, 'holds'],
+    ['a delay, for longer', slow, 210, 'violated'],
+  ])('%s', (_what, faults, seconds, state) => {
+    expect(judgedAfter(stalled(faults), seconds).state).toBe(state);
+  });
+
+  test('a stall is unknown if the records of the client stop, since its answer may be among the missing', () => {
+    expect(judgedAfter(stalled({}), 100, 1, r0).state).toBe('unknown');
+  });
+
+  test('a stall is withdrawn if a record of the supervisor turns out to be missing', () => {
+    const script = stalled({});
+    for (let count = 0; count < 31_000; count++) script.acts(c3);
+    expect(verdictOf(script.told()).state).toBe('violated');
+    script.supervisor({ kind: 'note', level: 'info', text: 'later' });
+    expect(verdictOf(script.records.filter(({ kind }) => kind !== 'faults')).state).toBe('unknown');
+  });
 });

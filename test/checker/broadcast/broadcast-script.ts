@@ -12,7 +12,7 @@ import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
-import { factsIn } from '../log/log-script.js';
+import { withLastReports, factsIn } from '../log/log-script.js';
 import { b, presetOf, TraceScript } from '../trace-script.js';
 
 export const [c1, c2] = [nodeInGroup('clients', 1), nodeInGroup('clients', 2)] as const;
@@ -223,7 +223,7 @@ export class BroadcastScript extends TraceScript {
       ...this.records,
       { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' } as const,
     ];
-    return level === 'steps' ? records : factsIn(records);
+    return withLastReports(level === 'steps' ? records : factsIn(records));
   }
 }
 

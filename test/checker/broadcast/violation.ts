@@ -3,7 +3,7 @@ import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { b } from '../trace-script.js';
 import { verdictOf } from '../verdict-of.js';
-import { type BroadcastScript, c1, c2, p1, slot, value } from './broadcast-script.js';
+import { type BroadcastScript, c1, c2, l2, slot, value } from './broadcast-script.js';
 
 export const both: readonly TraceLevel[] = ['steps', 'decisions'];
 export const steps: readonly TraceLevel[] = ['steps'];
@@ -27,7 +27,7 @@ export function report(number: number, text: string) {
 export function waits(script: BroadcastScript, forMs: number): void {
   const from = script.records.at(-1)?.atMs ?? 0;
   for (let passed = 0; passed < forMs; passed += 500) {
-    const record = script.acts(p1);
+    const record = script.acts(passed % 1_000 === 0 ? c1 : l2);
     script.records[script.records.length - 1] = { ...record, atMs: from + passed };
   }
 }

@@ -256,7 +256,7 @@ const cases: readonly Case[] = [
     breaks: (script) => {
       script.invokes(2, 'put a 2');
       // Each record advances the time of the run by one millisecond.
-      for (let count = 0; count < 31_000; count++) script.acts(r0);
+      for (let count = 0; count < 31_000; count++) script.acts(c3);
     },
   },
   {

@@ -6,6 +6,7 @@ import { type Input, type PersistRecord, send } from '../../../src/paxos/effect.
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { b } from '../trace-script.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
 import { verdictOf } from '../verdict-of.js';
 import { c3, command, LogScript, r0, r1, r2, slot } from './log-script.js';
 
@@ -120,7 +121,8 @@ describe('records that are lost with a killed process', () => {
     script.acceptsLog(r1, proposed);
     script.hears(r1, script.acceptsLog(r2, proposed), script.applied(0, first), script.applied(1, x));
     const told = script.told();
-    const late = [...told.filter((each) => each !== invoked).slice(0, -1), invoked, ...told.slice(-1)];
+    const isLate = ({ node, sequence }: TraceRecord): boolean => node === c3 && sequence >= invoked.sequence;
+    const late = told.filter((each) => !isLate(each)).toSpliced(-1, 0, ...told.filter(isLate));
     expect(verdictOf(late)).toMatchObject({ state: 'holds', unknown: [] });
     const never = told.map((each) => (each === invoked ? { ...invoked, effects: [] } : each));
     expect(verdictOf(never).violations.map(({ property }) => property)).toContain('validity');

@@ -6,7 +6,7 @@ import {
   type HistoryEvent,
   LinearizabilitySearch,
   type SequentialModel,
-} from '../../../src/checker/log/key-histories.js';
+} from '../../../src/checker/verdict/linearizability-search.js';
 
 /** A register: `w3` writes, `r` reads. */
 const register: SequentialModel = {

@@ -11,7 +11,7 @@ import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/
 import type { Pvalue } from '../../../src/paxos/message.js';
 import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { factsOf } from '../../schema/facts-of.js';
-import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
+import type { NodeRecord, StepRecord, TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { b, presetOf, TraceScript } from '../trace-script.js';
 
@@ -178,7 +178,7 @@ export class LogScript extends TraceScript {
     const last = this.records.at(-1)?.atMs ?? 0;
     const closing = { kind: 'end', node: null, incarnation: 1, sequence: end, atMs: last + 1, reason: 'over' } as const;
     const records = [...this.records, closing];
-    return level === 'steps' ? records : factsIn(records);
+    return withLastReports(level === 'steps' ? records : factsIn(records));
   }
 
   private restartsWith(node: NodeId, boot: Parameters<TraceScript['step']>[1] & { type: 'boot' }): StepRecord {
@@ -187,6 +187,27 @@ export class LogScript extends TraceScript {
     this.records[this.records.length - 1] = withDisk;
     return withDisk;
   }
+}
+
+/** Lets each running node report once more before the end record, to show that none of its records is missing. */
+export function withLastReports(records: readonly TraceRecord[]): readonly TraceRecord[] {
+  const latest = new Map<NodeId, NodeRecord>();
+  for (const record of records) {
+    if (record.node !== null) latest.set(record.node, record);
+    else if (record.kind === 'process' && record.event.type === 'exited') latest.delete(record.subject);
+  }
+  const atMs = records.at(-1)?.atMs ?? 0;
+  const last = [...latest.values()].map(
+    ({ node, incarnation, sequence }): TraceRecord => ({
+      kind: 'facts',
+      node,
+      incarnation,
+      sequence: sequence + 1,
+      atMs,
+      facts: [],
+    }),
+  );
+  return records.toSpliced(-1, 0, ...last);
 }
 
 /** Reduces a trace of level `steps` to level `decisions`. */

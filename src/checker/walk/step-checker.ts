@@ -1,11 +1,10 @@
 /**
- * A fast, partial checker that runs after every step and must see all steps in order. It checks these rules:
+ * A partial checker for random walks, which must see all steps in order. It tells nodes apart by their disks, so it can
+ * follow a node that runs twice, or a second cluster. It checks these rules:
  *
  * - Each slot has one decided value, and each ballot has one value for a slot.
  * - No proposal contradicts a chosen value.
  * - All replicas have the same history, and each request has one answer.
- *
- * The full checker also tests the other properties, after a whole run.
  */
 import {
   type Ballot,
@@ -21,10 +20,9 @@ import { commandsOf, answersOf } from '../../paxos/encoding/command.js';
 import { formatLogBallot, type MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';
-import { plainIgnoredReason } from '../../views/words/recorded-words.js';
+import type { PropertyName } from '../verdict/verdict.js';
 
-/** The first violation that the quick checker found. */
-export type QuickFinding = { readonly text: string; readonly slot: Slot | null; readonly record: StepRecord | null };
+export type StepFinding = { readonly property: PropertyName; readonly text: string; readonly slot: Slot | null };
 
 type BallotVotes = { readonly ballot: Ballot; readonly value: string; readonly voters: Set<string> };
 
@@ -35,16 +33,7 @@ type SlotVotes = {
   readonly processesWithDecision: Set<string>;
 };
 
-/**
- * Matches the error message of a node that has noticed a violation itself.
- *
- * An acceptor also complains about a proposal that differs from the decision. That is no violation, since the proposal
- * may come from an outdated leader. `#checkProposal` catches the real case, in which the ballot is higher.
- */
-const violationPattern = /second value|contradicts|match its digest|cannot be read/;
-
-export class QuickChecker {
-  finding: QuickFinding | null = null;
+export class StepChecker {
   readonly #slots = new Map<Slot, SlotVotes>();
   readonly #digests = new Map<Slot, number>();
   /** Maps slot n to the hash of everything applied before slot n. */
@@ -70,8 +59,6 @@ export class QuickChecker {
   readonly #appliedByDisk = new Map<string, Slot>();
   /** The highest slot that holds an answered command, plus one. */
   #answeredBelow = 0 as Slot;
-  /** End of the decided slots: one above the highest decided slot. */
-  slots = 0;
   readonly #ballotText: BallotFormatter;
 
   constructor(
@@ -86,40 +73,31 @@ export class QuickChecker {
     this.#ballotText = isBroadcast ? broadcastBallotText : formatLogBallot;
   }
 
-  /** Records that a node failed one of its own invariant checks. */
-  recordFailure(text: string): void {
-    this.finding ??= { text, slot: null, record: null };
-  }
-
-  checkStep(record: StepRecord): void {
-    if (this.finding !== null) return;
+  checkStep(record: StepRecord): StepFinding | null {
     const { node, incarnation, input } = record;
     if (input.type === 'boot') this.#disks.set(`${node}.${incarnation}`, input.disk ?? '');
     const disk = this.#disks.get(`${node}.${incarnation}`);
     // Skips a process that belongs to an earlier cluster.
-    if (disk === undefined || this.disksOfEarlierRun.has(disk)) return;
+    if (disk === undefined || this.disksOfEarlierRun.has(disk)) return null;
     for (const effect of record.effects) {
       const wrong = this.#checkEffect(record, effect);
-      if (wrong === null) continue;
-      this.finding = { ...wrong, record };
-      return;
+      if (wrong !== null) return wrong;
     }
-    const forgotten = this.isBroadcast ? null : this.#checkAppliedAfterRestart(record, disk);
-    if (forgotten !== null) this.finding = { ...forgotten, record };
+    return this.isBroadcast ? null : this.#checkAppliedAfterRestart(record, disk);
   }
 
   /**
    * Checks that a restarted replica still has every slot that it reported as applied. Other replicas rely on this
    * report when they compact their logs.
    */
-  #checkAppliedAfterRestart({ input, effects }: StepRecord, disk: string): FindingInStep | null {
+  #checkAppliedAfterRestart({ input, effects }: StepRecord, disk: string): StepFinding | null {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
         `a replica told the others that it had executed slot ${applied}, then forgot that slot in a restart. The ` +
         'others may already have deleted the slot, so its decision could be lost';
-      if (applied < claimed) return { text, slot: null };
+      if (applied < claimed) return { property: 'votes-kept', text, slot: null };
     }
     for (const effect of effects) {
       if (effect.type !== 'send' || effect.message.type !== 'replica-status') continue;
@@ -129,7 +107,7 @@ export class QuickChecker {
     return null;
   }
 
-  #checkEffect(record: StepRecord, effect: Effect): FindingInStep | null {
+  #checkEffect(record: StepRecord, effect: Effect): StepFinding | null {
     switch (effect.type) {
       case 'persist':
         return this.#checkPersisted(record, effect.record);
@@ -141,11 +119,18 @@ export class QuickChecker {
         return this.#checkDecision(record, effect.decree, effect.proposal);
       case 'applied':
         return (
-          checkSlotHash(this.#digests, effect.decree, effect.digest, 'replicas executed different commands') ??
+          checkSlotHash(
+            this.#digests,
+            effect.decree,
+            effect.digest,
+            'agreement',
+            'replicas executed different commands',
+          ) ??
           checkSlotHash(
             this.#histories,
             (effect.decree + 1) as Slot,
             effect.history,
+            'applied-is-prefix',
             'two replicas that reached this slot had executed different commands',
           )
         );
@@ -156,14 +141,11 @@ export class QuickChecker {
               this.#histories,
               effect.decree,
               effect.history,
+              'snapshot-keeps-slots',
               'a snapshot does not match the commands in the log',
             );
       case 'configured':
         return this.#checkConfiguration(effect.configuration);
-      case 'ignored':
-        return violationPattern.test(effect.reason)
-          ? { text: `a node reports: ${plainIgnoredReason(effect.reason)}`, slot: null }
-          : null;
       case 'invoke':
         this.#answeredBeforeRead.set(commandKeyOf(effect), this.#answeredBelow);
         return null;
@@ -174,7 +156,7 @@ export class QuickChecker {
         const text =
           `a read returned stale data. The command in slot ${floor - 1} completed before the read began, but the ` +
           'read did not see it';
-        return effect.index < floor ? { text, slot: null } : null;
+        return effect.index < floor ? { property: 'linearizability', text, slot: null } : null;
       }
       case 'send': {
         const { message } = effect;
@@ -186,7 +168,7 @@ export class QuickChecker {
     }
   }
 
-  #checkPersisted({ node, incarnation }: StepRecord, record: PersistRecord): FindingInStep | null {
+  #checkPersisted({ node, incarnation }: StepRecord, record: PersistRecord): StepFinding | null {
     if (record.type !== 'log-accepted') return null;
     const disk = this.#disks.get(`${node}.${incarnation}`) ?? '';
     for (const [index, value] of record.values.entries()) {
@@ -197,13 +179,17 @@ export class QuickChecker {
     return null;
   }
 
-  #checkVote(slot: Slot, { ballot, value }: Proposal, disk: string): FindingInStep | null {
+  #checkVote(slot: Slot, { ballot, value }: Proposal, disk: string): StepFinding | null {
     const facts = this.#factsOf(slot);
     const known = votesAtBallot(facts, ballot, value);
     if (known.value !== value)
-      return { text: `two different values are accepted in the same ballot ${this.#ballotText(ballot)}`, slot };
+      return {
+        property: 'one-value-per-ballot',
+        text: `two different values are accepted in the same ballot ${this.#ballotText(ballot)}`,
+        slot,
+      };
     if (contradictsChosenProposal(facts, { ballot, value }))
-      return { text: contradictionText(facts, ballot, 'accepted', this.#ballotText), slot };
+      return { property: 'safe-at', text: contradictionText(facts, ballot, 'accepted', this.#ballotText), slot };
     known.voters.add(disk);
     if (this.#voters === null || known.voters.size < this.#quorum) return null;
     let votes = 0;
@@ -211,10 +197,11 @@ export class QuickChecker {
     return votes < this.#quorum ? null : this.#checkChosen(facts, slot, { ballot, value });
   }
 
-  #checkChosen(facts: SlotVotes, slot: Slot, proposal: Proposal): FindingInStep | null {
+  #checkChosen(facts: SlotVotes, slot: Slot, proposal: Proposal): StepFinding | null {
     const { chosenProposal } = facts;
     if (chosenProposal !== null && chosenProposal.value !== proposal.value) {
       return {
+        property: 'agreement',
         text: `different values are chosen in ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
         slot,
       };
@@ -228,24 +215,35 @@ export class QuickChecker {
    * Checks that each ballot has only one leader process. Otherwise two incarnations of a node could propose different
    * values in the same ballot.
    */
-  #checkLeader({ node, incarnation }: StepRecord, ballot: Ballot): FindingInStep | null {
+  #checkLeader({ node, incarnation }: StepRecord, ballot: Ballot): StepFinding | null {
     const text = formatBallot(ballot);
     const name = `${node}.${incarnation}`;
     const known = this.#leaders.get(text) ?? name;
     this.#leaders.set(text, known);
-    return known === name ? null : { text: `two leaders have the same ballot ${this.#ballotText(ballot)}`, slot: null };
+    return known === name
+      ? null
+      : {
+          property: 'one-value-per-ballot',
+          text: `two leaders have the same ballot ${this.#ballotText(ballot)}`,
+          slot: null,
+        };
   }
 
-  #checkProposal({ node, incarnation }: StepRecord, slot: Slot, proposal: Proposal): FindingInStep | null {
+  #checkProposal({ node, incarnation }: StepRecord, slot: Slot, proposal: Proposal): StepFinding | null {
     const facts = this.#factsOf(slot);
     const { ballot, value } = proposal;
     const name = formatBallot(ballot);
     this.#proposed.set(name, (this.#proposed.get(name) ?? new Map<Slot, string>()).set(slot, value));
     if (votesAtBallot(facts, ballot, value).value !== value) {
-      return { text: `two different values are proposed in the same ballot ${this.#ballotText(ballot)}`, slot };
+      return {
+        property: 'one-value-per-ballot',
+        text: `two different values are proposed in the same ballot ${this.#ballotText(ballot)}`,
+        slot,
+      };
     }
     if (facts.chosenProposal?.value !== value && facts.processesWithDecision.has(`${node}.${incarnation}`)) {
       return {
+        property: 'safe-at',
         text:
           `a node proposes a value in ballot ${this.#ballotText(ballot)}, ` +
           'although it knows that another value is decided',
@@ -253,7 +251,7 @@ export class QuickChecker {
       };
     }
     return contradictsChosenProposal(facts, proposal)
-      ? { text: contradictionText(facts, ballot, 'proposed', this.#ballotText), slot }
+      ? { property: 'safe-at', text: contradictionText(facts, ballot, 'proposed', this.#ballotText), slot }
       : null;
   }
 
@@ -261,11 +259,12 @@ export class QuickChecker {
    * Checks a leader's announcement that all slots below `decided` are decided. Followers will take this leader's
    * proposals in those slots as chosen. So each of those proposals must equal the chosen value.
    */
-  #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
+  #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): StepFinding | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {
       const chosen = slot < decided ? this.#slots.get(slot)?.chosenProposal : null;
       if (chosen && chosen.value !== value) {
         return {
+          property: 'learned-means-chosen',
           text:
             `the leader of ballot ${this.#ballotText(ballot)} proposed one value, but another value was chosen. ` +
             'The leader still announces the slot as decided, so its followers may learn the wrong value',
@@ -277,12 +276,12 @@ export class QuickChecker {
   }
 
   /** Checks that a reported decision has the chosen value, whichever node reports it. */
-  #checkDecision({ node, incarnation }: StepRecord, slot: Slot, proposal: Proposal): FindingInStep | null {
-    this.slots = Math.max(this.slots, slot + 1);
+  #checkDecision({ node, incarnation }: StepRecord, slot: Slot, proposal: Proposal): StepFinding | null {
     const facts = this.#factsOf(slot);
     const { chosenProposal } = facts;
     if (chosenProposal !== null && chosenProposal.value !== proposal.value) {
       return {
+        property: 'agreement',
         text: `different values are decided in ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
         slot,
       };
@@ -298,13 +297,13 @@ export class QuickChecker {
     return null;
   }
 
-  #recordResponse(effect: Effect & { type: 'respond' }): FindingInStep | null {
+  #recordResponse(effect: Effect & { type: 'respond' }): StepFinding | null {
     const slot = this.#slotsByCommand.get(commandKeyOf(effect));
     if (slot !== undefined && slot >= this.#answeredBelow) this.#answeredBelow = (slot + 1) as Slot;
     return null;
   }
 
-  #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): FindingInStep | null {
+  #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): StepFinding | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
       // A request that went through the log must get the same result at every retry. Reads bypass the log, so a retried
@@ -312,6 +311,7 @@ export class QuickChecker {
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return {
+          property: 'executed-once',
           text: `a client got two different answers to its request ${sequence}: "${before}" and "${result}"`,
           slot: null,
         };
@@ -321,7 +321,7 @@ export class QuickChecker {
   }
 
   /** Remembers the voters and the quorum size. In a replicated log, also checks that the nodes agree on the members. */
-  #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
+  #checkConfiguration({ number, members, quorums }: MemberConfiguration): StepFinding | null {
     if (!this.isBroadcast) {
       // This checker cannot track quorums across a membership change, so it stops counting votes at the first change.
       if (number > 0) this.#voters = null;
@@ -329,6 +329,7 @@ export class QuickChecker {
       const known = this.#configurations.get(number) ?? disks;
       if (known !== disks)
         return {
+          property: 'membership',
           text: `two nodes disagree about who is in version ${number} of the cluster's member list`,
           slot: null,
         };
@@ -347,8 +348,6 @@ export class QuickChecker {
     }));
   }
 }
-
-type FindingInStep = Omit<QuickFinding, 'record'>;
 
 function appliedBelowAtBoot(recovered: readonly PersistRecord[], effects: readonly Effect[]): Slot {
   let applied = 0 as Slot;
@@ -380,10 +379,16 @@ function contradictionText(
   return `a value is ${how} in ballot ${ballotText(ballot)}, although a different value was chosen in ballot ${at}`;
 }
 
-function checkSlotHash(known: Map<Slot, number>, slot: Slot, found: number, text: string): FindingInStep | null {
+function checkSlotHash(
+  known: Map<Slot, number>,
+  slot: Slot,
+  found: number,
+  property: PropertyName,
+  text: string,
+): StepFinding | null {
   const before = known.get(slot);
   if (before === undefined) known.set(slot, found);
-  return before === undefined || before === found ? null : { text, slot };
+  return before === undefined || before === found ? null : { property, text, slot };
 }
 
 const twoBallotsText = (one: Proposal, other: Proposal, ballotText: BallotFormatter): string =>

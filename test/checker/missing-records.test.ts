@@ -1,0 +1,83 @@
+/** A recording of correct code from which records were removed is never called violated. */
+import { describe, expect, test } from 'vitest';
+import { createJudge } from '../../src/checker/judge.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
+import { type Random, seededRandom } from '../../src/faults/random.js';
+import { createMachine } from '../../src/paxos/machine.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { pick } from '../../src/sim/schedules/faults.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { presetChanged, verdictAlone } from '../sim/judged.js';
+
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+const [seeds, triesPerKind] = isLong ? [Number(process.env.PAXOS_TUI_SEEDS ?? 60), 8] : [1, 2];
+
+type Records = readonly TraceRecord[];
+
+function verdictOf(records: Records): Verdict {
+  const judge = createJudge();
+  for (const record of records) judge.fold(record);
+  return judge.finish().verdict;
+}
+
+/** Picks a record other than the first. Most records are routine, so it often picks one that changes something. */
+function pickIndex(records: Records, random: Random): number {
+  const matters = (record: TraceRecord): boolean =>
+    record.kind !== 'step' ||
+    record.input.type === 'boot' ||
+    record.effects.some(({ type }) => type === 'persist' || type === 'invoke' || type === 'respond');
+  const isAny = random.between(0, 2) === 0;
+  return pick(
+    random,
+    records.flatMap((record, index) => (index > 0 && (isAny || matters(record)) ? [index] : [])),
+  );
+}
+
+/** Removes the records of one node from a random record on, up to `length` lines of the recording. */
+function withoutStretch(records: Records, random: Random, length: number, isOneProcess = false): Records {
+  const from = pickIndex(records, random);
+  const { node, incarnation } = records[from] ?? {};
+  const isOfIt = (record: TraceRecord): boolean =>
+    record.node === node && (!isOneProcess || record.incarnation === incarnation);
+  return records.filter((record, index) => index < from || index >= from + length || !isOfIt(record));
+}
+
+const damages: Record<string, (records: Records, random: Random) => Records> = {
+  'one line': (records, random) => records.toSpliced(pickIndex(records, random), 1),
+  'scattered lines': (records, random) => records.filter((_, index) => index === 0 || random.between(1, 50) > 1),
+  'adjacent lines': (records, random) => records.toSpliced(pickIndex(records, random), random.between(2, 300)),
+  'the tail': (records, random) => records.slice(0, pickIndex(records, random)),
+  'a stretch of one node': (records, random) => withoutStretch(records, random, random.between(2, 1_000)),
+  'the tail of one process': (records, random) => withoutStretch(records, random, records.length, true),
+  'the tail of one node': (records, random) => withoutStretch(records, random, records.length),
+};
+
+describe.each([
+  ['duel', []],
+  ['replicas', []],
+  ['reconfigure', []],
+  ['multicast', []],
+  ['replicas', ['trace=decisions']],
+  ['multicast', ['trace=decisions']],
+])('%s %j', (name, overrides) => {
+  test('no damage is a violation, and a missing tail is unknown', {
+    timeout: isLong ? 3_600_000 : 60_000,
+  }, async () => {
+    const preset = await presetChanged(name, overrides);
+    const wrong: string[] = [];
+    for (let seed = 1; seed <= seeds; seed++) {
+      const records: TraceRecord[] = [];
+      const onRecord = (record: TraceRecord): void => void records.push(record);
+      expect(runWithRandomFaults({ preset, seed, createMachine, onRecord }, verdictAlone).verdict.state).toBe('holds');
+      const random = seededRandom(seed);
+      for (const [damage, apply] of Object.entries(damages)) {
+        for (let count = 0; count < triesPerKind; count++) {
+          const { state, violations } = verdictOf(apply(records, random));
+          const isWrong = state === 'violated' || (damage === 'the tail' && state === 'holds');
+          if (isWrong) wrong.push(`seed ${seed} without ${damage}: ${violations[0]?.property} ${violations[0]?.text}`);
+        }
+      }
+    }
+    expect(wrong).toEqual([]);
+  });
+});
