@@ -243,7 +243,6 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
       lostProcesses: adoptLosingConfiguration(broadcastWalk),
       submitMore: () => submitFromAllClients(broadcastWalk),
       findProblem: () => findLaggingLearner(broadcastWalk),
-      isCheckable: true,
     });
   }
   // Starts only a random subset of the nodes, to test a bootstrap in which some nodes are absent.
@@ -277,7 +276,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
 
 /** Names a learner that lacks a decided slot. Such a learner may not know it, and so report no pending work. */
 function findLaggingLearner({ walk, learners }: BroadcastWalk): string | null {
-  const { slots } = walk.quickChecker;
+  const slots = walk.slotCount;
   for (const learner of learners) {
     const learned = walk.statusOf(learner)?.appliedBelow ?? slots;
     if (learned < slots) return `${learner.name} is behind: it learned only ${learned} of ${slots} slots`;

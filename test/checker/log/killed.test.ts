@@ -6,7 +6,6 @@ import { type Input, type PersistRecord, send } from '../../../src/paxos/effect.
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { b } from '../trace-script.js';
-import type { TraceRecord } from '../../../src/schema/trace.js';
 import { verdictOf } from '../verdict-of.js';
 import { c3, command, LogScript, r0, r1, r2, slot } from './log-script.js';
 
