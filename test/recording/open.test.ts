@@ -57,7 +57,7 @@ test.each([
   expect(share).toBeLessThan(1);
   expect(told.slice(0, -1)).toEqual(recordsIn(lines.slice(0, 200)));
   expect(problem).toMatch(/^run\.trace:201: /);
-  const reason = `the rest of the recording cannot be read (${folder}/${problem})`;
+  const reason = `cut off: the rest of the recording cannot be read (${folder}/${problem})`;
   expect(told.at(-1)).toMatchObject({ kind: 'end', reason });
 });
 

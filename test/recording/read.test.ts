@@ -143,7 +143,12 @@ describe('a session over a recording', () => {
   test('adds an end record to a recording that is cut short, so that a verdict need not wait', () => {
     const heard = hear(records.slice(0, 5)).flat();
     expect(heard.slice(0, -1)).toEqual(records.slice(0, 5));
-    expect(heard.at(-1)).toMatchObject({ kind: 'end', node: null, sequence: 1, reason: 'cut off: the recording is cut short' });
+    expect(heard.at(-1)).toMatchObject({
+      kind: 'end',
+      node: null,
+      sequence: 1,
+      reason: 'cut off: the recording is cut short',
+    });
     expect(hear([])).toEqual([]);
   });
 

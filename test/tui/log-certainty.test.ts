@@ -106,7 +106,12 @@ test('properties that the trace level cannot show are listed as not checked', ()
     const [run, ...others] = LogScript.whole().records;
     if (run?.kind !== 'run') expect.fail('a trace without its run');
     const told = others.filter(({ kind }) => trace === 'steps' || kind === 'process');
-    const feed = feedOf([{ ...run, preset: { ...run.preset, trace } }, ...told]);
+    const report = { kind: 'facts', node: r0, incarnation: 1, sequence: 0, atMs: 1, facts: [] } as const;
+    const feed = feedOf([
+      { ...run, preset: { ...run.preset, trace } },
+      ...told,
+      ...(trace === 'steps' ? [] : [report]),
+    ]);
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
     return `${textOf(stateAt(100, 30), feed).split('\n')[0]}\n${page === null ? '' : plainPageText(page)}`;
   };

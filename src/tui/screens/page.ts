@@ -111,7 +111,9 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
     pageRow(
       'checked',
       checked.length === 0
-        ? `no properties: the setting "trace=${level}" records too few details of this run`
+        ? level === 'counters'
+          ? `no properties: the setting "trace=${level}" records too few details of this run`
+          : 'nothing yet'
         : `${checked.length} properties; press ? to read what they mean`,
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
