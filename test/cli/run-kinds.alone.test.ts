@@ -91,7 +91,7 @@ const kinds: readonly Kind[] = [
       '--seed --app --no-color --config --key --f --id --name --timeout --client_id --config_path --port --msg_loss',
   },
   { words: 'key out/cluster.key', reaching: '' },
-  { words: 'hosts in/config.txt --print ssh --key in/cluster.key' },
+  { words: 'hosts in/config.txt --print ssh', reaching: '--app --key' },
   { words: 'host', reaching: `${hostOptions} --ascii` },
   { words: 'host --headless', reaching: `${hostOptions} --log-level` },
   {
@@ -193,7 +193,6 @@ beforeAll(async () => {
     });
     return parse.apply(this, given);
   });
-  await runHere(...wordsOf('key in/cluster.key'));
   const { stdout } = await runHere('sim', 'run', '--json');
   writeFileSync(path.join(folder, 'in/run.ndjson'), stdout);
   const parsed = stdout
