@@ -1,6 +1,6 @@
 /**
  * Measures the dashboard at 10,000 trace records per second, in a pseudo-terminal of 120x40: its CPU use with the
- * picture and with the diagram view, and the latency of a key press. The records are generated beforehand from run2, which
+ * picture and with the diagram, and the latency of a key press. The records are generated beforehand from run2, which
  * decides one decree after another. Then dashboard-picture.ts measures the picture of real runs.
  */
 import { createRequire } from 'node:module';
