@@ -9,7 +9,7 @@ import { expect } from 'vitest';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 /** The timeout of each wait. Only a program that hangs takes this long. */
-const awaitMs = 120_000;
+const awaitMs = 45_000;
 
 export type Terminal = {
   readonly pid: number;

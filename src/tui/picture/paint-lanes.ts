@@ -68,8 +68,9 @@ function paintStanding(grid: Grid, lane: Lane, track: Track): void {
 }
 
 function paintMessages(grid: Grid, lane: Lane, track: Track, picture: Picture): void {
+  const space = track.width > 6 ? ' ' : '';
   const withArrow = (text: string, look: Span['look']): readonly Span[] => [
-    span((isRightward(lane) ? `${text} ▶` : `◀ ${text}`).trim(), look),
+    span((isRightward(lane) ? `${text}${space}▶` : `◀${space}${text}`).trim(), look),
   ];
   if (lane.messages.length === 0) {
     const rate = formatThousands(Math.ceil(lane.perSecond));
@@ -88,7 +89,7 @@ function paintMessages(grid: Grid, lane: Lane, track: Track, picture: Picture): 
     return;
   }
   // Leave some columns free, so that a label is seen to move.
-  const widthMax = Math.floor((track.width - Math.min(3, track.width / 6)) / Math.min(2, convoys.length));
+  const widthMax = Math.floor((track.width - Math.min(3, Math.floor(track.width / 7))) / Math.min(2, convoys.length));
   for (const convoy of convoys) {
     const { progress, isLost, look } = convoy;
     const cross = span('✕', 'bad');

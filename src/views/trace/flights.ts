@@ -68,6 +68,7 @@ export class FlightsFold {
       this.#change(cause, 'arrived');
     let parts = 0;
     for (const effect of effects) {
+      if (effect.type === 'started') this.#forgetTokensOf(node);
       if (effect.type !== 'send') continue;
       const { message } = effect;
       const firstPart = parts;
@@ -83,6 +84,12 @@ export class FlightsFold {
         this.#send({ key, to, message, hasManyReceivers, sentAtMs: atMs, durationMs, state, sinceMs: atMs });
       }
     }
+  }
+
+  /** A scenario skips the ring election, so its tokens never arrive. After any election, they have no meaning. */
+  #forgetTokensOf(node: NodeId): void {
+    for (const [text, { key, message }] of this.flights)
+      if (key.from === node && message.type === 'token') this.flights.delete(text);
   }
 
   #send(flight: Flight): void {

@@ -134,6 +134,7 @@ function compareWithMessages({ facts, picture, lanes, messages }: Drawn, check: 
   for (const listed of messages) {
     if (listed.state !== 'in flight' || isRoutineMessage(listed.message) || facts.elapsedMs - listed.sentAtMs > 400)
       continue;
+    if (listed.message.type === 'token' && facts.cluster.leader !== null) continue;
     const text = messageKeyText(listed.key);
     check('drawn once', drawn.filter(({ flight }) => messageKeyText(flight.key) === text).length === 1, listed);
   }
