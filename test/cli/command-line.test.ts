@@ -87,7 +87,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim run2 --shard 1/2', '--shard needs --seeds'],
   ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: there are more parts than seeds; use fewer parts or more seeds'],
   ['sim run2 --merge x', '--merge takes only report files; leave out the preset run2'],
-  ['sim --merge ./none', './none: cannot be read (no such file or directory)'],
+  ['sim --merge ./none', './none: there is no such file'],
   ['sim --merge package.json', 'package.json: this is not a report written by "sim --seeds A..B --report FILE"'],
   ['sim rnu2', 'there is no preset named "rnu2"; did you mean run2?'],
   ['sim', 'give a preset, such as run2; run "paxos-tui presets" for a list'],

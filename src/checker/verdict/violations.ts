@@ -256,7 +256,7 @@ export function missingReportsText(
  * Returns a sentence to append to a message about a gap in the recording: ". This gap came after r0 had restarted
  * once". The result is empty if the node had not restarted.
  */
-export function earlierRestartsText(label: string, incarnation: number): string {
+function earlierRestartsText(label: string, incarnation: number): string {
   if (incarnation <= 1) return '';
   return `. This gap came after ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
 }
@@ -267,7 +267,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
   'The checker can infer only some of them, from messages that other nodes received';
 
 /** Tells the user that the causes of some events are missing from the recording. `waiting` counts these events. */
-export const missingCauseText = (waiting: number): string =>
+const missingCauseText = (waiting: number): string =>
   `the recording lacks the cause of ${waiting === 1 ? 'one event' : `${waiting} events`}`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */

@@ -498,7 +498,7 @@ export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects
 }
 
 /** Stops leading or campaigning. Queued requests are dropped, and clients resend them. */
-export function stepDown(replica: Replica): void {
+function stepDown(replica: Replica): void {
   replica.scout = null;
   replica.leader = null;
 }

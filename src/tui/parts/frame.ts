@@ -55,7 +55,7 @@ export function frameTop(title: FrameTitle): string {
   return `${border('╭─')}${row}${border(line)}${right}${border('╮')}`;
 }
 
-export const frameBottom = (title: Pick<FrameTitle, 'isFocused' | 'width'>): string =>
+const frameBottom = (title: Pick<FrameTitle, 'isFocused' | 'width'>): string =>
   borderPaint(title)(`╰${'─'.repeat(Math.max(0, title.width - 2))}╯`);
 
 const borderPaint = ({ isFocused }: Pick<FrameTitle, 'isFocused'>): Paint => (isFocused ? accent : faint);

@@ -3,13 +3,13 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { widthOf } from '../terminal/width.js';
 import type { CardGroup, Picture } from './model.js';
 
-export type Box = { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
+type Box = { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 
 export type CardPlace = Box & { readonly form: 'framed' | 'line' | 'cell' };
 
 /** The place of a group's title. In a column, the group has a gap for lanes on each side; 0 at the picture's edge. */
-export type GroupPlace = { readonly group: number; readonly x: number; readonly y: number; readonly nameWidth: number };
-export type ColumnPlace = GroupPlace & { readonly width: number; readonly leftGap: number; readonly rightGap: number };
+type GroupPlace = { readonly group: number; readonly x: number; readonly y: number; readonly nameWidth: number };
+type ColumnPlace = GroupPlace & { readonly width: number; readonly leftGap: number; readonly rightGap: number };
 
 /** The cells of the log stand beside the cards of the last column, or have rows of their own under all columns. */
 export type LogPlace = { readonly x: number; readonly y: number; readonly count: number; readonly isBeside: boolean };

@@ -12,7 +12,7 @@ import type { RunFacts } from '../state/facts.js';
 import type { Arrangement } from './arrange.js';
 import type { Card, CardGroup, Picture } from './model.js';
 
-export type LaneMessage = {
+type LaneMessage = {
   readonly flight: Flight;
   /** The name of the node at the other end; empty if only one node can be meant. */
   readonly peer: string;

@@ -7,7 +7,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 const colours256 = [31, 130, 28, 134, 63, 168, 30, 100, 64, 97] as const;
 
 /** Returns the colour of a node. A node has the same colour everywhere. Neighbouring nodes have different colours. */
-export const nodeColour = (node: NodeId): number => colours256[node % colours256.length] ?? colours256[0];
+const nodeColour = (node: NodeId): number => colours256[node % colours256.length] ?? colours256[0];
 
 const colours16 = [36, 35, 32, 34] as const;
 

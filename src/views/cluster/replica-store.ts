@@ -6,7 +6,7 @@ import type { AppName } from '../../paxos/settings/app.js';
 import type { BugName } from '../../paxos/bugs.js';
 import { currentProposal, type SlotsView } from '../trace/slots.js';
 
-export type StoreEntry = readonly [name: string, value: string];
+type StoreEntry = readonly [name: string, value: string];
 
 export type ReplicaStore =
   | { readonly kind: 'known'; readonly entries: readonly StoreEntry[] }

@@ -5,11 +5,7 @@ import { diagramNamesOf, turningPointWords } from './row-text.js';
 import { TurningPointFold } from '../trace/turning-points.js';
 import { createEventLog } from '../sentences/event-log.js';
 
-/** The ways in which the user can name an event to jump to. Shown in error messages and help. */
-export const momentExamples =
-  'a time ("2.0s"), a slot ("slot 7"), a ballot ("1.p2"), an event ("event 92") or words from the event log';
-
-/** Like `momentExamples`, but takes the example slot and ballot from this run's first proposal. */
+/** Lists the ways to name an event. The example slot and ballot come from this run's first proposal. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
   const others = 'an event ("event 92") or words from the event log';
   let configuration: ClusterLayout | null = null;
