@@ -6,9 +6,9 @@
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formatCourseChecks } from '../src/cli/course/check-course.js';
-import { type Network, openNamespace, ownLoopback } from '../test/course/network.js';
-import { type Pauses, play, type Scenario } from '../test/course/scenarios.js';
+import { formatCourseChecks } from '../src/standalone/commands/course/check-course.js';
+import { type Network, openNamespace, ownLoopback } from '../test/guests/course/network.js';
+import { type Pauses, play, type Scenario } from '../test/guests/course/scenarios.js';
 import { print } from './figures.js';
 
 const [, , root = '.', ...words] = process.argv;

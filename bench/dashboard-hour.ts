@@ -11,7 +11,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import { decreeNumber } from '../src/paxos/ballot.js';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { RecordListener, Session } from '../src/schema/session.js';
 import type { TraceRecord } from '../src/schema/trace.js';

@@ -6,7 +6,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { decreeNumber } from '../src/paxos/ballot.js';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Session } from '../src/schema/session.js';
 import type { TraceRecord } from '../src/schema/trace.js';

@@ -3,8 +3,8 @@
  * bare breadth-first search without a protocol, over vectors of the same length in the same hash table. The two
  * alternate in one run. Finally, the memory use of a larger search is measured.
  */
-import { singleDecreeFunctions } from '../src/paxos/single/machine.js';
-import { type SingleDecreeBounds, stateLayoutOf } from '../src/sim/explore/single/bounds.js';
+import { singleDecreeFunctions } from '../src/protocols/decrees/core/machine.js';
+import { type SingleDecreeBounds, stateLayoutOf } from '../src/protocols/decrees/lab/explore/bounds.js';
 import { createVectorList, finishHash, mixHashLaneA, mixHashLaneB, pushVector } from '../src/sim/explore/intern.js';
 import { createVisitedStates } from '../src/sim/explore/search.js';
 import { exploreHere } from '../test/sim/explore/explore-here.js';

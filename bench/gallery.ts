@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import {
   brokenBroadcastVersions,
   brokenSingleDecreeVersions,

@@ -4,7 +4,7 @@
  * programs use the other cores.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { hostPrograms } from '../src/hosted/session/hosted-session.js';
+import { hostPrograms } from '../src/guests/session/hosted-session.js';
 import { print } from './figures.js';
 
 const root = process.argv[2] ?? process.cwd();

@@ -8,8 +8,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { type Network, openNamespace, ownLoopback } from '../test/course/network.js';
-import { type Bench, openBench, until } from '../test/course/program.js';
+import { type Network, openNamespace, ownLoopback } from '../test/guests/course/network.js';
+import { type Bench, openBench, until } from '../test/guests/course/program.js';
 import { bareMulticastRate } from './bare-multicast.js';
 import { median, print } from './figures.js';
 

@@ -11,7 +11,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes } from '../src/cli/basics/exit-codes.js';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import { recordingLine } from '../src/schema/released-names.js';

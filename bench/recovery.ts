@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startCluster } from '../src/cluster/live-session.js';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import { createSimulatedSession, type WallClock } from '../src/sim/simulated-session.js';

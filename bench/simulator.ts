@@ -6,14 +6,14 @@
  */
 import { formatThousands } from '../src/views/words/words.js';
 import { join } from 'node:path';
-import { createMachine } from '../src/paxos/machine.js';
+import { createMachine } from '../src/protocols/machines.js';
 import { nodeId } from '../src/paxos/ballot.js';
 import { seededRandom } from '../src/faults/random.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import type { TraceRecord } from '../src/schema/trace.js';
 import { createHeap } from '../src/sim/world/world.js';
-import { runSingleDecreeSchedule } from '../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../src/protocols/decrees/lab/schedule.js';
 import { runSeed } from '../src/sim/seeds/seeds.js';
 import { singleDecreeEventsMin } from '../src/sim/seeds/run-seed.js';
 import { median, print } from './figures.js';

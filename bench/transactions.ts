@@ -1,8 +1,8 @@
 /** Measures the checker's time and memory for transactions, with a correct store and with one that has stale reads. */
 import { createJudge } from '../src/checker/judge.js';
 import { seededRandom } from '../src/faults/random.js';
-import { createWorkload } from '../src/hosted/clients/workloads.js';
-import { presetOfPlan } from '../src/hosted/session/plan.js';
+import { createWorkload } from '../src/guests/clients/workloads.js';
+import { presetOfPlan } from '../src/guests/session/plan.js';
 import type { TraceRecord } from '../src/schema/trace.js';
 import { print } from './figures.js';
 

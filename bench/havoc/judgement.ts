@@ -3,7 +3,7 @@
  * linearizable, and every acknowledged append must be in its key's final value exactly once.
  */
 import type { SequentialModel } from '../../src/checker/verdict/linearizability-search.js';
-import { startApp } from '../../src/paxos/log/state-machine.js';
+import { startApp } from '../../src/protocols/log/core/state-machine.js';
 import { findOrder } from './search.js';
 import type { Operation } from './watch.js';
 

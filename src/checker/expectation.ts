@@ -2,7 +2,7 @@
  * Decides whether a run had the outcome that its preset expects, such as "every request is answered". The result is
  * shown on screen and affects the exit code.
  */
-import { HostedAnswerTracker } from './hosted/answered.js';
+import { HostedAnswerTracker } from '../guests/check/answered.js';
 import { type Protocol, protocolOf } from '../paxos/configuration.js';
 import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../schema/trace.js';
 import type { Preset } from '../schema/preset.js';

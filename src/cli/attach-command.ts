@@ -80,7 +80,7 @@ export function addAttachCommand(
       if (url !== undefined && config === undefined) {
         setExitCode(await (await import('./run/attach.js')).attachToUrl(url, options, installation));
       } else if (url === undefined && config !== undefined) {
-        const { attachToStandaloneCluster } = await import('./by-hand/attach-by-hand.js');
+        const { attachToStandaloneCluster } = await import('../standalone/commands/attach-by-hand.js');
         setExitCode(await attachToStandaloneCluster({ config, ...own, ...appOf(options) }, options, installation));
       } else if (url === undefined) {
         setExitCode(await (await import('./run/attach.js')).attachToOwnCluster(options, installation));

@@ -1,7 +1,7 @@
 /** Checks UDP ports and multicast groups before a run starts, and picks unused ones. */
 import { type BindOptions, createSocket, type Socket } from 'node:dgram';
 import type { Preset } from '../schema/preset.js';
-import { errorReason } from '../schema/system/system-reason.js';
+import { errorReason } from '../system/system-reason.js';
 import { type MulticastGroup, type GroupName, groupNames, type MulticastSettings } from '../paxos/settings/groups.js';
 import { selectByPaxosProtocol } from '../paxos/configuration.js';
 import { randomBytes } from 'node:crypto';

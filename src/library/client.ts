@@ -1,7 +1,7 @@
 /** `connect`: a client of a running cluster. Each request returns a promise. */
 import type { NodeId, Decree } from '../paxos/ballot.js';
-import { parseWords, quoteWord } from '../paxos/log/apps/words.js';
-import { withNodeNumbers } from '../paxos/log/membership/membership.js';
+import { parseWords, quoteWord } from '../protocols/log/core/apps/words.js';
+import { withNodeNumbers } from '../protocols/log/core/membership/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
 import { WorkerFailure } from '../node/process/exit-codes.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';

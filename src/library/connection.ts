@@ -11,15 +11,15 @@ import {
   loadClusterWithKey,
   loadPaxosConf,
   startStandaloneBroadcastNode,
-} from '../by-hand/by-hand.js';
+} from '../standalone/standalone.js';
 import { attachSession, isLostRequest } from '../cluster/attached-session.js';
 import { findRunningClusters } from '../cluster/run/run-folder.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { AppName } from '../paxos/settings/app.js';
-import { createBroadcastMachine } from '../paxos/broadcast/machine.js';
-import { bytesOfText } from '../paxos/broadcast/value-bytes.js';
+import { createBroadcastMachine } from '../protocols/broadcast/core/machine.js';
+import { bytesOfText } from '../protocols/broadcast/core/value-bytes.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
-import { endSessionCommand } from '../paxos/log/state-machine.js';
+import { endSessionCommand } from '../protocols/log/core/state-machine.js';
 import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';
 import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';

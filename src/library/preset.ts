@@ -13,7 +13,7 @@ import { applyOverrides } from '../preset/overrides.js';
 import { formatPath, type UncheckedPreset, type UncheckedPresetResult } from '../preset/shapes/problem.js';
 import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
-import { mebibyte, readUserFile } from '../schema/system/user-file.js';
+import { mebibyte, readUserFile } from '../system/user-file.js';
 import { didYouMean } from '../views/words/nearest.js';
 
 /** Settings that replace those of the preset, such as `faults`. */

@@ -1,5 +1,5 @@
 /** The playground as a web page. The user delivers every message, with the mouse or keyboard. */
-import { createMachine } from '../paxos/machine.js';
+import { createMachine } from '../protocols/machines.js';
 import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
 import { createPlayground } from '../sim/play/playground.js';
 import type { ScenarioScript } from '../sim/play/script.js';

@@ -4,7 +4,7 @@ import type { ClusterLayout } from '../paxos/configuration.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { actingNodeNames, rowSentence } from '../views/diagram/row-text.js';
-import { explainLastRecord } from '../views/explain/explain.js';
+import { explainLastRecord } from '../protocols/decrees/view/explain/explain.js';
 import { messagePhase } from '../views/words/message-words.js';
 import { isAlive } from '../views/trace/node-view.js';
 import { formatList, formatSeconds } from '../views/words/words.js';

@@ -4,7 +4,7 @@
  * of the recording that the replay reproduces exactly.
  */
 import { createExpectation } from '../checker/expectation.js';
-import { createMachine } from '../paxos/machine.js';
+import { createMachine } from '../protocols/machines.js';
 import type { SessionRequest } from '../schema/session.js';
 import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
 import { isDeepEqual } from '../sim/retrace.js';

@@ -1,6 +1,6 @@
 /** Builds the `--set` overrides that switch a replicated log's preset to another app. */
 import type { AppName } from '../paxos/settings/app.js';
-import { customApp } from '../paxos/log/apps/custom.js';
+import { customApp } from '../protocols/log/core/apps/custom.js';
 
 /**
  * Returns the `--set` overrides that make a preset run `app`.

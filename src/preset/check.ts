@@ -2,8 +2,8 @@
 import * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
 import { presetKindOf } from './kind.js';
-import { logShape } from './shapes/log-shape.js';
-import { multicastShape } from './shapes/multicast-shape.js';
+import { logShape } from '../protocols/log/preset/shape.js';
+import { multicastShape } from '../protocols/broadcast/preset/shape.js';
 import { type DataPath, formatPath, joinSentences, type UncheckedPreset, type Problem } from './shapes/problem.js';
 import {
   singleDecreeShape,
@@ -22,8 +22,8 @@ import {
   type PaxosProtocol,
 } from '../paxos/configuration.js';
 import { omitCrashNode, partitionGroupsOf, type PlannedFault, timedEventOf } from './shapes/preset-faults.js';
-import { logClientPlansOf, logClusterLayoutOf, problemOfClients, problemOfLog } from './log-configuration.js';
-import { multicastClientPlansOf, multicastLayoutOf, problemOfMulticast } from './multicast-configuration.js';
+import { logClientPlansOf, logClusterLayoutOf, problemOfClients, problemOfLog } from '../protocols/log/preset/configuration.js';
+import { multicastClientPlansOf, multicastLayoutOf, problemOfMulticast } from '../protocols/broadcast/preset/configuration.js';
 import { type FaultRule, noFault } from '../faults/settings.js';
 
 export type PresetResult =

@@ -2,8 +2,8 @@
 import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './shapes/problem.js';
 import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
-import { logSettingNames } from './shapes/log-shape.js';
-import { sectionsByShortName } from './shapes/multicast-shape.js';
+import { logSettingNames } from '../protocols/log/preset/shape.js';
+import { sectionsByShortName } from '../protocols/broadcast/preset/shape.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 

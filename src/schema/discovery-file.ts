@@ -6,8 +6,8 @@
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { machineClockMs, machineClockName } from './system/machine-clock.js';
-import { errorReason } from './system/system-reason.js';
+import { machineClockMs, machineClockName } from '../system/machine-clock.js';
+import { errorReason } from '../system/system-reason.js';
 
 export type DiscoveryRecord = {
   /** The address of the hub (the dashboard's server), with the token for viewers. */

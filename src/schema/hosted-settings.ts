@@ -1,5 +1,5 @@
 /**
- * The settings for hosted programs (external programs that run as nodes). They are kept apart from src/hosted, so that
+ * The settings for hosted programs (external programs that run as nodes). They are kept apart from src/guests, so that
  * the command line, the checker and the views need not load that code.
  */
 import type { HostedLayout } from '../paxos/configuration.js';
@@ -32,7 +32,7 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 /** A `HostedLayout` whose `workload` and `consistencyModel` are unions of the valid names instead of `string`. */
 export type HostedSettings = HostedLayout & {
-  /** 'protocol' means no workload: the run simulates a user's own protocol (src/sim/protocol). */
+  /** 'protocol' means no workload: the run simulates a user's own protocol (src/protocols/own/lab). */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly consistencyModel?: ConsistencyModel;
 };

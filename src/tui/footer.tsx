@@ -19,7 +19,7 @@ import { inputForms } from './keys/input-keys.js';
 import { availableBindings, bindingsInScopes, displayedKeyName } from './keys/keymap.js';
 import { timeKeys } from './keys/time-keys.js';
 import { looks } from './terminal/look.js';
-import { protocolScreenOf } from './protocols/protocols.js';
+import { protocolScreenOf } from '../protocols/screens.js';
 import { playInputHint, playInputPrompt } from './keys/play-input.js';
 import { helpCaretColumn } from './help.js';
 import { findStep } from './state/tour.js';

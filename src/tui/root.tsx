@@ -23,7 +23,7 @@ import { PageView } from './parts/page-view.js';
 import { PlayScreen } from './screens/play-screen.js';
 import type { State } from './state/state.js';
 import { Line, Rows } from './parts/rows.js';
-import { protocolScreenOf } from './protocols/protocols.js';
+import { protocolScreenOf } from '../protocols/screens.js';
 import { closeFrame } from './parts/frame.js';
 import { nodePaneTitle, paintPicturePane } from './panes/node-pane.js';
 import { NodeTable } from './panes/node-table.js';

@@ -12,7 +12,7 @@ import { panePageRows, updatePanes, updateLogAndMessages } from './panes/live-pa
 import type { Store } from './store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { join } from 'node:path';
-import { LineFile } from '../schema/system/line-file.js';
+import { LineFile } from '../system/line-file.js';
 import type { EventLogLine } from '../views/sentences/event-log.js';
 import { printable } from '../views/words/printable.js';
 import { formatThousands, formatQuantity } from '../views/words/words.js';

@@ -10,18 +10,18 @@ import { type PropertyName, decreePropertyNames } from '../../src/checker/verdic
 import { broadcastPropertyNames, isChecked, logPropertyNames } from '../../src/checker/verdict/log-property-names.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../src/paxos/settings/groups.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { QuorumSizes } from '../../src/paxos/quorum.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runBroadcastSchedule } from '../../src/sim/schedules/broadcast-schedule.js';
-import { runLogSchedule } from '../../src/sim/schedules/log/log-schedule.js';
-import { smallPresetOf } from '../../src/sim/schedules/log/small-copy.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runBroadcastSchedule } from '../../src/protocols/broadcast/lab/schedule.js';
+import { runLogSchedule } from '../../src/protocols/log/lab/schedule/log-schedule.js';
+import { smallPresetOf } from '../../src/protocols/log/lab/schedule/small-copy.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { presetNamed } from '../sim/judged.js';
 import { type StepChange, wrongFacts, wrongRuns } from './changed-facts.js';
-import { factsIn } from './log/log-script.js';
+import { factsIn } from '../protocols/log/check/log-script.js';
 import { verdictOf } from './verdict-of.js';
 import {
   type PlainRunName,

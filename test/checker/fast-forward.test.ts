@@ -1,6 +1,6 @@
 /** The checker measures a live run on the clock that drives its timers. */
 import { expect, test } from 'vitest';
-import { FaultFreeTime } from '../../src/checker/log/slot-run-checker.js';
+import { FaultFreeTime } from '../../src/protocols/slots/check/slot-run-checker.js';
 import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';

@@ -12,7 +12,7 @@ import { checkRecording } from '../../src/cli/recordings/check.js';
 import { simulatePreset } from '../../src/library/simulate.js';
 import { runStoryOf } from '../../src/page/run-story.js';
 import { type BugName, isBroadcastBug, isLogBug } from '../../src/paxos/bugs.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { recordedSession } from '../../src/recording/session.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { recordingLine } from '../../src/schema/released-names.js';

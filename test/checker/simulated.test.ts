@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { interleave, loseTails } from './interleaving.js';
 import { verdictOf } from './verdict-of.js';
 

@@ -10,7 +10,7 @@ import type { MemberConfiguration } from '../../src/paxos/members.js';
 import { digestOfText } from '../../src/paxos/encoding/digest.js';
 import type { ProtocolEventsRecord, ProtocolEvent } from '../../src/schema/trace.js';
 import { effect, type FactChange, held, sent, type StepChange, written } from './changed-facts.js';
-import { slot } from './log/log-script.js';
+import { slot } from '../protocols/log/check/log-script.js';
 import { b } from './trace-script.js';
 
 /** A run "in trouble" has random faults. It uses the first seed that produces the fact that the test falsifies. */

@@ -200,7 +200,7 @@ test.each<readonly [words: string, part: string]>([
   ['host --headless --bin true --nemesis rain', 'expected one or more of partition, kill, pause, separated by commas'],
   ['host --headless --course ./nothing-here', './nothing-here: there is no such folder'],
   ['host --headless --course src', 'src: cannot find client.sh, proposer.sh, acceptor.sh and learner.sh'],
-  ['host --headless --course test/hosted/fixtures', 'learner.sh; try the subfolder test/hosted/fixtures/course'],
+  ['host --headless --course test/guests/fixtures', 'learner.sh; try the subfolder test/guests/fixtures/course'],
   ['host --headless --course course --config biome.json', 'biome.json: expected a line for each role'],
   ['host --headless --course course -w echo', '--workload works only with --bin'],
   ['serve --port 8080', 'open the run with "paxos-tui replay run.ndjson", or make a web page with "paxos-tui export'],

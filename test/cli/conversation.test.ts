@@ -1,6 +1,6 @@
 /** The lines that an interactive client prints about the steps of its node. This test needs no processes. */
 import { expect, test } from 'vitest';
-import { createClientRequestLog } from '../../src/cli/by-hand/standalone-client.js';
+import { createClientRequestLog } from '../../src/standalone/commands/standalone-client.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { NodeRecord } from '../../src/schema/trace.js';

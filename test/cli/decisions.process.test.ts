@@ -3,7 +3,7 @@
  * messages are lost and processes are killed.
  */
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { retrace } from '../sim/retraced.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

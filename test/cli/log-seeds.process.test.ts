@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { startSeedPool } from '../../src/cli/prove/seeds.js';
 import { listPresets } from '../../src/preset/list.js';
 import type { Preset } from '../../src/schema/preset.js';
-import { smallPresetOf, smallPresetCommandsMax } from '../../src/sim/schedules/log/small-copy.js';
+import { smallPresetOf, smallPresetCommandsMax } from '../../src/protocols/log/lab/schedule/small-copy.js';
 import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 import { logCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
 import { presetNamed, presetsFolder } from '../sim/judged.js';

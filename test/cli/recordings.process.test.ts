@@ -9,7 +9,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import { decreeNumber } from '../../src/paxos/ballot.js';
 import { a2, a3, a4, decree, l5, p0, p1, presetOf, proposal, small, TraceScript } from '../checker/trace-script.js';
 import { simulated } from '../recording/diagram/small-run.js';
-import { LogScript } from '../checker/log/log-script.js';
+import { LogScript } from '../protocols/log/check/log-script.js';
 import type { TraceLevel } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { mainPath } from './program.js';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { readLecture } from '../../src/cli/scenarios/lecture.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { compareReplay } from '../../src/sim/scenario/comparison.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { findMoment } from '../../src/views/diagram/moments.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { printShrunk } from '../../src/cli/prove/shrink.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { presetNamed } from '../sim/judged.js';
 

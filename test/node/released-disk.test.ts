@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { standaloneClusterId, standaloneLayout } from '../../src/by-hand/standalone-node.js';
+import { standaloneClusterId, standaloneLayout } from '../../src/standalone/standalone-node.js';
 import { openDisk } from '../../src/node/storage/disk.js';
 import type { Storage } from '../../src/node/storage/storage.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 
 /**

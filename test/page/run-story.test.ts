@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import { runStoryOf } from '../../src/page/run-story.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';

@@ -1,5 +1,5 @@
 /** The records of a headless simulation, as `sim PRESET --record` writes them. */
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../tui/scene.js';

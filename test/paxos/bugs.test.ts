@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { bugNames, bugsOf, noBugs } from '../../src/paxos/bugs.js';
 import { majorityQuorums, quorumsWithBugs } from '../../src/paxos/quorum.js';
 import { presetNamed, presetsFolder } from '../sim/judged.js';

@@ -5,7 +5,7 @@ import { allNodes, consensusNodes, layoutDigest, labelOf, rolesOf } from '../../
 import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../src/paxos/quorum.js';
 import { delayRangeOf } from '../../src/paxos/settings/timing.js';
-import { singleDecreeTimerWaits } from '../../src/paxos/single/timing.js';
+import { singleDecreeTimerWaits } from '../../src/protocols/decrees/core/timing.js';
 
 test.each([1, 2, 3, 4, 5, 6, 7])('two majorities of %i acceptors overlap, and smaller sets need not', (acceptors) => {
   const { phase1, phase2 } = majorityQuorums(acceptors);

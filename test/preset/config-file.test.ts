@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadStandaloneCluster } from '../../src/by-hand/cluster-file.js';
+import { loadStandaloneCluster } from '../../src/standalone/cluster-file.js';
 import { loadPreset } from '../../src/preset/load.js';
 
 const config = 'localhost 21000\nlocalhost 21001\nlocalhost 21002\n';

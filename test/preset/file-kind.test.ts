@@ -3,9 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadStandaloneCluster } from '../../src/by-hand/cluster-file.js';
+import { loadStandaloneCluster } from '../../src/standalone/cluster-file.js';
 import { loadPreset } from '../../src/preset/load.js';
-import { loadPaxosConf } from '../../src/by-hand/multicast-file.js';
+import { loadPaxosConf } from '../../src/standalone/multicast-file.js';
 
 let folder: string;
 beforeAll(async () => {

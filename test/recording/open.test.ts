@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { toCurrentRecord, recordingLine } from '../../src/schema/released-names.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { openRecording } from '../../src/recording/open.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { seedRunners } from '../../src/sim/seeds/run-seed.js';

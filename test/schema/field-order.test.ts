@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { decodeMessage, encodeDatagram, unknownDiskId } from '../../src/schema/wire/datagram.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import * as v from 'valibot';
 import { expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { faultRules } from '../../src/schema/parse/fault-shapes.js';
 import { compileValidator } from '../../src/schema/parse/quick-check.js';
 import { traceRecordSchema } from '../../src/schema/parse/trace-parser.js';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { LogEffect } from '../../src/paxos/effect.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { factsOf } from './facts-of.js';
@@ -11,7 +11,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { TraceScript } from '../checker/trace-script.js';
 import { anyMessage, anyPersist } from './arbitraries.js';
 

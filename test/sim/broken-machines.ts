@@ -3,7 +3,7 @@ import type { NodeId } from '../../src/paxos/ballot.js';
 import { commandsOf, formatAnswer, answersOf } from '../../src/paxos/encoding/command.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 
 export type MachineFactory = (options: MachineOptions) => Machine;
 

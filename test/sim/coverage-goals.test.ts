@@ -1,6 +1,6 @@
 /** Random faults cause every rare event that the tests rely on. A quiet run causes none of them. */
 import { expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
 import {
   describeCoverageGoal,

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { noFault } from '../../src/faults/settings.js';
 import { consensusNodes } from '../../src/paxos/configuration.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';

@@ -4,7 +4,7 @@ import { paces } from '../../src/faults/pace.js';
 import { isBackgroundMessage } from '../../src/faults/fast-forward.js';
 import { noFault } from '../../src/faults/settings.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';

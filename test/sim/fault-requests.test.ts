@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { answerRequest, type WorldRequest } from '../../src/sim/simulated-session.js';

@@ -7,7 +7,7 @@ import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import type { ScheduleOutcome } from '../../src/sim/schedules/rounds.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 
 /** Options that skip the trace hash, which is slow to compute. */
 export const verdictAlone = { isHashed: false };

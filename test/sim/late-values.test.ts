@@ -6,12 +6,12 @@
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { seededRandom } from '../../src/faults/random.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { defaultProfile, type SingleDecreeFaultProfile } from '../../src/sim/schedules/profile.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 
 const cluster = clusterPreset(

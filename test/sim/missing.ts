@@ -8,7 +8,7 @@ import { seededRandom } from '../../src/faults/random.js';
 import { type FaultRule, type FaultSettings, noFault } from '../../src/faults/settings.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { allNodes } from '../../src/paxos/configuration.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';

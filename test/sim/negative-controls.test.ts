@@ -11,9 +11,9 @@ import {
 } from './broken-machines.js';
 import { logSwarmPreset } from './gallery/log-swarm-preset.js';
 import { judgeSchedule, presetNamed } from './judged.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
-import { defaultLogProfile } from '../../src/sim/schedules/log/log-faults.js';
+import { defaultLogProfile } from '../../src/protocols/log/lab/schedule/log-faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 
 /** Runs up to `seedsMax` seeds, until all `wanted` properties are violated. Returns the violated properties. */

@@ -3,7 +3,7 @@
  * properties hold.
  */
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { createExpectation } from '../../src/checker/expectation.js';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Preset } from '../../src/schema/preset.js';

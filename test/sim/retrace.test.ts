@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { retrace } from './retraced.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';

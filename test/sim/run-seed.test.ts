@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';

@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { recordingLine } from '../../src/schema/released-names.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { PaceName } from '../../src/faults/pace.js';
 import { noFault } from '../../src/faults/settings.js';
 import { loadPreset } from '../../src/preset/load.js';

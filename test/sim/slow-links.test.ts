@@ -4,7 +4,7 @@ import { noFault, type FaultRule } from '../../src/faults/settings.js';
 import { paces } from '../../src/faults/pace.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { parseCluster } from '../../src/sim/scenario/cluster.js';
 import { createWorld } from '../../src/sim/world/world.js';

@@ -4,7 +4,7 @@
  * All possible combinations of events occur.
  */
 import { expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { BroadcastBugName, LogBugName, BugName, Bugs } from '../../src/paxos/bugs.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

@@ -1,12 +1,12 @@
 /** The trace levels of a simulated log. A coarser level gives the same run with fewer records. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { factsOf } from '../schema/facts-of.js';
 import type { ProtocolEvent, TraceRecord } from '../../src/schema/trace.js';
 import type { TraceLevel } from '../../src/schema/preset.js';
-import { smallPresetOf } from '../../src/sim/schedules/log/small-copy.js';
+import { smallPresetOf } from '../../src/protocols/log/lab/schedule/small-copy.js';
 import { runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 

@@ -4,7 +4,7 @@ import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type FaultRule, noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 import { createMessagesView } from '../../src/views/trace/messages.js';

@@ -1,12 +1,12 @@
 /** The simulated world itself: its time and disks, and what pauses and crashes do to nodes and their messages. */
 import { describe, expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { hashNumbers } from '../../src/faults/random.js';
 import { noFault } from '../../src/faults/settings.js';
 import type { NodeAction, Preset } from '../../src/schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 import { presetNamed } from './judged.js';
 

@@ -10,7 +10,7 @@ import { processesWith } from '../cli/program.js';
 import { openProgram } from './terminal.js';
 
 const course = fileURLToPath(new URL('../../course', import.meta.url));
-const store = fileURLToPath(new URL('../hosted/fixtures/kv.mjs', import.meta.url));
+const store = fileURLToPath(new URL('../guests/fixtures/kv.mjs', import.meta.url));
 
 test('a hosted program is killed, restarted, sent a request, and ends with the dashboard', async () => {
   const words = ['host', '--bin', store, '--node-count', '3', '--rate', '20'];
@@ -84,7 +84,7 @@ test('the error of a program that fails to start stays on the screen', async () 
 });
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-const misfit = fileURLToPath(new URL('../hosted/fixtures/misfit.mjs', import.meta.url));
+const misfit = fileURLToPath(new URL('../guests/fixtures/misfit.mjs', import.meta.url));
 const leftMs = 30_000;
 
 test.runIf(process.platform === 'linux')(

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Violation } from '../../src/checker/verdict/verdict.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
 import { feedOf } from '../tui/scene.js';

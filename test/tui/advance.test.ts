@@ -1,6 +1,6 @@
 /** Stepping forward in a simulation. An advance is bounded, waits for all pending records, and stops at Esc. */
 import { beforeAll, expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { SessionClock } from '../../src/schema/session.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
 import { headerSentence } from '../../src/tui/panes/header.js';

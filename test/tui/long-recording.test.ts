@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { recordingLine } from '../../src/schema/released-names.js';
 import { decreeNumber } from '../../src/paxos/ballot.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { openRecording } from '../../src/recording/open.js';
 import type { Session } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createRunSaver } from '../../src/cli/dashboard/run-saver.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { readRecording } from '../../src/recording/read.js';

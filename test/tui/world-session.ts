@@ -2,7 +2,7 @@
  * A session over a simulated cluster whose clock the test controls. It has the records of the real protocol, without
  * processes.
  */
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { paces } from '../../src/faults/pace.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { Session, SessionAnswer, SessionRequest } from '../../src/schema/session.js';

@@ -8,7 +8,7 @@ import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
 import { noFault } from '../../src/faults/settings.js';
 import { decreeNumber, type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
@@ -18,7 +18,7 @@ import { HeldMessageView } from '../../src/views/trace/message-index.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { createMessagesView } from '../../src/views/trace/messages.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
-import { PendingSubmissions, VoteTracker } from '../../src/views/sentences/decree-tracker.js';
+import { PendingSubmissions, VoteTracker } from '../../src/protocols/decrees/view/decree-tracker.js';
 
 /** Small, so that the lists drop old entries. */
 const linesMax = 60;

@@ -1,7 +1,7 @@
 /** A forked view continues in the same way as its original. */
 import { expect, test } from 'vitest';
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

@@ -1,6 +1,6 @@
 /** The milestones of a run. Each kind is found exactly once. */
 import { expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';

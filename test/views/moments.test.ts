@@ -1,7 +1,7 @@
 /** Finds moments of a run by time, slot, ballot and words. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createMachine } from '../../src/paxos/machine.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { findMoment } from '../../src/views/diagram/moments.js';

@@ -1,7 +1,7 @@
 /** The same line means the same at the `:` prompt, in a scenario and in a hunt schedule, or it is refused clearly. */
 import { expect, test } from 'vitest';
-import { parseSchedule } from '../../src/hosted/hunt/command.js';
-import { createMachine } from '../../src/paxos/machine.js';
+import { parseSchedule } from '../../src/guests/hunt/command.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import { moveSentence } from '../../src/sim/play/move-sentence.js';
 import { playedMove } from '../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';

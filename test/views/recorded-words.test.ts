@@ -3,8 +3,8 @@
  * words for them.
  */
 import { expect, test } from 'vitest';
-import { parseMembershipChange } from '../../src/paxos/log/membership/membership.js';
-import { startApp } from '../../src/paxos/log/state-machine.js';
+import { parseMembershipChange } from '../../src/protocols/log/core/membership/membership.js';
+import { startApp } from '../../src/protocols/log/core/state-machine.js';
 import {
   failureReason,
   plainIgnoredReason,

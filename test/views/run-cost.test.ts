@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { RunCostFold, runCostLines } from '../../src/views/trace/run-cost.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { traceOf } from '../checker/hosted/exchanges.js';
+import { traceOf } from '../guests/check/exchanges.js';
 
 const sending = (atMs: number): TraceRecord =>
   ({

@@ -2,7 +2,7 @@
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
 import {
   ballotFormatterOf,
   type ClusterLayout,
@@ -14,7 +14,7 @@ import { nodeOfMemberId } from '../../paxos/members.js';
 import { formatBatch, shortOperation } from '../../views/words/log-words.js';
 import { formatQuantity, formatList, valueWords } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
-import { compactValue } from '../single/acceptors.js';
+import { compactValue } from '../../protocols/decrees/check/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 
 type CertificateNames = {

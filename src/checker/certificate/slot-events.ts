@@ -25,7 +25,7 @@ import {
   type ReceivedPromise,
   type VoterSet,
 } from './decree-events.js';
-import { diskContentOf } from '../log/recovery.js';
+import { diskContentOf } from '../../protocols/slots/check/recovery.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
 

@@ -3,7 +3,7 @@
  * suffices for a property. docs/checker.md maps them to the invariants of "Paxos Made Moderately Complex".
  */
 import type { AppName } from '../../paxos/settings/app.js';
-import { hasCodeOf } from '../../paxos/log/state-machine.js';
+import { hasCodeOf } from '../../protocols/log/core/state-machine.js';
 import type { TraceLevel } from '../../schema/preset.js';
 
 type PropertyDescription = {

@@ -4,9 +4,9 @@
 import { isatty } from 'node:tty';
 import { isUserCodeError } from '../../paxos/user-error.js';
 import { exitCodes } from './exit-codes.js';
-import { signalExitCodes } from '../../schema/system/signal-codes.js';
+import { signalExitCodes } from '../../system/signal-codes.js';
 import { printNotice } from './say.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 
 export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);

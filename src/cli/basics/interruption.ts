@@ -1,5 +1,5 @@
 /** Ends a run on a signal, or when the reader of the output exits (`| head`). */
-import { type EndingSignal, signalExitCodes } from '../../schema/system/signal-codes.js';
+import { type EndingSignal, signalExitCodes } from '../../system/signal-codes.js';
 import { ignoresHangUp } from '../../node/process/nohup.js';
 import { exitOnOutputError, exitProcess } from './fatal-error.js';
 import { printNotice } from './say.js';

@@ -1,5 +1,5 @@
 /** The options of the command line, as commander parses them. */
-import { customApp } from '../../paxos/log/apps/custom.js';
+import { customApp } from '../../protocols/log/core/apps/custom.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';

@@ -4,15 +4,15 @@
  */
 import { decisionUnitOf, labelOf, multicastGroupOf } from '../../paxos/configuration.js';
 import path from 'node:path';
-import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
-import { createMachine } from '../../paxos/machine.js';
+import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { createMachine } from '../../protocols/machines.js';
 import { diagramOf } from '../../recording/diagram/diagram.js';
 import { withSharedLifelines } from '../../recording/diagram/folded.js';
 import { mermaidOf } from '../../recording/diagram/mermaid.js';
 import { shivizOf } from '../../recording/diagram/shiviz.js';
 import { svgOf } from '../../recording/diagram/svg.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
-import { LineFile, writeWholeLines } from '../../schema/system/line-file.js';
+import { LineFile, writeWholeLines } from '../../system/line-file.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { withRemainingNodes } from '../../sim/shrink/smaller-cluster.js';
 import { commandsFromTrace, wholeTrace } from '../../sim/shrink/script-from-trace.js';

@@ -1,7 +1,7 @@
 /** paxos-tui PRESET --sim: simulates a preset in the dashboard. */
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import type { Preset } from '../../schema/preset.js';
 import type { Session } from '../../schema/session.js';
 import { type TraceRecord, traceRecordsMax } from '../../schema/trace.js';

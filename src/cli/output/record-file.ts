@@ -7,9 +7,9 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { writeWholeLines } from '../../schema/system/line-file.js';
+import { writeWholeLines } from '../../system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 /** Returns why `file` cannot be written, or null. An existing file is accepted, and replaced later. */

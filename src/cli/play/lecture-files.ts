@@ -6,7 +6,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { slideOf } from '../../recording/diagram/slide.js';
 import { nodesOfRow, slideRowsOf } from '../../recording/diagram/slide-rows.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 import { judgeEndedTrace } from '../../sim/scenario/verdict.js';
 import { createClusterView } from '../../views/cluster/cluster-view.js';
 import { createEventLog } from '../../views/sentences/event-log.js';

@@ -1,5 +1,5 @@
 /** paxos-tui play: opens a playground in the terminal, or prints the steps of a scenario. */
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import { createPlayground } from '../../sim/play/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { createEventLog, type EventLogLine } from '../../views/sentences/event-log.js';

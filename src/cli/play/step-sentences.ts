@@ -5,7 +5,7 @@ import { moveSentence } from '../../sim/play/move-sentence.js';
 import { isQuery, type Move } from '../../sim/scenario/move.js';
 import type { MessageType } from '../../paxos/message.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { withoutRepeats } from '../../views/explain/explain.js';
+import { withoutRepeats } from '../../protocols/decrees/view/explain/explain.js';
 import type { EventLogLine } from '../../views/sentences/event-log.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { slotWords } from '../../views/words/log-words.js';

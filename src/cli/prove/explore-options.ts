@@ -2,7 +2,7 @@
 import { type PropertyName, decreePropertyNames } from '../../checker/verdict/verdict.js';
 import { isBroadcastBug, isLogBug, type BugName } from '../../paxos/bugs.js';
 import type { Exploration } from '../../sim/explore/exploration.js';
-import { logBoundsMax, explorableLogBugs, checkedLogProperties } from '../../sim/explore/log/bounds.js';
+import { logBoundsMax, explorableLogBugs, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
 import { formatQuantity } from '../../views/words/words.js';
 
 /** The options as commander parses them. */

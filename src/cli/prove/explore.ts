@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import type { PropertyName } from '../../checker/verdict/verdict.js';
-import type { Counterexample } from '../../sim/explore/single/counterexample.js';
+import type { Counterexample } from '../../protocols/decrees/lab/explore/counterexample.js';
 import { describeExplorationBounds, type Exploration, findCounterexample } from '../../sim/explore/exploration.js';
 import {
   type SendShardTask,
@@ -20,7 +20,7 @@ import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../output/record-file.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 import { Worker } from 'node:worker_threads';
 import type { StartShardMessage } from './explore-core.js';
 import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';

@@ -5,8 +5,8 @@ import { wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions, SeedRange, Shard, SimOptions } from '../basics/run-options.js';
 import type { ScenarioOptions } from './scenario.js';
 import { decreePropertyNames } from '../../checker/verdict/verdict.js';
-import { singleDecreeBoundsMax } from '../../sim/explore/single/bounds.js';
-import { logBoundsMax, checkedLogProperties } from '../../sim/explore/log/bounds.js';
+import { singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
+import { logBoundsMax, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
 import type { ExploreOptions } from './explore-options.js';
 
 const simHelpText = `

@@ -1,7 +1,7 @@
 /** paxos-tui scenario NAME...: replays scenarios and compares each command's output with the one in the file. */
 import { closeSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { writeAll } from '../../node/process/files.js';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import { type AnswerDifference, compareReplay } from '../../sim/scenario/comparison.js';
 import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
 import { changesText, skippedText, summaryOf, verdictNotes } from './scenario-sentences.js';
@@ -9,7 +9,7 @@ import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from '../scenarios/shipped-scenarios.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 
 export type ScenarioOptions = { readonly write?: true; readonly quiet?: true };
 

@@ -4,12 +4,12 @@
  */
 import { existsSync, renameSync } from 'node:fs';
 import * as v from 'valibot';
-import { writeWholeLines } from '../../schema/system/line-file.js';
+import { writeWholeLines } from '../../system/line-file.js';
 import { describeCoverageGoal } from '../../sim/seeds/coverage-goals.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { SeedRange } from '../basics/run-options.js';
-import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
+import { mebibyte, readUserFile } from '../../system/user-file.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 const textSchema = v.pipe(v.string(), v.maxLength(10_000));

@@ -1,6 +1,6 @@
 /** paxos-tui sim PRESET --seed N --shrink: turns the run of a failing seed into a scenario of a few commands. */
 import { writeFileSync } from 'node:fs';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import type { Preset } from '../../schema/preset.js';
 import { faultProfilesOf } from '../../sim/gallery/broken-versions.js';
 import { scenarioText } from '../../sim/shrink/script.js';
@@ -11,7 +11,7 @@ import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { reportBugs } from '../basics/quirk-words.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 
 type ShrinkOptions = {
   readonly seed: number;

@@ -18,7 +18,7 @@ import type {
   TraceRecord,
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import { decisionWords, stateWords } from '../../views/words/own-protocol-words.js';
+import { decisionWords, stateWords } from '../../protocols/own/view/own-protocol-words.js';
 import { printable } from '../../views/words/printable.js';
 import {
   datagramRefusalWords,

@@ -11,8 +11,8 @@ import {
 } from '../../paxos/configuration.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';
-import { hasCodeOf } from '../../paxos/log/state-machine.js';
-import { createMachine } from '../../paxos/machine.js';
+import { hasCodeOf } from '../../protocols/log/core/state-machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { type ReplayCheckResult, ReplayChecker } from '../../sim/retrace.js';
 import { describeEffect } from '../../sim/scenario/notation/notation.js';

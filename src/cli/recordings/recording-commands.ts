@@ -1,6 +1,6 @@
 /** The commands that read a recording: `replay`, `check`, `why` and `export`. */
 import { type Command, Option } from 'commander';
-import type { CheckCourseOptions } from '../course/check-course.js';
+import type { CheckCourseOptions } from '../../standalone/commands/course/check-course.js';
 import type { ExportOptions } from './export.js';
 import { exportFormats } from './export-formats.js';
 import type { Installation } from '../basics/installation.js';
@@ -189,5 +189,5 @@ async function runCheck(
   if (file !== undefined) return exitWithUsageError('give a recording or --course, not both');
   if (junit === true)
     return exitWithUsageError('--junit works only for a recording, not with --course; use --json instead');
-  return (await import('../course/check-course.js')).checkCourse(course, options.json === true);
+  return (await import('../../standalone/commands/course/check-course.js')).checkCourse(course, options.json === true);
 }

@@ -6,7 +6,7 @@ import { type OwnedClusterSession, startCluster } from '../../cluster/live-sessi
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { Preset } from '../../schema/preset.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import type { EndingSignal } from '../../schema/system/signal-codes.js';
+import type { EndingSignal } from '../../system/signal-codes.js';
 import { reportHeadlessFallback } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import { type Interruption, reportInterruption, watchForInterruption } from '../basics/interruption.js';

@@ -1,7 +1,7 @@
 /** Replays the scenario that makes a deliberately broken version of Paxos fail. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import type { BugName } from '../../paxos/bugs.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { parseScript, type ScenarioScript } from '../../sim/play/script.js';

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import { loadPreset, presetNames } from '../../preset/load.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { seedRunners } from '../../sim/seeds/run-seed.js';

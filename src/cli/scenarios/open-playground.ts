@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import { recordedSession } from '../../recording/session.js';
 import type { BugName } from '../../paxos/bugs.js';
 import type { Playground, PlayState } from '../../schema/playground.js';

@@ -1,7 +1,7 @@
 /** Finds what `play` opens: a shipped scenario, a file, or a new cluster for free play. */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createMachine } from '../../paxos/machine.js';
+import { createMachine } from '../../protocols/machines.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { playedMove } from '../../sim/scenario/parse-move.js';
 import { isPlayableMove, type ScenarioScript, parseScript } from '../../sim/play/script.js';

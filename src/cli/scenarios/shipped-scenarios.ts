@@ -7,7 +7,7 @@ import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/shapes/problem.js';
-import { mebibyte, readUserFile } from '../../schema/system/user-file.js';
+import { mebibyte, readUserFile } from '../../system/user-file.js';
 
 type ShippedScenario = {
   /** Name of the folder that contains the scenario. */

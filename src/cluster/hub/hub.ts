@@ -10,7 +10,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { frameBytesMax, type HubToViewer, type HubToWorker, type WorkerToHub } from '../../schema/control.js';
 import { withReleasedMessageTypes } from '../../schema/released-names.js';
 import type { SessionAnswer, SessionRequest } from '../../schema/session.js';
-import { closeWhenSilent } from '../../schema/system/silent-link.js';
+import { closeWhenSilent } from '../../system/silent-link.js';
 import type { NodeRecord } from '../../schema/trace.js';
 import { authorizeConnection, type Tokens, viewTokenParameter } from './tokens.js';
 import { extractRecordLines, parseViewerFrame, parseWorkerFrame, frameText } from './frames.js';

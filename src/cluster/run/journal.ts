@@ -5,10 +5,10 @@
  */
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { copyFile, open, rename } from 'node:fs/promises';
-import { elapsedSinceMs } from '../../schema/system/machine-clock.js';
+import { elapsedSinceMs } from '../../system/machine-clock.js';
 import { toCurrentRecord, recordingLine } from '../../schema/released-names.js';
 import { type SupervisorRecord, type TraceRecord, traceRecordsMax } from '../../schema/trace.js';
-import { writeWholeLines, writeErrorReason } from '../../schema/system/line-file.js';
+import { writeWholeLines, writeErrorReason } from '../../system/line-file.js';
 
 /** A record without the fields that the journal adds. */
 export type JournalEntry = SupervisorRecord extends infer Each

@@ -20,7 +20,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { NodeId } from '../../paxos/ballot.js';
 import { replicasOf } from '../../paxos/settings/log-settings.js';
-import { machineBootId } from '../../schema/system/machine-clock.js';
+import { machineBootId } from '../../system/machine-clock.js';
 import { isProcessAlive, userId } from '../../schema/discovery-file.js';
 import type { Preset } from '../../schema/preset.js';
 import { connect, createServer } from 'node:net';

@@ -1,7 +1,7 @@
 /**
  * The supervisor starts the workers (one process per node), tells them each other's addresses, and records their exits.
  */
-import { customApp } from '../../paxos/log/apps/custom.js';
+import { customApp } from '../../protocols/log/core/apps/custom.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { WorkerLink, HelloFrame } from '../hub/hub.js';
 import type { Journal } from '../run/journal.js';

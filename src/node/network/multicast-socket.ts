@@ -6,7 +6,7 @@ import type { Socket } from 'node:dgram';
 import type { MulticastGroup, MulticastSettings } from '../../paxos/settings/groups.js';
 import { bindUdpSocket, createSocketDrain, raiseSocketBuffers, type UdpSocket } from './udp.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 
 export type MulticastSocketOptions = {
   /** The multicast group that this node listens to. */

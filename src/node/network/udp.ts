@@ -5,7 +5,7 @@
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import type { MulticastGroup } from '../../paxos/settings/groups.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays, oneUndelayedCopy } from '../../faults/fate.js';
 import { createHeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
 import { isHeldByRule, type MessageCopy } from '../../faults/rules.js';

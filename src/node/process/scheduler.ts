@@ -6,7 +6,7 @@
  * node from starting an election while the leader's heartbeats sit unread in its socket.
  */
 import type { Pace } from '../../faults/pace.js';
-import { machineClockMs } from '../../schema/system/machine-clock.js';
+import { machineClockMs } from '../../system/machine-clock.js';
 
 /** The clock of a scheduler. A worker has a real clock, and a test has a virtual clock. */
 export type Clock = {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../paxos/ballot.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import { makeFolder, writeAll } from '../process/files.js';
-import { errorReason } from '../../schema/system/system-reason.js';
+import { errorReason } from '../../system/system-reason.js';
 
 export type ChatFile = {
   /** Replaces all lines from line number `from` on with `lines`. */

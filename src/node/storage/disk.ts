@@ -35,8 +35,8 @@ import {
 import { makeFolder, writeAll } from '../process/files.js';
 import { type DiskRefusal, workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import type { Storage, SyncStats } from './storage.js';
-import { machineClockMs } from '../../schema/system/machine-clock.js';
-import { errorReasonWithPath } from '../../schema/system/system-reason.js';
+import { machineClockMs } from '../../system/machine-clock.js';
+import { errorReasonWithPath } from '../../system/system-reason.js';
 
 export type DiskOptions = {
   readonly folder: string;

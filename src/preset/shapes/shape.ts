@@ -5,8 +5,8 @@
 import * as v from 'valibot';
 import { titleFieldShapes, udpTransportFieldShapes, runTimeLimitShape, runSettingFieldShapes } from './common-shape.js';
 import { numericNodeNaming, nodesPerRoleMax } from './preset-faults.js';
-import { logShape } from './log-shape.js';
-import { multicastShape } from './multicast-shape.js';
+import { logShape } from '../../protocols/log/preset/shape.js';
+import { multicastShape } from '../../protocols/broadcast/preset/shape.js';
 import {
   clientValueShape,
   describe,

@@ -3,10 +3,10 @@
  * and restarts.
  */
 import type { BallotFormatter } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
-import { shortHostedMessageWords } from '../../views/words/hosted-words.js';
+import { shortHostedMessageWords } from '../../guests/view/hosted-words.js';
 import { batchWords, shortOperation, slotWords } from '../../views/words/log-words.js';
 import { proposalWords } from '../../views/words/words.js';
 import { readEffect, type StepEvent } from '../../views/trace/step-events.js';

@@ -6,7 +6,7 @@
  * add it to `ignoredCounters`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { SingleDecreeNode } from '../../paxos/single/machine.js';
+import type { SingleDecreeNode } from '../../protocols/decrees/core/machine.js';
 
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.

@@ -3,7 +3,7 @@
  * thread or in worker threads. The search moves on to the next depth once every shard has expanded its states at the
  * current depth, and all successors have reached their shards.
  */
-import type { Finding } from './single/properties.js';
+import type { Finding } from '../../protocols/decrees/lab/explore/properties.js';
 import { createVectorList, drainVectors, pushNumber, pushVector, type VectorList } from './intern.js';
 
 /** Sends a task to a shard. */

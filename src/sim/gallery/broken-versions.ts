@@ -21,7 +21,7 @@ import {
   logBugDescriptions,
 } from './bug-descriptions.js';
 import { singleDecreeBugSetupOf, logBugSetupOf } from './bug-setups.js';
-import { defaultLogProfile, type LogFaultProfile } from '../schedules/log/log-faults.js';
+import { defaultLogProfile, type LogFaultProfile } from '../../protocols/log/lab/schedule/log-faults.js';
 import { defaultProfile, type SingleDecreeFaultProfile } from '../schedules/profile.js';
 
 export type BrokenSingleDecreeVersion = BugDescription & { readonly name: SingleDecreeBugName };

@@ -7,7 +7,7 @@ import { type FaultRule, noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeBugName, LogBugName } from '../../paxos/bugs.js';
 import { type SingleDecreeFaultProfile, defaultProfile } from '../schedules/profile.js';
-import { defaultLogProfile, type LogFaultProfile } from '../schedules/log/log-faults.js';
+import { defaultLogProfile, type LogFaultProfile } from '../../protocols/log/lab/schedule/log-faults.js';
 
 export type SingleDecreeBugSetup = {
   readonly proposers: number;

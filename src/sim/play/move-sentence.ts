@@ -3,7 +3,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, labelOf, selectByPaxosProtocol } from '../../paxos/configuration.js';
 import { groupNames } from '../../paxos/settings/groups.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { messageNoun } from '../../views/explain/explanation-words.js';
+import { messageNoun } from '../../protocols/decrees/view/explain/explanation-words.js';
 import { firedTimerText } from '../../views/words/log-words.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import {

@@ -27,8 +27,8 @@ import {
   explainManualMoves,
   explainRecord,
   withoutRepeats,
-} from '../../views/explain/explain.js';
-import { VotingStatus, type BallotProgress } from '../../views/explain/voting-status.js';
+} from '../../protocols/decrees/view/explain/explain.js';
+import { VotingStatus, type BallotProgress } from '../../protocols/decrees/view/explain/voting-status.js';
 import { formatProposal } from '../../views/words/words.js';
 import type { Datagram } from '../world/process.js';
 import { replayScenario } from '../scenario/replay.js';

@@ -13,8 +13,8 @@ import { formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
 import { crashPointByWord } from '../../views/faults/node-fault-kinds.js';
-import { isBroadcastCluster, parseBroadcastLayout } from './broadcast/cluster.js';
-import { isLogCluster, logClusterUsage, parseLogLayout } from './log/cluster.js';
+import { isBroadcastCluster, parseBroadcastLayout } from '../../protocols/broadcast/lab/scenario/cluster.js';
+import { isLogCluster, logClusterUsage, parseLogLayout } from '../../protocols/log/lab/scenario/cluster.js';
 
 const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };

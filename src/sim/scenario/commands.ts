@@ -8,8 +8,8 @@ import {
   discardOldTimers,
   completeHeldSync,
 } from '../world/manual-world.js';
-import { startAgainCommand, submitCommand } from './broadcast/commands.js';
-import { ballotCommand } from './decrees/commands.js';
+import { startAgainCommand, submitCommand } from '../../protocols/broadcast/lab/scenario/commands.js';
+import { ballotCommand } from '../../protocols/decrees/lab/scenario/commands.js';
 import {
   cutCommand,
   delayCommand,
@@ -20,7 +20,7 @@ import {
   releaseCommand,
 } from './fault-commands.js';
 import { electionCommand } from './leader-commands.js';
-import { appliedSlotLines, collideCommand } from './log/commands.js';
+import { appliedSlotLines, collideCommand } from '../../protocols/log/lab/scenario/commands.js';
 import {
   describeDiskState,
   openDecreeCommand,

@@ -14,9 +14,9 @@ import {
   type ScenarioState,
   unknownNodeReason,
 } from './scenario-world.js';
-import { broadcastElectionSteps } from './broadcast/election.js';
+import { broadcastElectionSteps } from '../../protocols/broadcast/lab/scenario/election.js';
 import type { ElectionSteps } from './election.js';
-import { logElectionSteps } from './log/election.js';
+import { logElectionSteps } from '../../protocols/log/lab/scenario/election.js';
 import type { MoveOf } from './move.js';
 
 /**

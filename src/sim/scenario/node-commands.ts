@@ -46,7 +46,7 @@ import {
 } from './scenario-world.js';
 import { nothingLine } from './notation/terms.js';
 import { describeRecord, formatPersist, formatTimer } from './notation/notation.js';
-import { isMemberReplaced } from './broadcast/commands.js';
+import { isMemberReplaced } from '../../protocols/broadcast/lab/scenario/commands.js';
 import { lostDiskTerm } from './notation/terms.js';
 
 export function proposeCommand(

@@ -3,7 +3,7 @@
  * the result type of commands.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
 import {
   allNodes,
   ballotFormatterOf,
@@ -20,9 +20,9 @@ import type { TraceRecord } from '../../schema/trace.js';
 import { nodeOfProcess, processKeyOf, processNumberOf } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
 import { createManualWorld, bootstrapCluster, skipElection, type ManualWorld } from '../world/manual-world.js';
-import { quorumSizeLine } from './notation/decrees.js';
+import { quorumSizeLine } from '../../protocols/decrees/lab/scenario/notation.js';
 import { type NodeLabel, nothingLine } from './notation/terms.js';
-import { scenarioSeed } from './notation/broadcast.js';
+import { scenarioSeed } from '../../protocols/broadcast/lab/scenario/notation.js';
 import { describeRecord, describeSend, describeMilestones } from './notation/notation.js';
 
 export type CommandResult = { readonly ok: true; readonly lines: readonly string[] } | CommandFailure;

@@ -8,8 +8,8 @@ import { type LogSettings, replicasOf } from '../../paxos/settings/log-settings.
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../schedules/persisted-configurations.js';
-import { drawQuorums } from '../schedules/log/log-schedule.js';
+import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../../protocols/broadcast/lab/persisted-configurations.js';
+import { drawQuorums } from '../../protocols/log/lab/schedule/log-schedule.js';
 import { pick } from '../schedules/faults.js';
 import {
   adoptLosingConfiguration,
@@ -18,9 +18,9 @@ import {
   underreplicateConfigurations,
   startBroadcastInRareSituation,
   submitFromAllClients,
-} from './broadcast-walk.js';
-import { VoterTracker, prepareNodeLoss, type LogWalk, makeLogStep, requestFromAllClients } from './log-walk.js';
-import { startLogInAccident, startLogInRareSituation } from './log-situations.js';
+} from '../../protocols/broadcast/lab/walk.js';
+import { VoterTracker, prepareNodeLoss, type LogWalk, makeLogStep, requestFromAllClients } from '../../protocols/log/lab/walk.js';
+import { startLogInAccident, startLogInRareSituation } from '../../protocols/log/lab/walk-situations.js';
 import type { ManualProcess } from './manual-cluster.js';
 import { processNamesOf, RandomWalk } from './random-walk.js';
 import type { Timer } from '../../paxos/effect.js';

@@ -31,7 +31,7 @@ import {
 import { loadUsage, parseLoad } from '../parts/load-pane.js';
 import { noSuchNodeText } from '../../views/faults/fault-grammar.js';
 import { parseProcessCommand } from '../../views/faults/process-command.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
 import { stepNames } from '../state/tour.js';
 import type { HomeTarget } from '../state/menu.js';

@@ -5,7 +5,7 @@ import { decreeRangeOf } from '../../views/diagram/row-text.js';
 import { decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
 import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
 import { leaveEvidence, showEvidence, stepGuide } from '../state/tour.js';
 import type { KeySection, Permission } from './key-row.js';

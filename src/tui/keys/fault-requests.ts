@@ -42,7 +42,7 @@ import { deliverHeldMessages } from '../screens/fault-panel.js';
 import { faultUsage, parseFault } from '../../views/faults/parse-fault.js';
 import { requestRejected } from '../../schema/session.js';
 import { mayControl, type Permission } from './key-row.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { protocolOf } from '../../paxos/configuration.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 

@@ -36,8 +36,8 @@ import {
   lateProposalHint,
   lateProposalPrompt,
   parseCurrentDecreeProposal,
-} from '../protocols/decree-proposal.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+} from '../../protocols/decrees/screen/proposal.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatRatio, parseTypedRatio } from '../../views/faults/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { parseFaultCommand, setLossRatio } from './fault-requests.js';

@@ -10,7 +10,7 @@ import { wrappedPageRows } from '../parts/page-view.js';
 import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
 import { currentLayout } from '../panes/layout.js';
 import { isSlotPaneFocused, slotAtCursor } from '../panes/slot-pane.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import {
   focusedList,
   focusedListSettings,

@@ -2,7 +2,7 @@
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { couldStartSecondBroadcast } from '../../views/cluster/outcome.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import {
   askQuestion,
   type KeyEffect,

@@ -1,13 +1,13 @@
 /** Keys for the whole run: proposals, load, pace, and leaving the run. */
 import { type PaceName, paceNames } from '../../faults/pace.js';
-import { signalExitCodes } from '../../schema/system/signal-codes.js';
+import { signalExitCodes } from '../../system/signal-codes.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
 import { runPage } from '../screens/page.js';
 import type { Direction } from '../state/list-window.js';
 import { toggleLoad } from '../parts/load-pane.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { killNode } from './node-keys.js';
 import {
   askQuestion,

@@ -1,6 +1,6 @@
 /** Paints the space-time diagram: the names of its columns, its rows, and the details of the row at the cursor. */
 import type { Role, ClusterLayout } from '../../paxos/configuration.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { diagramCharacters } from '../../views/diagram/drawing.js';

@@ -10,7 +10,7 @@ import { Backdrop, Paragraph, SegmentRow, type Segment, segmentGapWidth } from '
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
 import { targetName } from '../state/menu.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatRatio } from '../../views/faults/fault-grammar.js';
 import { widthOf } from '../terminal/width.js';
 import { paces } from '../../faults/pace.js';

@@ -5,7 +5,7 @@ import { paragraphRows } from '../parts/rows.js';
 import { type Arrangement, arrange } from '../picture/arrange.js';
 import type { Picture } from '../picture/model.js';
 import { extraHeaderRows } from './header.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { widthOf } from '../terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import { currentListPage, type State } from '../state/state.js';

@@ -10,7 +10,7 @@ import { DiagramView } from './diagram-view.js';
 import type { RunFacts } from '../state/facts.js';
 import type { Glyphs } from '../terminal/look.js';
 import { closeFrame, type FrameTab } from '../parts/frame.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { nodeTabs } from './node-pane.js';
 import type { Layout } from './layout.js';
 import { eventLogFilterKey, eventLogMatcher, paintEventLog } from './event-log-pane.js';

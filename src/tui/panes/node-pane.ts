@@ -4,7 +4,7 @@ import { type FrameTab, type FrameTitle, framedRows } from '../parts/frame.js';
 import type { Arrangement } from '../picture/arrange.js';
 import { visibleFlights } from '../picture/lanes.js';
 import { paintPicture } from '../picture/paint.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { nodesOf, type RunFacts } from '../state/facts.js';
 import type { State } from '../state/state.js';
 import { warn } from '../terminal/look.js';

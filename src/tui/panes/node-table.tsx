@@ -9,7 +9,7 @@ import { frameTop } from '../parts/frame.js';
 import { nodePaneTitle } from './node-pane.js';
 import { Backdrop, Row } from '../parts/rows.js';
 import type { Layout } from './layout.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import type { State } from '../state/state.js';
 import { type Glyphs, type Look, looks } from '../terminal/look.js';
 import {

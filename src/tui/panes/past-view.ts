@@ -9,7 +9,7 @@ import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diag
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
-import { explainLastRecord } from '../../views/explain/explain.js';
+import { explainLastRecord } from '../../protocols/decrees/view/explain/explain.js';
 import type { SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';

@@ -12,7 +12,7 @@ import {
   type ListView,
   type PaneOptions,
 } from '../parts/list-pane.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import type { ListWindow } from '../state/list-window.js';
 import type { State } from '../state/state.js';
 import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';

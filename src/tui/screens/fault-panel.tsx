@@ -14,7 +14,7 @@ import { Rows } from '../parts/rows.js';
 import { currentListPage, type ListPage, type State, type ScreenCommand } from '../state/state.js';
 import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
 import type { NodeView } from '../../views/trace/node-view.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import type { SessionRequest } from '../../schema/session.js';

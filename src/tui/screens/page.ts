@@ -11,7 +11,7 @@ import { paces } from '../../faults/pace.js';
 import { faultsInForce, affectsNode, faultSentence } from '../state/faults-in-force.js';
 import { type RunFacts, decreeOfViolation, nodeLabelIn, nodeOf, nodesOf, type BranchOutcome } from '../state/facts.js';
 import { headerSentence } from '../panes/header.js';
-import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolScreenOf } from '../../protocols/screens.js';
 import { type Page, pageRow, type PageRow, type State } from '../state/state.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { Fault } from '../../views/faults/fault.js';

@@ -6,7 +6,7 @@ import type { PaceName } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { Message } from '../../paxos/message.js';
 import { nodeFaultNames, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
-import { hostedMessageParts } from '../../views/words/hosted-words.js';
+import { hostedMessageParts } from '../../guests/view/hosted-words.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import { type NodeView, isAlive } from '../../views/trace/node-view.js';
 import {

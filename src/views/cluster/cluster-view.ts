@@ -37,13 +37,13 @@ import {
 import type { Activity } from '../trace/activity.js';
 import { LearnedValuesFold } from '../trace/learned.js';
 import { type ClusterView, isAlive, type MutableNode, type NodeView } from '../trace/node-view.js';
-import { addReplicaState, applyCounts, LogClusterFold } from './replica-steps.js';
+import { addReplicaState, applyCounts, LogClusterFold } from '../../protocols/slots/view/replica-steps.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import { formatExit, stateAfterExit } from '../sentences/process-sentences.js';
 import { faultsAfterExit, withNodeFault } from '../faults/node-fault-kinds.js';
 import { stretchWaits, waitsAfterStep } from './waits.js';
-import { typedCommandAfterStep } from './typed-command.js';
-import { TypedValueFold } from './typed-value.js';
+import { typedCommandAfterStep } from '../../protocols/slots/view/typed-command.js';
+import { TypedValueFold } from '../../protocols/decrees/view/typed-value.js';
 import type { TypedCommand, TypedValue } from '../trace/typed-request.js';
 import { forkInto } from '../trace/fork.js';
 import { readEffect, type StepEvent } from '../trace/step-events.js';

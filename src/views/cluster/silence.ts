@@ -8,7 +8,7 @@ import type { FaultRule } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { Effect, Timer } from '../../paxos/effect.js';
-import { logTimerWaits } from '../../paxos/log/timing.js';
+import { logTimerWaits } from '../../protocols/log/core/timing.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 

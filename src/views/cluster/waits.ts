@@ -3,7 +3,7 @@ import { paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Effect, Timer } from '../../paxos/effect.js';
-import { requestSendsMax } from '../../paxos/single/timing.js';
+import { requestSendsMax } from '../../protocols/decrees/core/timing.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type ClusterView, membershipStatusOf, type NodeView, type Wait } from '../trace/node-view.js';
 

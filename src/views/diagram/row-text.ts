@@ -3,7 +3,7 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import type { Ballot, BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
 import {
   ballotFormatterOf,
   type ClusterLayout,
@@ -12,7 +12,7 @@ import {
   protocolOf,
 } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
-import { shortHostedMessageWords } from '../words/hosted-words.js';
+import { shortHostedMessageWords } from '../../guests/view/hosted-words.js';
 import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
 import { messageName, messageWords, isRoutineMessage } from '../words/message-words.js';
 import type { MessageState, MessageView } from '../trace/messages.js';

@@ -19,7 +19,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
 import { messageName } from '../words/message-words.js';
 import { formatList } from '../words/words.js';
-import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
+import { bytesOfText } from '../../protocols/broadcast/core/value-bytes.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { isUsedByProtocol, valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { type FaultRule, type FaultSettings, noFault } from '../../../src/faults/settings.js';
 import type { Verdict } from '../../../src/checker/verdict/verdict.js';
-import { LogScript, c3, r0, r1, r2 } from '../log/log-script.js';
+import { LogScript, c3, r0, r1, r2 } from '../../protocols/log/check/log-script.js';
 import { verdictOf } from '../verdict-of.js';
 
 /** A log of three replicas that has answered one command of c3. */

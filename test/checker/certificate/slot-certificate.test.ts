@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
 import { certificateLines } from '../../../src/checker/certificate/certificate-sentences.js';
 import { b } from '../trace-script.js';
-import { command, LogScript, r0, r1, r2, slot } from '../log/log-script.js';
+import { command, LogScript, r0, r1, r2, slot } from '../../protocols/log/check/log-script.js';
 
 function linesFor(script: LogScript, number: number): readonly string[] {
   const certifier = new DecisionCertifier(null);

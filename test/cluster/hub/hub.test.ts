@@ -10,7 +10,7 @@ import { WebSocketHub } from '../../../src/cluster/hub/hub.js';
 import { Journal } from '../../../src/cluster/run/journal.js';
 import { createTokens } from '../../../src/cluster/hub/tokens.js';
 import type { HubToViewer } from '../../../src/schema/control.js';
-import { machineClockMs } from '../../../src/schema/system/machine-clock.js';
+import { machineClockMs } from '../../../src/system/machine-clock.js';
 import type { SessionRequest } from '../../../src/schema/session.js';
 import type { NodeRecord, TraceRecord } from '../../../src/schema/trace.js';
 import { nodeId } from '../../../src/paxos/ballot.js';

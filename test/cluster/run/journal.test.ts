@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { Journal } from '../../../src/cluster/run/journal.js';
-import { machineClockMs } from '../../../src/schema/system/machine-clock.js';
+import { machineClockMs } from '../../../src/system/machine-clock.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,5 +1,5 @@
 /** Simulated runs for tests of diagrams. They are small enough to read, and have the same records on every machine. */
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { withLossRatio } from '../../../src/faults/rules.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { NodeAction } from '../../../src/schema/preset.js';

@@ -7,9 +7,9 @@ import {
   singleDecreeFunctions,
   type SingleDecreeFunctions,
   type SingleDecreeNode,
-} from '../../../src/paxos/single/machine.js';
+} from '../../../src/protocols/decrees/core/machine.js';
 import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
-import type { SingleDecreeBounds } from '../../../src/sim/explore/single/bounds.js';
+import type { SingleDecreeBounds } from '../../../src/protocols/decrees/lab/explore/bounds.js';
 
 export const small: SingleDecreeBounds = {
   proposers: 2,

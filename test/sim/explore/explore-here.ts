@@ -4,7 +4,7 @@ import {
   type SingleDecreeWorldOptions,
   createSingleDecreeWorld,
   singleDecreeStateSpaceOf,
-} from '../../../src/sim/explore/single/world.js';
+} from '../../../src/protocols/decrees/lab/explore/world.js';
 
 /** Explores the states. They are divided among `shards` shards, as they would be among processor cores. */
 export function exploreHere(

@@ -2,10 +2,10 @@
  * Small but complete explorations of the shipped protocol code. For broken versions they find the shortest violation.
  */
 import { describe, expect, test } from 'vitest';
-import { singleDecreeFunctions } from '../../../src/paxos/single/machine.js';
-import type { SingleDecreeBounds } from '../../../src/sim/explore/single/bounds.js';
+import { singleDecreeFunctions } from '../../../src/protocols/decrees/core/machine.js';
+import type { SingleDecreeBounds } from '../../../src/protocols/decrees/lab/explore/bounds.js';
 import { findSingleDecreeCounterexample } from '../../../src/sim/explore/exploration.js';
-import type { SingleDecreeWorldOptions } from '../../../src/sim/explore/single/world.js';
+import type { SingleDecreeWorldOptions } from '../../../src/protocols/decrees/lab/explore/world.js';
 import { brokenCores, small } from './broken-cores.js';
 import { exploreHere } from './explore-here.js';
 

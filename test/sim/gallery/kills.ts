@@ -2,7 +2,7 @@
  * Counts the random schedules needed to reveal a bug: once until the bug's listed property is violated, and once until
  * agreement is. A bug that breaks only progress shows as a missing decision.
  */
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import {
   brokenSingleDecreeVersions,

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
 import {
   brokenBroadcastVersions,

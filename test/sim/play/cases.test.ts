@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { PlayState } from '../../../src/schema/playground.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { playgroundOf } from './tables.js';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { installationAt } from '../../../src/cli/basics/installation.js';
 import { openPlayground } from '../../../src/cli/scenarios/open-playground.js';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { moveSentence } from '../../../src/sim/play/move-sentence.js';
 import { playedMove } from '../../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';

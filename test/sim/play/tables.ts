@@ -1,5 +1,5 @@
 /** Creates playgrounds for tests, either from the text of a scenario or with fresh nodes. */
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { Playground } from '../../../src/schema/playground.js';
 import { createPlayground } from '../../../src/sim/play/playground.js';
 import { parseScript } from '../../../src/sim/play/script.js';

@@ -1,6 +1,6 @@
 /** The commands of single-decree scenarios: their effects, their output and their error messages. */
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const cluster = 'cluster proposers=2 acceptors=3 learners=1 clients=1';

@@ -1,6 +1,6 @@
 /** The difference between a scenario and its replay: the first different line, and no more lines than necessary. */
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { type AnswerDifference, compareReplay } from '../../../src/sim/scenario/comparison.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 

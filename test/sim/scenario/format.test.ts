@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { compareReplay } from '../../../src/sim/scenario/comparison.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 

@@ -1,7 +1,7 @@
 /** Comments and commands of users stay in a scenario when its results are rewritten. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const begin = 'cluster proposers=1 acceptors=3 learners=1 clients=1';

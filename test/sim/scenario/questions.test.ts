@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { isPlayable } from '../../../src/cli/scenarios/play-source.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
 import { labelOf } from '../../../src/paxos/configuration.js';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
 import { parseQuestions, playQuestion, type QuestionRule, type QuestionRun } from '../../../src/sim/play/questions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';

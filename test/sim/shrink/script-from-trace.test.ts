@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { decreeNumber } from '../../../src/paxos/ballot.js';
 import { ballotFormatterOf, labelOf } from '../../../src/paxos/configuration.js';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { moveOfCommand } from '../../../src/sim/shrink/manual-command.js';
 import { formatMove } from '../../../src/sim/scenario/move.js';
 import { commandsFromTrace, type TraceSelection } from '../../../src/sim/shrink/script-from-trace.js';

@@ -3,7 +3,7 @@
  * is always the same.
  */
 import { describe, expect, test } from 'vitest';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { MachineOptions, Machine } from '../../../src/paxos/machine-options.js';
 import type { BugName } from '../../../src/paxos/bugs.js';
 import { noFault } from '../../../src/faults/settings.js';

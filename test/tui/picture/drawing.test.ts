@@ -7,7 +7,7 @@ import { mergeLikeLines } from '../../../src/tui/panes/event-log-pane.js';
 import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { arrange } from '../../../src/tui/picture/arrange.js';
 import { paintPicture } from '../../../src/tui/picture/paint.js';
-import { protocolScreenOf } from '../../../src/tui/protocols/protocols.js';
+import { protocolScreenOf } from '../../../src/protocols/screens.js';
 import { Store } from '../../../src/tui/store.js';
 import { asciiRow } from '../../../src/tui/terminal/screen.js';
 import { stylePattern } from '../../../src/tui/terminal/width.js';

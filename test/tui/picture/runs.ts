@@ -5,7 +5,7 @@ import { seededRandom } from '../../../src/faults/random.js';
 import { noFault } from '../../../src/faults/settings.js';
 import { decreeNumber } from '../../../src/paxos/ballot.js';
 import { allNodes } from '../../../src/paxos/configuration.js';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { answerRequest, type WorldRequest } from '../../../src/sim/simulated-session.js';

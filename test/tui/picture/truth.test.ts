@@ -11,7 +11,7 @@ import { whyDecided } from '../../../src/timeline/why-decided.js';
 import { arrange } from '../../../src/tui/picture/arrange.js';
 import { type Lane, lanesOf } from '../../../src/tui/picture/lanes.js';
 import type { Card, CardRow, Picture } from '../../../src/tui/picture/model.js';
-import { protocolScreenOf } from '../../../src/tui/protocols/protocols.js';
+import { protocolScreenOf } from '../../../src/protocols/screens.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';
 import { Activity } from '../../../src/views/trace/activity.js';
 import { createClusterView } from '../../../src/views/cluster/cluster-view.js';

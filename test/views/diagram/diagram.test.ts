@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../src/faults/settings.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
-import { createMachine } from '../../../src/paxos/machine.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { MessageKey } from '../../../src/paxos/node-runner.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { RunStartRecord, TraceRecord } from '../../../src/schema/trace.js';

@@ -1,7 +1,7 @@
 /** Sentences of the event log about single-decree Paxos, the ring election, processes and faults. */
 import { describe, expect, test } from 'vitest';
 import { persist, send, setTimer } from '../../../src/paxos/effect.js';
-import { singleDecreeTimerWaits } from '../../../src/paxos/single/timing.js';
+import { singleDecreeTimerWaits } from '../../../src/protocols/decrees/core/timing.js';
 import { noFault } from '../../../src/faults/settings.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createEventLog } from '../../../src/views/sentences/event-log.js';

@@ -1,0 +1,151 @@
+/** Runs one test on a submission, once. Prints nothing, and returns the result. */
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
+import { type HostedCluster, parseWithdrawnWarning } from '../../hosted.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import { labelOf } from '../../../paxos/configuration.js';
+import type { TraceRecord } from '../../../schema/trace.js';
+import { formatExit } from '../../../views/sentences/process-sentences.js';
+import { printable } from '../../../views/words/printable.js';
+import { waitForJudge } from '../run-cluster.js';
+import { watchSession } from '../../../cli/output/watch.js';
+
+export type Attempt = {
+  /**
+   * Result of the attempt.
+   * - `wrong`: a property was violated.
+   * - `failed`: no violation was found, but the run missed its expected outcome.
+   * - `unknown`: the run had its expected outcome, but its answers do not show that the properties hold.
+   * - `too busy`: other software overloaded the machine, so the attempt proves nothing.
+   */
+  readonly state: 'passed' | 'failed' | 'wrong' | 'unknown' | 'not started' | 'too busy';
+  /**
+   * Why the attempt failed: the violated property, `crash` if a program exited by itself, or `late` if the programs may
+   * just have been too slow.
+   */
+  readonly cause: PropertyName | 'crash' | 'late' | null;
+  /** One sentence that says why the test was not passed, or an empty text. */
+  readonly reason: string;
+  /** Warnings about the programs. */
+  readonly remarks: readonly string[];
+  /** Path of the recording of a failed attempt; null if it could not be kept. */
+  readonly recording: string | null;
+};
+
+const silentRunOptions = { set: [], logLevel: 'error', color: false } as const;
+
+type AttemptOptions = {
+  /** Path for the recording of a failed attempt. Null: the default path. */
+  readonly recording: string | null;
+  /** The attempt ends when this promise settles. */
+  readonly whenInterrupted: Promise<unknown>;
+  /** Whether a violation of this property needs no retry to confirm it. If so, we stop the attempt early. */
+  readonly isConclusiveCause: (cause: PropertyName) => boolean;
+};
+
+export async function runAttempt(
+  cluster: HostedCluster,
+  { recording, whenInterrupted, isConclusiveCause }: AttemptOptions,
+): Promise<Attempt> {
+  const remarks = new Set<string>();
+  let isEnding = false;
+  const crashes = new Set<string>();
+  let keptPath: string | null = null;
+  const watchContext = { isTeardown: () => isEnding, isCutShort: false, isSilent: true };
+  let settle = (): void => {};
+  const isProven = new Promise<void>((resolve) => {
+    settle = resolve;
+  });
+  const watch = watchSession(cluster, silentRunOptions, watchContext, (now) => {
+    const [first] = now.verdict().violations;
+    if (first !== undefined && isConclusiveCause(first.property)) settle();
+    // The final reads are judged at the last record, just before the run's folder is deleted.
+    if (isEnding && now.isOver() && now.verdict().state !== 'holds') keptPath ??= cluster.keepTrace(recording);
+  });
+  cluster.subscribe((records) => {
+    const labelIn = (node: NodeId): string => {
+      const preset = watch.preset();
+      return preset === null ? `n${node}` : labelOf(preset.configuration, node);
+    };
+    for (const record of records) {
+      const exit = crashText(record, labelIn);
+      if (exit !== null) for (const texts of [crashes, remarks]) texts.add(exit);
+      if (record.kind === 'note' && record.level === 'warning') remarks.add(printable(record.text));
+      const withdrawn = record.kind === 'note' ? parseWithdrawnWarning(record.text) : null;
+      if (withdrawn !== null) remarks.delete(printable(withdrawn));
+    }
+  });
+  try {
+    const start = await Promise.race([cluster.ready, whenInterrupted.then(() => null)]);
+    if (start !== null && !start.ok) {
+      await cluster.close();
+      const cause = start.problem === 'late' ? 'late' : null;
+      const reason = printable(start.reason.split('\n')[0] ?? '');
+      // Drop the remarks about a process that exited, since `reason` already reports the exit.
+      const others = [...remarks].filter((remark) => !crashes.has(remark));
+      return { state: 'not started', cause, reason, remarks: others, recording: null };
+    }
+    const isOver = Promise.race([whenInterrupted, isProven]).then(() => null);
+    const end = await Promise.race([cluster.finishedAtMs, cluster.ended, isOver]);
+    if (typeof end === 'number') await waitForJudge(watch, () => watch.lastRecordMs() >= end);
+    const hasPassed = watch.verdict().state === 'holds' && watch.result(null).expectation.state === 'held';
+    if (!hasPassed) keptPath = cluster.keepTrace(recording);
+    isEnding = true;
+    await cluster.close();
+    await waitForJudge(watch, () => watch.isOver());
+    const [{ violations, unknown, state }, { expectation }] = [watch.verdict(), watch.result(null)];
+    const [first] = violations;
+    const details = { remarks: [...remarks], recording: cluster.recordingProblem() === null ? keptPath : null };
+    const [crash] = crashes;
+    const hasCrashed = crash !== undefined || expectation.cause === 'crash';
+    if (first !== undefined) {
+      const cause = hasCrashed && !isConclusiveCause(first.property) ? 'crash' : first.property;
+      return { state: 'wrong', cause, reason: printable(first.text), ...details };
+    }
+    if (expectation.state !== 'held') {
+      const isUnnamed = crash !== undefined && expectation.cause !== 'crash';
+      const reason = printable(isUnnamed ? `${crash}; ${expectation.text}` : expectation.text);
+      return { state: 'failed', cause: hasCrashed ? 'crash' : 'late', reason, ...details };
+    }
+    if (state === 'unknown') return { state, cause: 'late', reason: printable(unknown[0] ?? ''), ...details };
+    return { state: 'passed', cause: null, reason: '', ...details };
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** Returns a sentence if the record says that a program exited by itself with an error. */
+function crashText(record: TraceRecord, labelIn: (node: NodeId) => string): string | null {
+  if (record.kind !== 'process' || record.event.type !== 'exited') return null;
+  const { event, subject } = record;
+  return event.expected || event.code === 0
+    ? null
+    : printable(`${labelIn(subject)} ended by itself: ${formatExit(event)}`);
+}
+
+export type GradeTest = {
+  /** Short name of the test, which is also the title of its column. */
+  readonly name: string;
+  /** Says what the test does, without a full stop. */
+  readonly about: string;
+};
+
+/** The tests for one kind of submission, and how to start them. See course-kind.ts and node-kind.ts. */
+export type SubmissionKind = {
+  readonly tests: readonly GradeTest[];
+  prepareSubmission(submission: string): PrepareResult;
+};
+
+type PrepareResult =
+  /** One sentence that says why nothing can be started. */
+  { readonly ok: false; readonly reason: string } | PreparedSubmission;
+
+export type PreparedSubmission = {
+  readonly ok: true;
+  /**
+   * Starts an attempt at a test. Attempts count from 0, and later ones give the programs more time. Returns null if
+   * there is no further attempt.
+   */
+  startTest(test: string, attempt: number): Promise<HostedCluster> | null;
+  /** Whether a failure with this cause is final. It is final if giving the programs more time would not help. */
+  isConclusiveCause(test: string, cause: Attempt['cause']): boolean;
+};

@@ -1,0 +1,130 @@
+/** The command `grade`, which runs the same tests on many submissions. */
+import { type Command, Option } from 'commander';
+import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../../schema/hosted-settings.js';
+import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host-command.js';
+import { reportIgnoredOptions, unlessWorkload } from '../../../cli/basics/ignored-options.js';
+import type { Installation } from '../../../cli/basics/installation.js';
+import { parseSeconds } from '../../../cli/basics/option-parsers.js';
+import type { RunOptions } from '../../../cli/basics/run-options.js';
+import type { GradeOptions } from './grade.js';
+
+const helpText = `
+How to grade an atomic broadcast (the default):
+
+Each submission is a folder with acceptor.sh, proposer.sh, learner.sh and
+client.sh. Each test runs in a copy of the folder, on an isolated network.
+The tests are:
+
+  run            each of two clients sends 100 values
+  run-1000       each of two clients sends 1,000 values
+  loss           10% of the messages are lost, and reach no receiver
+  own-loss       each receiver misses 10% of the messages, at random
+  catch-up       one learner starts late and must learn the earlier values
+  2-acceptors    only two of the three acceptors are started
+  1-acceptor     only one of three acceptors runs: learners must learn nothing
+  acceptor-dies  one acceptor is killed while clients send values
+  leader-dies    the leader (a proposer) is killed while clients send values
+
+Grading single programs (-w):
+
+Each submission is one program, which is started once per node (see
+"paxos-tui host --help"). Use -w to choose the workload: the kind of requests
+that clients send. List the program files on the command line. If you list
+folders instead, use --bin to say which file to run in each folder.
+
+The test "calm" injects no faults. The tests "delay", "loss", "partition",
+"pause" and "kill" each inject the fault that they are named after.
+
+${workloadsHelpText}
+
+Reading the table of results:
+
+  FAILED    the test failed, but no safety violation was found; for example,
+            values were not learned in time, or requests got no answer
+  WRONG     safety was violated; for example, learners disagree on the order,
+            or a learner learned the same value twice
+  unknown   the answers prove nothing; for example, no read showed a write
+  too busy  the result does not count, because other software was
+            slowing this machine down
+
+Examples:
+  # Grade all submissions, and save the results:
+  paxos-tui grade ./submissions/* --csv grades.csv
+  # Run two tests on one submission:
+  paxos-tui grade ./MyPaxos --only loss,leader-dies
+  # Grade programs that implement a key-value store:
+  paxos-tui grade -w lin-kv ./submissions/*/node
+  # Grade the broadcast program node.py in each folder:
+  paxos-tui grade ./submissions/* -w broadcast --bin node.py
+
+Exit codes:
+  0  all submissions passed all tests
+  1  a test failed (FAILED or WRONG in the table)
+  2  bad usage or input
+  4  no test failed, but some have no verdict ("unknown" or "too busy")
+`;
+
+type GradeCommandOptions = GradeOptions & {
+  readonly config?: string;
+  readonly mayLeave?: true;
+  readonly workload?: HostedWorkloadName;
+  readonly bin?: string;
+  readonly nodeCount: number;
+  readonly consistencyModels: ConsistencyModel;
+};
+
+export function addGradeCommand(
+  program: Command,
+  installation: Installation,
+  setExitCode: (code: number) => void,
+): void {
+  program
+    .command('grade')
+    .description("test each student's submission, and print a table of the results")
+    .argument('[submissions...]', 'the folders or program files to grade (see below)')
+    .addOption(
+      new Option('-w, --workload <name>', 'the kind of requests that clients send (see "Workloads" below)').choices(
+        hostedWorkloads,
+      ),
+    )
+    .option('--bin <file>', 'with -w: which file to run, if the submissions are folders')
+    .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)
+    .addOption(createConsistencyOption())
+    .option('--only <tests>', 'run only these tests, such as loss,catch-up', (text) => text.split(','))
+    .option('--csv <file>', 'write the results as CSV to this file')
+    .option('--junit <file>', 'write a JUnit report to this file')
+    .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')
+    .option('--time-limit <seconds>', 'time limit for all tests of one submission', parseSeconds, 600)
+    .option(
+      '--config <file>',
+      "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
+    )
+    .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
+    .addHelpText('after', helpText)
+    .action(async (submissions: readonly string[], own: GradeCommandOptions, command: Command) => {
+      const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
+      const { gradeSubmissions, submissionNames } = await import('./grade.js');
+      const { seed: seedText } = program.opts<RunOptions>();
+      const seed = seedText === undefined ? null : Number(seedText);
+      const isCourse = workload === undefined && bin === undefined;
+      const courseOnly = !isCourse && 'it applies only to the course, not with -w or --bin';
+      const programsOnly = isCourse && 'it applies only with -w or --bin';
+      reportIgnoredOptions(command, {
+        ...{ config: courseOnly, mayLeave: courseOnly, nodeCount: programsOnly },
+        consistencyModels: unlessWorkload(workload ?? '', 'txn-*'),
+      });
+      if (!isCourse) {
+        const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
+        const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed } as const;
+        const kind = createNodeSubmissionKind(options, installation);
+        const programs = programPaths(bin, submissions);
+        // If --bin names a file in each folder, the folders name the submissions.
+        const names = submissionNames(programs.length === submissions.length ? submissions : programs);
+        setExitCode(await gradeSubmissions(programs, kind, words, names));
+        return;
+      }
+      const { createCourseSubmissionKind } = await import('./course-kind.js');
+      const courseOptions = { config: config ?? null, allowsExternalTraffic: mayLeave === true, seed };
+      setExitCode(await gradeSubmissions(submissions, createCourseSubmissionKind(courseOptions, installation), words));
+    });
+}

@@ -1,0 +1,290 @@
+/** paxos-tui grade: tests submissions one after the other, each test in a run of its own. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { writeErrorReason } from '../../../system/line-file.js';
+import { printable } from '../../../views/words/printable.js';
+import { exitCodes } from '../../../cli/basics/exit-codes.js';
+import { reportInterruption, type Interruption, watchForInterruption } from '../../../cli/basics/interruption.js';
+import { exitWithUsageError, printNotice } from '../../../cli/basics/say.js';
+import { type Attempt, type GradeTest, type PreparedSubmission, runAttempt, type SubmissionKind } from './attempt.js';
+import {
+  closingText,
+  gradesCsv,
+  type Grade,
+  isInconclusive,
+  gradesJunit,
+  countPassed,
+  type TestResult,
+  formatGrades,
+} from './report.js';
+import { type BusyTime, measureOtherLoad } from '../../hosted.js';
+
+export type GradeOptions = {
+  readonly csv?: string;
+  readonly junit?: string;
+  /** Folder for the recordings of failed tests. */
+  readonly recordings?: string;
+  /** Names of the tests to run. Absent: all tests. */
+  readonly only?: readonly string[];
+  /** Time limit for each submission, in seconds. */
+  readonly timeLimit: number;
+};
+
+/** Runs the tests on all submissions. Resolves to the exit code. */
+export async function gradeSubmissions(
+  submissions: readonly string[],
+  kind: SubmissionKind,
+  options: GradeOptions,
+  names: readonly string[] = submissionNames(submissions),
+): Promise<number> {
+  const { csv, junit, recordings, only } = options;
+  if (submissions.length === 0)
+    return exitWithUsageError(
+      'nothing to grade: give one folder per submission. To grade program files instead, add -w WORKLOAD',
+    );
+  const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
+  if (unknown !== undefined) {
+    return exitWithUsageError(
+      `--only ${unknown}: there is no such test. The tests are ${kind.tests.map(({ name }) => name).join(', ')}`,
+    );
+  }
+  const problem = outputProblem([csv, junit], recordings);
+  if (problem !== null) return exitWithUsageError(problem);
+  const tests = kind.tests.filter(({ name }) => only?.includes(name) ?? true);
+  const interruption = watchForInterruption();
+  const grades: Grade[] = [];
+  const files = uniqueFileNames(names);
+  for (const [index, submission] of submissions.entries()) {
+    if (interruption.receivedSignal() !== null) break;
+    const name = names[index] ?? submission;
+    printNotice(`${name} (${index + 1} of ${submissions.length})`);
+    grades.push(
+      await gradeSubmission({
+        name,
+        recordingPrefix: files[index] ?? name,
+        submission,
+        kind,
+        tests,
+        options,
+        interruption,
+      }),
+    );
+    // Reports are written after each submission, so that an interrupted run keeps its results.
+    if (csv !== undefined) writeFileSync(csv, gradesCsv(grades, tests));
+    if (junit !== undefined) writeFileSync(junit, gradesJunit(grades, tests));
+  }
+  process.stdout.write(`${[...formatGrades(grades, tests), '', closingText(grades, tests)].join('\n')}\n`);
+  const signal = interruption.receivedSignal();
+  if (signal !== null) return reportInterruption(signal);
+  const left = grades.filter((each) => countPassed(each) < tests.length);
+  if (left.length === 0) return exitCodes.success;
+  return left.every(isInconclusive) ? exitCodes.verdictUnknown : exitCodes.propertyViolated;
+}
+
+type GradingTask = {
+  readonly name: string;
+  /** The file name prefix for this submission's recordings. */
+  readonly recordingPrefix: string;
+  readonly submission: string;
+  readonly kind: SubmissionKind;
+  readonly tests: readonly GradeTest[];
+  readonly options: GradeOptions;
+  readonly interruption: Interruption;
+};
+
+async function gradeSubmission({
+  name,
+  recordingPrefix,
+  submission,
+  kind,
+  tests,
+  options,
+  interruption,
+}: GradingTask): Promise<Grade> {
+  const results = new Map<string, TestResult>();
+  const prepared = kind.prepareSubmission(submission);
+  if (!prepared.ok) {
+    printNotice(`  ${printable(prepared.reason)}`);
+    return { name, problem: prepared.reason, results };
+  }
+  const sinceMs = performance.now();
+  const limitMs = options.timeLimit * 1_000;
+  let limit: NodeJS.Timeout | undefined;
+  const isOver = new Promise<void>((resolve) => {
+    limit = setTimeout(resolve, limitMs);
+  });
+  const whenInterrupted = Promise.race([interruption.firstSignal, isOver]);
+  const isLate = (): boolean => performance.now() - sinceMs >= limitMs;
+  try {
+    for (const test of tests) {
+      if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
+      const beganMs = performance.now();
+      const shouldStop = (): boolean => isLate() || interruption.receivedSignal() !== null;
+      const last = await runTest(test, prepared, {
+        recordingPath: recordingPathOf(options, recordingPrefix, test),
+        whenInterrupted,
+        shouldStop,
+      });
+      if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
+      if (last === null)
+        return {
+          name,
+          problem: `the tests did not finish within ${options.timeLimit} s, the time limit for one submission`,
+          results,
+        };
+      const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
+      results.set(test.name, result);
+      printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
+      // A program that does not start in one test will not start in the other tests.
+      if (result.state === 'not started') return { name, problem: null, results };
+    }
+    return { name, problem: null, results };
+  } finally {
+    clearTimeout(limit);
+  }
+}
+
+const gradingInterruptedText = 'the grading was interrupted';
+
+type TestLimits = {
+  readonly recordingPath: string | null;
+  readonly whenInterrupted: Promise<unknown>;
+  readonly shouldStop: () => boolean;
+};
+
+/** Runs a test, if necessary several times. Returns null if the time limit was reached before there was a result. */
+async function runTest(
+  test: GradeTest,
+  prepared: PreparedSubmission,
+  { recordingPath, whenInterrupted, shouldStop }: TestLimits,
+): Promise<Attempt | null> {
+  let kept: string | null = null;
+  const removeRecording = (): void => {
+    if (kept !== null) rmSync(kept, { force: true });
+  };
+  const isConclusiveCause = (cause: Attempt['cause']): boolean => prepared.isConclusiveCause(test.name, cause);
+  const last = await runWithRetries({
+    isConclusiveCause,
+    waitForIdle: () => waitForIdleMachine(shouldStop),
+    async runAttempt(count) {
+      const opening = shouldStop() ? null : prepared.startTest(test.name, count);
+      if (opening === null) return null;
+      // Deletes the recording of the previous attempt, since only the last attempt counts.
+      removeRecording();
+      const cluster = await opening;
+      const result = await runAttempt(cluster, { recording: recordingPath, whenInterrupted, isConclusiveCause });
+      kept = result.recording;
+      return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
+    },
+  });
+  // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
+  // retry. So we discard an unconfirmed failure, and the test has no result.
+  const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
+  if (isOpen) removeRecording();
+  return isOpen ? null : last;
+}
+
+const recordingPathOf = ({ recordings }: GradeOptions, file: string, test: GradeTest): string | null =>
+  recordings === undefined ? null : path.join(recordings, `${file}-${test.name}.ndjson`);
+
+/**
+ * Returns a short name for each submission: the last part of its path. If that part is the same for all submissions
+ * (alice/node.py, bob/node.py), uses the folder name instead. Submissions whose short names collide keep their whole
+ * paths.
+ */
+export function submissionNames(submissions: readonly string[]): readonly string[] {
+  const whole = submissions.map((each) => path.resolve(each));
+  const files = new Set(whole.map((each) => path.basename(each)));
+  const areAlike = submissions.length > 1 && files.size === 1;
+  const short = whole.map((each) => path.basename(areAlike ? path.dirname(each) : each));
+  return submissions.map((each, index) => {
+    const name = short[index] ?? each;
+    return short.indexOf(name) === short.lastIndexOf(name) ? name : path.normalize(each);
+  });
+}
+
+/** Converts names to unique file names that contain no spaces or other special characters. */
+export function uniqueFileNames(names: readonly string[]): readonly string[] {
+  const taken = new Set<string>();
+  return names.map((name) => {
+    let file = name.normalize().replaceAll(/[^\p{L}\p{N}_.-]+/gu, '-');
+    while (taken.has(file)) file += '-';
+    taken.add(file);
+    return file;
+  });
+}
+
+function outputProblem(files: readonly (string | undefined)[], folder: string | undefined): string | null {
+  for (const file of files) {
+    if (file === undefined) continue;
+    try {
+      writeFileSync(file, '');
+    } catch (error) {
+      return `${file}: ${writeErrorReason(error)}`;
+    }
+  }
+  try {
+    if (folder !== undefined) mkdirSync(folder, { recursive: true });
+    return null;
+  } catch (error) {
+    return `--recordings ${folder}: ${writeErrorReason(error)}`;
+  }
+}
+
+export type RetryOptions = {
+  /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */
+  readonly runAttempt: (attempt: number) => Promise<MeasuredAttempt | null>;
+  /** Whether a failure with this cause is final. It is final if giving the programs more time would not help. */
+  readonly isConclusiveCause: (cause: Attempt['cause']) => boolean;
+  /** Waits until other software leaves the machine idle. Returns false if the machine stays busy. */
+  readonly waitForIdle: () => Promise<boolean>;
+};
+
+type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
+
+/**
+ * We blame a failure on the machine only if other software kept it busy for longer than this. We assume that a shorter
+ * delay triggers no timeouts in the nodes.
+ */
+const toleratedBusyMs = 1_500;
+const busyRetriesMax = 3;
+
+/**
+ * Retries a test whose failure may be due to slowness: on a busy machine, even a correct program can time out. Returns
+ * the last attempt, or null if no attempt ran.
+ */
+export async function runWithRetries({
+  runAttempt,
+  isConclusiveCause,
+  waitForIdle,
+}: RetryOptions): Promise<Attempt | null> {
+  let last: Attempt | null = null;
+  for (let [count, repeats] = [0, 0]; ; ) {
+    const next = await runAttempt(count);
+    if (next === null) return last;
+    last = next.attempt;
+    if (last.state === 'passed' || isConclusiveCause(last.cause)) return last;
+    // A busy machine is no excuse for a crash.
+    if (last.cause === 'crash' || next.busyTime.busyMs <= toleratedBusyMs) count++;
+    else if (repeats++ >= busyRetriesMax || !(await waitForIdle())) return tooBusyAttempt(last, next.busyTime);
+  }
+}
+
+function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
+  const reason =
+    'no verdict, because other software was slowing this machine down ' +
+    `during ${Math.round((100 * busyMs) / passedMs)}% of the test. This result does not count: ${attempt.reason}`;
+  return { ...attempt, state: 'too busy', reason };
+}
+
+const idleWaitMaxMs = 30_000;
+
+/**
+ * Waits until the machine is idle. Returns false if it stays busy for half a minute, or if `shouldStop` returns true.
+ */
+async function waitForIdleMachine(shouldStop: () => boolean): Promise<boolean> {
+  for (const sinceMs = performance.now(); !shouldStop() && performance.now() - sinceMs < idleWaitMaxMs; ) {
+    if ((await measureOtherLoad()).busyMs === 0) return true;
+  }
+  return false;
+}

@@ -1,0 +1,93 @@
+/** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
+import { randomBytes } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { noFault } from '../../../faults/settings.js';
+import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
+import type { ConsistencyModel, HostedWorkloadName } from '../../../schema/hosted-settings.js';
+import type { Installation } from '../../../cli/basics/installation.js';
+import type { Attempt, SubmissionKind } from './attempt.js';
+
+type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
+
+const nodeTests = {
+  calm: { about: 'no faults', planOverrides: {} },
+  delay: {
+    about: 'messages take up to 100 ms, and may arrive out of order',
+    planOverrides: { rules: [{ ...noFault, delayMinMs: 0, delayMaxMs: 100 }] },
+  },
+  loss: { about: '5% of messages are lost', planOverrides: { rules: [{ ...noFault, lossRatio: 0.05 }] } },
+  partition: {
+    about: 'the network is repeatedly split into groups that cannot reach each other',
+    planOverrides: { nemesis: ['partition'] },
+  },
+  pause: { about: 'nodes are paused for a while', planOverrides: { nemesis: ['pause'] } },
+  kill: { about: 'nodes are killed, and restart with their files intact', planOverrides: { nemesis: ['kill'] } },
+} as const satisfies { readonly [name: string]: NodeTest };
+
+const timeLimitMs = 15_000;
+/**
+ * Failures that even a correct program can show if it is slow: a timeout (`late`), or a wrong final state on a node
+ * that has not caught up yet.
+ */
+const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
+
+export type NodeGradingOptions = {
+  readonly workload: HostedWorkloadName;
+  readonly nodes: number;
+  readonly consistencyModel: ConsistencyModel;
+  readonly seed: number | null;
+};
+
+export function createNodeSubmissionKind(
+  { workload, nodes, consistencyModel, seed }: NodeGradingOptions,
+  installation: Installation,
+): SubmissionKind {
+  const { guardPath, version: programVersion } = installation;
+  return {
+    tests: Object.entries(nodeTests).map(([name, { about }]) => ({ name, about })),
+    prepareSubmission(submission) {
+      const start = startCommandOf(submission);
+      if (typeof start === 'string') return { ok: false, reason: start };
+      return {
+        ok: true,
+        isConclusiveCause: (_name, cause) => !slownessViolations.includes(cause),
+        startTest(name, attempt) {
+          if (attempt > 0) return null;
+          const { planOverrides }: NodeTest = nodeTests[name as keyof typeof nodeTests];
+          const plan: HostedRunPlan = {
+            bin: submission,
+            ...start,
+            folder: null,
+            workload,
+            consistencyModel,
+            nodes,
+            clients: 2 * nodes,
+            requestsPerSecond: 50,
+            timeLimitMs,
+            rules: [],
+            nemesis: [],
+            nemesisIntervalMs: 2_000,
+            topology: 'grid',
+            seed: seed ?? randomBytes(4).readUInt32LE(),
+            ...planOverrides,
+          };
+          return hostPrograms(plan, { guardPath, programVersion });
+        },
+      };
+    },
+  };
+}
+
+/** Returns the path of each submission's program. `bin` is the value of --bin. */
+export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
+  if (bin === undefined) return submissions;
+  const areFolders = submissions.length > 0 && submissions.every(isFolder);
+  // There are two ways to use --bin:
+  // - `--bin node.py alice/ bob/`: the submissions are folders, and each contains a program node.py.
+  // - `--bin *.py`, which the shell expands to `--bin a.py b.py c.py`. Then `bin` is a.py, `submissions` has b.py and
+  //   c.py, and all three are programs to grade.
+  return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
+}
+
+const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;

@@ -1,0 +1,148 @@
+/** Formats the results of all submissions as a table, as CSV and as a JUnit report. */
+import { escapeXml } from '../../../recording/diagram/svg-element.js';
+import { printable } from '../../../views/words/printable.js';
+import { shellQuoted, formatQuantity } from '../../../views/words/words.js';
+import type { Attempt, GradeTest } from './attempt.js';
+
+export type Grade = {
+  readonly name: string;
+  /** One sentence that says why the submission could not be tested, or null. */
+  readonly problem: string | null;
+  /** Results by name of the test. A test that was not run has no result. */
+  readonly results: ReadonlyMap<string, TestResult>;
+};
+
+export type TestResult = Attempt & { readonly seconds: number };
+
+const resultLabels = {
+  passed: 'ok',
+  failed: 'FAILED',
+  wrong: 'WRONG',
+  unknown: 'unknown',
+  'not started': 'no start',
+  'too busy': 'too busy',
+} as const;
+const notRunLabel = '-';
+
+const resultLabelOf = (result: TestResult | undefined): string =>
+  result === undefined ? notRunLabel : resultLabels[result.state];
+
+export const countPassed = ({ results }: Grade): number =>
+  [...results.values()].filter(({ state }) => state === 'passed').length;
+
+/** For a submission that did not pass all tests: whether the other tests merely have no verdict. */
+export const isInconclusive = ({ problem, results }: Grade): boolean =>
+  problem === null &&
+  [...results.values()].every(({ state }) => state !== 'failed' && state !== 'wrong' && state !== 'not started');
+
+/**
+ * Formats a table with a row for each submission. Below it are the problems of each submission, with the commands that
+ * open the recordings.
+ */
+export function formatGrades(grades: readonly Grade[], tests: readonly GradeTest[]): readonly string[] {
+  const rows = grades.map((grade) => [
+    grade.name,
+    ...tests.map(({ name }) => resultLabelOf(grade.results.get(name))),
+    `${countPassed(grade)} of ${tests.length}`,
+  ]);
+  const all = [['submission', ...tests.map(({ name }) => name), 'passed'], ...rows];
+  const widths = (all[0] ?? []).map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));
+  const table = all.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+  return [...table, ...grades.flatMap(formatFailures)].map(printable);
+}
+
+function formatFailures({ name, problem, results }: Grade): readonly string[] {
+  const failed = [...results].filter(([, { state }]) => state !== 'passed');
+  const remarks = distinctRemarks(results);
+  if (problem === null && failed.length === 0 && remarks.length === 0) return [];
+  return [
+    '',
+    name,
+    ...(problem === null ? [] : [`  ${problem}`]),
+    ...failed.flatMap(([test, { reason, recording }]) => [
+      `  test "${test}": ${reason}`,
+      ...(recording === null ? [] : [`    paxos-tui replay ${shellQuoted([recording])}`]),
+    ]),
+    ...remarks.map((remark) => `  also: ${remark}`),
+  ];
+}
+
+/**
+ * Returns the remarks without duplicates. Remarks that differ only in a node name, a number or punctuation count as
+ * duplicates. A remark that is already part of a test's failure reason is left out too.
+ */
+function distinctRemarks(results: Grade['results']): readonly string[] {
+  const kindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|[\d():]+/g, '');
+  const reasons = [...results.values()].map(({ reason }) => kindOf(reason));
+  const told = new Map<string, string>();
+  for (const { remarks } of results.values()) {
+    for (const remark of remarks) {
+      const kind = kindOf(remark);
+      if (!told.has(kind) && !reasons.some((reason) => reason.includes(kind))) told.set(kind, remark);
+    }
+  }
+  return [...told.values()];
+}
+
+export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[]): string {
+  const rows = grades.map((grade) => [
+    grade.name,
+    String(countPassed(grade)),
+    String(tests.length),
+    ...tests.map(({ name }) => grade.results.get(name)?.state ?? 'not run'),
+    [
+      ...(grade.problem === null ? [] : [grade.problem]),
+      ...[...grade.results].flatMap(([name, { state, reason }]) => (state === 'passed' ? [] : [`${name}: ${reason}`])),
+      ...distinctRemarks(grade.results),
+    ].join('; '),
+  ]);
+  const head = ['submission', 'passed', 'tests', ...tests.map(({ name }) => name), 'notes'];
+  return [head, ...rows].map((row) => `${row.map(csvCell).join(',')}\r\n`).join('');
+}
+
+/**
+ * Formats a CSV cell. Text from a submission is untrusted. If it begins like a formula, we prepend an apostrophe so
+ * that a spreadsheet does not run it.
+ */
+function csvCell(text: string): string {
+  const plain = printable(text);
+  const harmless = /^[=+\-@]/.test(plain) ? `'${plain}` : plain;
+  return /[",]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+}
+
+/**
+ * Formats a JUnit report with one suite for each submission. A test that was not run is reported as an error, so that
+ * it is not overlooked.
+ */
+export function gradesJunit(grades: readonly Grade[], tests: readonly GradeTest[]): string {
+  const suites = grades.map((grade) => {
+    const cases = tests.map(({ name }) => junitTestCase(grade, name));
+    const count = (tag: string): number => cases.filter((each) => each.includes(`<${tag} `)).length;
+    const totals = `tests="${tests.length}" failures="${count('failure')}" errors="${count('error')}"`;
+    return [`  <testsuite name="${escapeXml(grade.name)}" ${totals}>`, ...cases, '  </testsuite>'].join('\n');
+  });
+  const opening = `<testsuites name="paxos-tui grade" tests="${grades.length * tests.length}">`;
+  return ['<?xml version="1.0" encoding="UTF-8"?>', opening, ...suites, '</testsuites>', ''].join('\n');
+}
+
+function junitTestCase({ name, problem, results }: Grade, test: string): string {
+  const result = results.get(test);
+  const opening = `    <testcase classname="${escapeXml(name)}" name="${escapeXml(test)}"`;
+  if (result === undefined) return `${opening}><error message="${escapeXml(problem ?? 'not run')}"/></testcase>`;
+  const timed = `${opening} time="${result.seconds.toFixed(1)}"`;
+  if (result.state === 'passed') return `${timed}/>`;
+  const tag = result.state === 'failed' || result.state === 'wrong' ? 'failure' : 'error';
+  const recording = result.recording === null ? '' : escapeXml(`paxos-tui replay ${shellQuoted([result.recording])}`);
+  const failure = `<${tag} message="${escapeXml(result.reason)}" type="${result.state}">${recording}</${tag}>`;
+  return `${timed}>${failure}</testcase>`;
+}
+
+export function closingText(grades: readonly Grade[], tests: readonly GradeTest[]): string {
+  const whole = grades.filter((grade) => countPassed(grade) === tests.length).length;
+  return `${whole} of ${formatQuantity(grades.length, 'submission')} passed every test`;
+}

@@ -1,0 +1,242 @@
+/** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
+import { writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  type FailedSchedule,
+  Hunt,
+  type PlayedSchedule,
+  type ReadSchedule,
+  readSchedule,
+  scheduleJson,
+  scheduleText,
+  timerMsMax,
+} from '../hosted.js';
+import type { ConsistencyModel, HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
+import { writeErrorReason } from '../../system/line-file.js';
+import { shellQuoted, formatQuantity } from '../../views/words/words.js';
+import { exitCodes } from '../../cli/basics/exit-codes.js';
+import type { Installation } from '../../cli/basics/installation.js';
+import { type Interruption, reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
+import { createProgressLine } from '../../cli/output/progress-line.js';
+import { exitCodeWithRecording, whyNotWritable, writeRecording } from '../../cli/output/record-file.js';
+import type { RunOptions } from '../../cli/basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { createHostPlan } from './host.js';
+
+export type HuntCommandOptions = {
+  readonly bin: string;
+  readonly programArguments: readonly string[];
+  readonly workload: HostedWorkloadName;
+  readonly nodeCount: number;
+  readonly consistencyModels: ConsistencyModel;
+  /** Time limit of the search in seconds. */
+  readonly timeLimit: number;
+  readonly faults: readonly HuntFault[];
+  readonly out?: string;
+  readonly replay?: string;
+};
+
+/** Number of clients. Each sends one request at a time. */
+const clientCount = 5;
+const plainProgressIntervalMs = 10_000;
+/** Minimum time limit for shrinking a failing schedule, in seconds. A longer --time-limit takes precedence. */
+const shorteningLimitMinS = 60;
+/** A search that finds no bug proves little if it tried fewer schedules than this. */
+const fewSchedules = 1_000;
+/** The user is told that timers slower than this make the search slow. */
+const slowTimerMs = 1_000;
+
+export async function runHuntCommand(
+  own: HuntCommandOptions,
+  options: RunOptions,
+  installation: Installation,
+): Promise<number> {
+  const schedule = own.replay === undefined ? null : readSchedule(own.replay);
+  if (typeof schedule === 'string') return exitWithUsageError(schedule);
+  const fileProblem = whyNotWritable('--record', options.record) ?? whyNotWritable('--out', own.out);
+  if (fileProblem !== null) return exitWithUsageError(fileProblem);
+  const plan = createHostPlan(
+    {
+      ...{ bin: own.bin, programArguments: own.programArguments, concurrency: { count: clientCount, isEach: false } },
+      ...{ workload: schedule?.workload ?? own.workload, nodeCount: schedule?.nodeCount ?? own.nodeCount },
+      ...{ rate: 0, latency: 0, latencyDist: 'constant', loss: 0, nemesis: [], nemesisInterval: 0, topology: 'total' },
+      // Uses only two keys, so that requests often hit the same key and the final read can cover every key.
+      ...{ consistencyModels: own.consistencyModels, keyCount: 2, maxTxnLength: 4, maxWritesPerKey: 1_000 },
+    },
+    options,
+  );
+  if (typeof plan === 'string') return exitWithUsageError(plan);
+  const interruption = watchForInterruption();
+  const { guardPath, version: programVersion } = installation;
+  const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
+  try {
+    if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
+    const end = await Promise.race([repeat(hunt, own, options, schedule), interruption.firstSignal]);
+    return typeof end === 'number' ? end : reportInterruption(end);
+  } finally {
+    await hunt.close();
+  }
+}
+
+async function search(
+  hunt: Hunt,
+  own: HuntCommandOptions,
+  options: RunOptions,
+  seed: number,
+  { firstSignal, receivedSignal }: Interruption,
+): Promise<number> {
+  const habits = await Promise.race([hunt.watchHabits(), firstSignal]);
+  if (typeof habits === 'string') return reportInterruption(habits);
+  if ('startProblem' in habits) {
+    printNotice(habits.startProblem);
+    return exitCodes.notInTime;
+  }
+  if (habits.fulfilledRequests === 0 && habits.failed === null) {
+    printNotice(`no request succeeded, even without faults; to see why, run "paxos-tui host ${programWords(own)}"`);
+    printNotice(
+      `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
+    );
+    return exitCodes.notInTime;
+  }
+  if (!habits.isRepeatable) {
+    printNotice(
+      'your program is not deterministic (it may use timers or random numbers). ' +
+        'If a violation is found, you may need several attempts to reproduce it',
+    );
+  }
+  if (habits.timers !== null && habits.timers.longestPauseMs > slowTimerMs) {
+    const { longestPauseMs, scheduleMs } = habits.timers;
+    printNotice(
+      `your program's timers took up to ${(longestPauseMs / 1_000).toFixed(1)} s, so a schedule may take ` +
+        `${Math.round(scheduleMs / 1_000)} s. With shorter timeouts, more schedules fit into --time-limit`,
+    );
+  }
+  const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
+  const limitMs = own.timeLimit * 1_000;
+  const startMs = performance.now();
+  const isOver = (): boolean => receivedSignal() !== null || performance.now() - startMs > limitMs;
+  let scheduleCount = 0;
+  const onSchedule = (count: number): void => {
+    scheduleCount = count;
+    const tried = `${formatQuantity(count, 'schedule')}, ${formatQuantity(hunt.behaviourCount, 'behaviour')}`;
+    if (!isOver()) progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
+  };
+  const searched = await Promise.race([hunt.search(isOver, onSchedule), firstSignal]);
+  const failed = searched.length === 0 && habits.failed !== null ? [habits.failed] : searched;
+  const shorteningLimitS = Math.max(shorteningLimitMinS, own.timeLimit);
+  let shrunk: FailedSchedule | null = null;
+  if (typeof failed !== 'string' && failed.length > 0) {
+    let replays = 0;
+    const shrinking = hunt.shrink(failed, () => {
+      const { failure, played = [] } = hunt.shortest ?? {};
+      const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
+      progress.show(() => `${failure?.property} is violated; shortest failing run so far: ${state}`);
+    });
+    const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
+    shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
+  }
+  progress.clear();
+  const [signal, shortest] = [receivedSignal(), shrunk ?? hunt.shortest];
+  const tried = `tried ${formatQuantity(scheduleCount, 'schedule')} with seed ${seed} (repeat with --seed ${seed})`;
+  if (shortest !== null) {
+    const code = reportFailure(shortest, own, options, seed, scheduleCount);
+    const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
+    if (shrunk === null)
+      printNotice(
+        `the failing run may still contain needless steps: the search for a shorter run stopped ${when}\n${tried}`,
+      );
+    return signal === null ? code : reportInterruption(signal);
+  }
+  if (signal !== null) {
+    const soFar = scheduleCount === 0 ? 'stopped before any schedule had finished' : `no violation so far: ${tried}`;
+    if (signal !== 'SIGPIPE') printNotice(soFar);
+    return reportInterruption(signal);
+  }
+  const outcome =
+    scheduleCount === 0
+      ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
+      : hunt.untestedReason === null
+        ? `no property was violated: ${tried}`
+        : `safety is unknown: in every schedule, ${hunt.untestedReason}; ${tried}`;
+  const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
+  const text = `${outcome}\n${note}`;
+  const unknown = hunt.untestedReason === null ? {} : { unknown: [hunt.untestedReason] };
+  process.stdout.write(
+    options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount, ...unknown }) : text,
+  );
+  if (options.record !== undefined) printNotice(`${options.record} was not written: --record saves only a failing run`);
+  if (scheduleCount < fewSchedules) {
+    const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
+    const why =
+      scheduleCount === 0
+        ? 'the search needs more time to finish a schedule'
+        : 'a rare bug may show up only after thousands of tries';
+    printNotice(`${why}; to search longer, use ${longer}`);
+  }
+  return hunt.untestedReason === null ? exitCodes.success : exitCodes.verdictUnknown;
+}
+
+/** Prints the failing schedule, and writes it to its file. Returns the exit code. */
+function reportFailure(
+  shortest: FailedSchedule,
+  own: HuntCommandOptions,
+  options: RunOptions,
+  seed: number,
+  scheduleCount: number,
+): number {
+  const file = own.out ?? `hunt-${seed}.txt`;
+  const command = `paxos-tui hunt ${programWords({ ...own, replay: file })}`;
+  const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
+  const about = [
+    `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
+    `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
+      '(sequences of deliveries and faults). Below is the shortest failing schedule found. ' +
+      `It delivers ${formatQuantity(deliveries, 'message')}.`,
+    `Repeat it: ${command}`,
+  ];
+  const text = scheduleText(about, own, shortest);
+  process.stdout.write(options.json === true ? scheduleJson(shortest, { seed, schedules: scheduleCount, file }) : text);
+  try {
+    writeFileSync(file, text);
+  } catch (error) {
+    return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
+  }
+  printNotice(`the failing run is saved in ${file}; to repeat it, run: ${command}`);
+  return keepRecording(shortest, options, exitCodes.propertyViolated);
+}
+
+/** Plays the schedule once, and prints what the programs did. */
+async function repeat(
+  hunt: Hunt,
+  own: HuntCommandOptions,
+  options: RunOptions,
+  schedule: ReadSchedule,
+): Promise<number> {
+  const result = await hunt.replay(schedule.commands.map((command) => ({ command })));
+  const left = schedule.commands.length - result.played.length;
+  const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
+  process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);
+  if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
+  const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
+  const passedOver =
+    left === 0 ? '' : `. The replay skipped ${steps}; this is normal if your program now sends different messages`;
+  printNotice(`no property was violated this time${passedOver}`);
+  return keepRecording(result, options, exitCodes.success);
+}
+
+/** Writes the recording to the `--record` file. Returns the exit code. */
+function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, code: number): number {
+  if (record === undefined) return code;
+  const problem = writeRecording(record, recording);
+  if (problem === null) printNotice(`to see the run step by step: paxos-tui replay ${shellQuoted([record])}`);
+  return exitCodeWithRecording(problem, code);
+}
+
+/** Returns the options that select the program, quoted for a shell. */
+function programWords(own: HuntCommandOptions): string {
+  const { bin, programArguments, workload, nodeCount, consistencyModels, replay } = own;
+  const cluster = ['-w', workload, '--node-count', String(nodeCount)];
+  const models = workload.startsWith('txn') ? ['--consistency-models', consistencyModels] : [];
+  const rest = programArguments.length === 0 ? [] : ['--', ...programArguments];
+  return shellQuoted(['--bin', bin, ...(replay === undefined ? cluster : ['--replay', replay]), ...models, ...rest]);
+}

@@ -1,0 +1,178 @@
+/**
+ * Reads the folder of a course submission (a student's Paxos implementation). Finds the programs to start, or reports
+ * what is missing.
+ */
+import {
+  copyFileSync,
+  cpSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
+import path from 'node:path';
+import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { basename, join, relative } from 'node:path';
+import type { GroupName } from '../../paxos/settings/groups.js';
+import { formatList } from '../../views/words/words.js';
+import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted.js';
+import {
+  defaultConf,
+  fixedConfPath,
+  isJsonConf,
+  missingRoles,
+  pythonConventions,
+  pythonMainPath,
+  shellScriptConventions,
+} from './conf.js';
+import type { CoursePlan } from './plan.js';
+
+type CourseFolder = Pick<CoursePlan, 'name' | 'folder' | 'conventions' | 'remarks'>;
+
+type CourseFolderResult = ({ readonly ok: true } & CourseFolder) | { readonly ok: false; readonly reason: string };
+
+/** Names of the scripts. Editions of the course use different names for the learner's script. */
+const scriptNamesByGroup: { readonly [Name in GroupName]: readonly string[] } = {
+  clients: ['client.sh'],
+  proposers: ['proposer.sh'],
+  acceptors: ['acceptor.sh'],
+  learners: ['learner.sh', 'learn.sh'],
+};
+
+/**
+ * Reads a submission's folder. `config` is the path of the submission's paxos.conf; pass null to search the folder and
+ * its parent.
+ */
+export function readCourseFolder(folder: string, config: string | null): CourseFolderResult {
+  const stats = statSync(folder, { throwIfNoEntry: false });
+  if (stats === undefined) return failureResult(`${folder}: there is no such folder`);
+  if (!stats.isDirectory())
+    return failureResult(
+      `${folder}: expected a folder with scripts such as acceptor.sh, found a file. ` +
+        'To test a single program, use "paxos-tui host --bin" or "paxos-tui grade -w"',
+    );
+  const whole = path.resolve(folder);
+  const place = { ok: true, name: path.basename(whole), folder: whole } as const;
+  const found = Object.entries(scriptNamesByGroup).map(([role, candidates]) => {
+    const name = candidates.find((each) => statSync(path.join(folder, each), { throwIfNoEntry: false })?.isFile());
+    return [role, name ?? null] as const;
+  });
+  const missing = found.flatMap(([role, name]) => (name === null ? scriptNamesByGroup[role as GroupName][0] : []));
+  if (missing.length === found.length && isFile(path.join(folder, pythonMainPath))) {
+    const file = config ?? path.join(folder, fixedConfPath);
+    const read = isFile(file) ? readUserFile(file, mebibyte) : null;
+    if (read?.ok === false) return failureResult(`${file}: ${read.reason}`);
+    const conf = read?.text ?? null;
+    if (conf !== null && isJsonConf(conf)) return { ...place, conventions: pythonConventions(conf), remarks: [] };
+    if (config === null) return { ...place, conventions: pythonConventions(null), remarks: [] };
+    return failureResult(`${config}: expected JSON with "clients", "proposers", "acceptors" and "learners"`);
+  }
+  const deadLink = missing.find((name) => name !== undefined && isBrokenSymlink(path.join(folder, name)));
+  if (deadLink !== undefined)
+    return failureResult(`${path.join(folder, deadLink)}: this symbolic link points to a file that does not exist`);
+  if (missing.length > 0)
+    return failureResult(`${folder}: ${missingScriptsText(folder, missing as readonly string[])}`);
+  const scripts = Object.fromEntries(found) as { readonly [Name in GroupName]: string };
+  for (const name of Object.values(scripts)) {
+    const file = path.join(folder, name);
+    const problem = firstLineProblem(file);
+    if (problem !== null) return failureResult(`${file}: ${problem}`);
+  }
+  const notExecutable = Object.values(scripts).filter((name) => !isExecutable(path.join(folder, name)));
+  const withWindowsLines = Object.values(scripts).filter((name) =>
+    readFileSync(path.join(folder, name), 'latin1').includes('\r\n'),
+  );
+  const conf = readConf(folder, config);
+  if (!conf.ok) return conf;
+  const remarks = [
+    ...(notExecutable.length === 0 ? [] : [notExecutableWarning(notExecutable)]),
+    ...(withWindowsLines.length === 0
+      ? []
+      : [`${formatList(withWindowsLines)} ${withWindowsLines.length === 1 ? 'has' : 'have'} ${windowsLineEndsText}`]),
+  ];
+  return { ...place, conventions: shellScriptConventions(scripts, conf.text), remarks };
+}
+
+const failureResult = (reason: string) => ({ ok: false, reason }) as const;
+
+/**
+ * Returns the error text for missing scripts. If the scripts are in a subfolder, as in many unpacked archives, the text
+ * suggests that subfolder.
+ */
+function missingScriptsText(folder: string, missing: readonly string[]): string {
+  const whole = `cannot find ${formatList(missing)}`;
+  const inner = readdirSync(folder, { withFileTypes: true }).find(
+    (entry) => entry.isDirectory() && missing.every((name) => isFile(path.join(folder, entry.name, name))),
+  );
+  return inner === undefined ? whole : `${whole}; try the subfolder ${path.join(folder, inner.name)}`;
+}
+
+const isBrokenSymlink = (file: string): boolean =>
+  lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true && linkTargetOf(file) === null;
+
+const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+
+const windowsLineEndsText =
+  'Windows line endings, which can break a shell script. Save your scripts with Unix line endings (LF)';
+
+/**
+ * Finds configuration files under other names than paxos.conf, such as config.txt. A file qualifies if it has an
+ * address line for each role.
+ */
+const findConfFiles = (folder: string): readonly string[] =>
+  readdirSync(folder)
+    .filter((name) => /conf|cfg/i.test(name))
+    .map((name) => path.join(folder, name))
+    .filter((file) => isFile(file) && statSync(file).size < confBytesMax)
+    .filter((file) => missingRoles(readFileSync(file, 'latin1')).length === 0);
+
+const confBytesMax = 100_000;
+
+type ConfResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly reason: string };
+
+function readConf(folder: string, config: string | null): ConfResult {
+  const usual = [path.join(folder, 'paxos.conf'), ...findConfFiles(folder), path.join(folder, '..', 'paxos.conf')];
+  const file = config ?? usual.find(isFile);
+  if (file === undefined) return { ok: true, text: defaultConf };
+  if (!isFile(file)) return failureResult(`${file}: there is no such file`);
+  const text = readFileSync(file, 'latin1');
+  const missing = missingRoles(text);
+  if (missing.length === 0) return { ok: true, text };
+  const expected = `expected a line for each role, such as "${missing[0]} 239.0.0.1 6000"`;
+  return failureResult(`${file}: ${expected}; found no line for ${formatList(missing)}`);
+}
+
+/**
+ * Copies a submission, so that its programs cannot change the original. For a symbolic link, the target matters:
+ *
+ * - Inside the submission: the new link points into the copy.
+ * - A file outside: the file is copied.
+ * - A folder outside: the new link points to the same folder.
+ */
+export function copyFolder(folder: string, destination: string): void {
+  const root = realpathSync(folder);
+  const filter = (source: string, copy: string): boolean => {
+    if (basename(source) === '.git') return false;
+    if (!lstatSync(source).isSymbolicLink()) return true;
+    const target = linkTargetOf(source);
+    const inside = target === null ? '..' : relative(root, target);
+    if (target === null) symlinkSync(readlinkSync(source), copy);
+    else if (!inside.startsWith('..')) symlinkSync(join(destination, inside), copy);
+    else if (statSync(target).isFile()) copyFileSync(target, copy);
+    else symlinkSync(target, copy);
+    return false;
+  };
+  cpSync(root, destination, { recursive: true, filter });
+}
+
+/** Returns the target of a symbolic link, or null if the link is broken. */
+function linkTargetOf(link: string): string | null {
+  try {
+    return realpathSync(link);
+  } catch {
+    return null;
+  }
+}

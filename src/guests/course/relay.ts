@@ -1,0 +1,165 @@
+/**
+ * Starts the relay, the process that forwards datagrams between the programs of a course submission. The relay gets its
+ * own network namespace if the user may create one, and otherwise uses this machine's network.
+ */
+import { execa } from 'execa';
+import { localAddresses } from '../../system/local-addresses.js';
+import { userId } from '../../schema/discovery-file.js';
+import {
+  datagramFrame,
+  type ProgramAddress,
+  readFrames,
+  relayAddressOf,
+  type RelayCommand,
+  type RelayedDatagram,
+  type RelayEvent,
+  textFrame,
+} from './frames.js';
+
+export type Relay = {
+  readonly pid: number;
+  /**
+   * Prefix that makes a command run in the relay's network namespace (`nsenter ...`). Empty if there is no namespace.
+   */
+  readonly commandPrefix: readonly string[];
+  /** Whether the programs' multicast traffic stays on this machine. */
+  readonly isMulticastLocal: boolean;
+  sendCommand(command: RelayCommand): void;
+  sendDatagram(datagram: RelayedDatagram): void;
+  /** Resolves when the relay has exited. */
+  close(): Promise<void>;
+};
+
+export type RelayHandlers = {
+  readonly onEvent: (event: RelayEvent) => void;
+  readonly onDatagram: (datagram: RelayedDatagram) => void;
+  readonly onUnexpectedExit: () => void;
+};
+
+/**
+ * Shell script that sets up a new network namespace, with multicast routed over loopback.
+ *
+ * Some programs resolve the host name and use the resulting IP address. To keep them working, the script also adds this
+ * machine's IP addresses to the loopback interface.
+ */
+const networkSetupScript =
+  'addresses=$1; shift; { ip link set lo up && ip link set lo multicast on && ' +
+  'ip route add default dev lo src 127.0.0.1; } >/dev/null 2>&1 || exit 97; ' +
+  'for each in $addresses; do ip address add "$each/32" dev lo 2>/dev/null; done; exec "$@"';
+
+/**
+ * Perl script that opens the relay's sockets on the ports where the programs also listen, and then execs the relay. Two
+ * sockets can share a port only if both set SO_REUSEADDR or both set SO_REUSEPORT, so the script sets both options. We
+ * use Perl because Node.js cannot set SO_REUSEPORT before version 22.12.
+ */
+const perlSocketScript = `
+use Socket; $^F = 255;
+my ($node, $relay, @addresses) = @ARGV; my (@kept, @words);
+for (@addresses) {
+  my ($address, $port) = split /:/;
+  socket(my $socket, PF_INET, SOCK_DGRAM, 17) or next;
+  setsockopt($socket, SOL_SOCKET, $_, pack('l', 1)) for (SO_REUSEADDR, SO_REUSEPORT);
+  bind($socket, sockaddr_in($port, inet_aton($address))) or next;
+  push @kept, $socket; push @words, $_ . '=' . fileno($socket);
+}
+exec $node, $relay, @words;`;
+
+/**
+ * Shell command that starts the relay: through `perlSocketScript` if Perl is installed, or else directly. Without Perl,
+ * the relay's sockets may lack SO_REUSEPORT, and so fail to share a port with a user's program.
+ */
+const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
+
+type NetworkMode = {
+  readonly relayCommandPrefix: readonly string[];
+  readonly programCommandPrefix: (pid: number) => readonly string[];
+};
+
+const privateNetworkModes = (): readonly NetworkMode[] => [
+  {
+    relayCommandPrefix: ['unshare', '--net', 'sh', '-c', networkSetupScript, 'sh', localAddresses().join(' ')],
+    programCommandPrefix: (pid) => ['nsenter', '--target', `${pid}`, '--net', '--'],
+  },
+  {
+    relayCommandPrefix: [
+      'unshare',
+      '--user',
+      '--map-root-user',
+      '--net',
+      'sh',
+      '-c',
+      networkSetupScript,
+      'sh',
+      localAddresses().join(' '),
+    ],
+    programCommandPrefix: (pid) => ['nsenter', '--target', `${pid}`, '--user', '--preserve-credentials', '--net', '--'],
+  },
+];
+const hostNetworkMode: NetworkMode = { relayCommandPrefix: [], programCommandPrefix: () => [] };
+
+/** Starts the relay. Returns null if that is impossible. */
+export async function startRelay(
+  relayPath: string,
+  places: readonly ProgramAddress[],
+  handlers: RelayHandlers,
+): Promise<Relay | null> {
+  const [asRoot, asUser] = privateNetworkModes();
+  const modes = [...(userId() === 0 ? [asRoot] : []), asUser, hostNetworkMode].flatMap((mode) => mode ?? []);
+  for (const mode of process.platform === 'linux' ? modes : [hostNetworkMode]) {
+    const relay = await tryStartRelay(mode, [relayPath, ...places.map(relayAddressOf)], handlers);
+    if (relay !== null) return relay;
+  }
+  return null;
+}
+
+async function tryStartRelay(
+  { relayCommandPrefix, programCommandPrefix }: NetworkMode,
+  relayArguments: readonly string[],
+  handlers: RelayHandlers,
+): Promise<Relay | null> {
+  const [command = '', ...words] = [
+    ...relayCommandPrefix,
+    'sh',
+    '-c',
+    relayStartScript,
+    perlSocketScript,
+    process.execPath,
+    ...relayArguments,
+  ];
+  const child = execa(command, words, { stderr: 'inherit', detached: true, buffer: false, reject: false });
+  const { stdin, stdout } = child;
+  // Ignore write errors. They mean that the relay has exited, and we report the exit below.
+  stdin.on('error', () => {});
+  const exited = child.then(() => {});
+  let isClosing = false;
+  const isReady = new Promise<boolean | null>((resolve) => {
+    void exited.then(() => resolve(null));
+    readFrames(stdout, {
+      onMessage(message) {
+        const event = message as RelayEvent;
+        if (event.type === 'ready') resolve(event.isLocal);
+        else handlers.onEvent(event);
+      },
+      onDatagram: handlers.onDatagram,
+    });
+  });
+  const isMulticastLocal = await isReady;
+  const { pid } = child;
+  if (isMulticastLocal === null || pid === undefined) return null;
+  void exited.then(() => {
+    if (!isClosing) handlers.onUnexpectedExit();
+  });
+  return {
+    pid,
+    commandPrefix: programCommandPrefix(pid),
+    isMulticastLocal,
+    sendCommand: (command) => void stdin.write(textFrame(command)),
+    sendDatagram: (datagram) => void stdin.write(datagramFrame(datagram)),
+    close() {
+      isClosing = true;
+      stdin.end();
+      child.kill('SIGKILL');
+      return exited;
+    },
+  };
+}

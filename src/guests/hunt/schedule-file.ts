@@ -1,0 +1,49 @@
+/** Reads the file of a schedule, and formats a played schedule as text or JSON. */
+import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
+import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { printable } from '../../views/words/printable.js';
+import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
+import type { PlayedSchedule } from './hunt.js';
+
+type ScheduleSetting = { readonly workload: HostedWorkloadName; readonly nodeCount: number };
+
+export type ReadSchedule = ScheduleSetting & { readonly commands: readonly HuntCommand[] };
+
+/** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
+export function readSchedule(file: string): ReadSchedule | string {
+  const read = readUserFile(file, 16 * mebibyte);
+  if (!read.ok) return `--replay ${file}: ${read.reason}`;
+  const parsed = parseSchedule(read.text);
+  if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
+  const { setting, commands } = parsed;
+  if (setting.nodeCount < 1 || setting.nodeCount > nodeCountMax)
+    return `${file}: a cluster has 1 to ${nodeCountMax} nodes, but the line "cluster" asks for ${setting.nodeCount}`;
+  const workload = hostedWorkloads.find((each) => each === setting.workload);
+  return workload === undefined
+    ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
+    : { ...setting, workload, commands };
+}
+
+/** Formats a schedule as it is printed and saved: the lines in `about`, the commands, and the verdict. */
+export function scheduleText(
+  about: readonly string[],
+  setting: ScheduleSetting,
+  { played, failure, unjudged }: PlayedSchedule,
+): string {
+  const open =
+    unjudged.length === 0
+      ? ['all properties hold so far']
+      : ['no property is violated so far', ...unjudged.map((reason) => `not judged: ${reason}`)];
+  const verdict =
+    failure === null
+      ? open
+      : [`${failure.property} is violated: ${failure.text}`, ...failure.evidence.map((each) => `  ${each}`)];
+  return `${formatSchedule(about, setting, played, verdict).trimEnd().split('\n').map(printable).join('\n')}\n`;
+}
+
+/** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */
+export function scheduleJson(result: PlayedSchedule | null, about: object): string {
+  const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
+  const unknown = result === null || result.unjudged.length === 0 ? {} : { unknown: result.unjudged };
+  return `${JSON.stringify({ ...about, violation: result?.failure ?? null, ...unknown, steps })}\n`;
+}

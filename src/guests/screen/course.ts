@@ -1,0 +1,87 @@
+/**
+ * The screen for programs that students write as coursework. It shows the values that their clients were given to
+ * submit, and the values that their learners printed.
+ */
+import { outcomesByProtocol } from '../../views/cluster/outcome.js';
+import { nodeTables, courseProgramCells, valueCountText } from '../../views/cluster/node-cells.js';
+import { multicastGroupOf } from '../../paxos/configuration.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import type { RunFacts } from '../../tui/state/facts.js';
+import type { NodePageRows, ProtocolScreen } from '../../tui/parts/protocol-screen.js';
+import { courseCheckRows, courseCheckRowsWanted, parseSubmittedValue } from '../../protocols/broadcast/screen/screen.js';
+import { outcomeSegment } from '../../tui/terminal/look.js';
+import { pageRow } from '../../tui/state/state.js';
+import { hostedColumns, noHostedDecisionsReason } from './hosted.js';
+import { logScreen } from '../../protocols/log/screen/screen.js';
+import type { FaultExample } from '../../tui/state/faults-in-force.js';
+import { coursePicture } from './program-cards.js';
+
+const columns = hostedColumns(courseProgramCells);
+
+export const courseScreen: ProtocolScreen = {
+  ...logScreen,
+  isHosted: true,
+  columns,
+  clientColumns: columns,
+  stateText: ({ processState }) => processState,
+  picture: coursePicture,
+  cellText: nodeTables.course.shortText,
+  nodeRows,
+  wipeWarning: () => 'The program will start afresh.',
+  outcomeSegments: (facts) => outcomesByProtocol.course(facts).map(outcomeSegment),
+  statisticsRowsWanted: courseCheckRowsWanted,
+  statisticsRows: courseCheckRows,
+  messageColumnWidths: { label: 4, ballot: 0 },
+  routineMessagesText: null,
+  inputPrompt: () => 'Submit:',
+  inputHint: () => 'Type any line of text. A new client will start and submit this line.',
+  parseProposalInput: parseSubmittedValue,
+  parseProposeCommand: parseSubmittedValue,
+  extraCommandVerbs: () => [],
+  nextWordCompletions: () => [],
+  unavailableReasons: {
+    whyNoSlots: noHostedDecisionsReason,
+    whyNoLoad:
+      'The load is fixed during this run. Run "paxos-tui host" again with --values (how many values each client ' +
+      'submits) or --rate (how fast).',
+    whyNoNextDecree: noHostedDecisionsReason,
+    whyNoMembershipChange: noHostedDecisionsReason,
+    whyNoPaceChange:
+      'The speed of external programs cannot be changed: they use their own timers. You can only delay their ' +
+      'messages, with ":delay".',
+    whyNoCertificate: noHostedDecisionsReason,
+  },
+  faultExample,
+};
+
+function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
+  const { preset } = facts.cluster;
+  const group = preset === null ? null : multicastGroupOf(preset.configuration, node.node);
+  const lastLine = node.hostedNode?.lastPrintedLine ?? '';
+  return {
+    roleRows: [pageRow('role', `${group?.slice(0, -1) ?? 'program'} of ${preset?.name ?? ''}`)],
+    stateRows: [
+      pageRow('values', valueCountText(node, facts) || 'none'),
+      pageRow('its log', lastLine === '' ? 'nothing so far' : lastLine),
+    ],
+  };
+}
+
+function faultExample({ label: nodeLabel, roles }: NodeView, nodes: readonly NodeView[]): FaultExample {
+  const others = nodes.filter((node) => node.label !== nodeLabel);
+  const wanted = roles.includes('acceptor') ? 'proposer' : 'acceptor';
+  const peer = others.find((node) => node.roles.includes(wanted))?.label ?? 'all';
+  const half = Math.floor(others.length / 2);
+  const labels = others.map((other) => other.label);
+  const partitionSides = `${[nodeLabel, ...labels.slice(0, half)].join(' ')} | ${labels.slice(half).join(' ')}`;
+  // We cannot observe the steps inside a student's program. So the example crash commands name only the node, without a
+  // crash point such as "before-persist".
+  return {
+    nodeLabel,
+    linkText: `${nodeLabel} -> ${peer}`,
+    replyText: `${peer} -> ${nodeLabel}`,
+    crashArguments: nodeLabel,
+    tornWriteArguments: nodeLabel,
+    partitionSides,
+  };
+}

@@ -1,0 +1,195 @@
+/** The screen for hosted programs (external programs that paxos-tui runs as nodes) and their clients. */
+import { outcomesByProtocol } from '../../views/cluster/outcome.js';
+import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
+import { requestSyntax, parseRequest } from '../view/hosted-words.js';
+import { requestRejected } from '../../schema/session.js';
+import { asHostedSettings, type HostedSettings } from '../../schema/hosted-settings.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { formatThousands } from '../../views/words/words.js';
+import { type State, type ParsedCommand, parsedCommands, pageRow } from '../../tui/state/state.js';
+import { throughputSummary, throughputRows } from '../../tui/parts/load-pane.js';
+import { titleRow } from '../../tui/parts/list-pane.js';
+import {
+  type NodePageRows,
+  type ProtocolScreen,
+  selectedClientText,
+  selectedRunningClient,
+} from '../../tui/parts/protocol-screen.js';
+import type { Segment } from '../../tui/parts/rows.js';
+import type { RunFacts } from '../../tui/state/facts.js';
+import {
+  columnsByScreen,
+  nameColumn,
+  stateAndFaultColumn,
+  stateColumn,
+  pidColumn,
+  numberColumn,
+  lostMessagesLook,
+  faultsColumn,
+  textColumn,
+} from '../../tui/parts/column.js';
+import { dim, outcomeSegment, type Glyphs, looks, warn } from '../../tui/terminal/look.js';
+import { logScreen } from '../../protocols/log/screen/screen.js';
+import type { FaultExample } from '../../tui/state/faults-in-force.js';
+import { hostedPicture } from './program-cards.js';
+
+// biome-ignore format: keeps the columns of this table aligned.
+export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
+  columnsByScreen(
+  [   40,    80,   100,   120], [
+  [[   5,     5,     5,     5], nameColumn],
+  [[  14,    20,    20,     0], stateAndFaultColumn(({ processState }) => processState)],
+  [[   0,     0,     0,    12], stateColumn(({ processState }) => processState)],
+  [[   0,     0,     8,     8], pidColumn],
+  [[  13,    13,    13,    13], numberColumn(...figure)],
+  [[   0,     8,     8,     8], numberColumn('in', (node) => formatThousands(node.receivedMessages))],
+  [[   0,     8,     8,     8], numberColumn('out', (node) => formatThousands(node.sentMessages))],
+  [[   0,     0,     7,     7], numberColumn('lost', (node) => formatThousands(node.lostMessages), lostMessagesLook)],
+  [[   0,     0,     0,    20], faultsColumn],
+  [['14+', '14+', '14+', '14+'], textColumn(`  ${title}`, (node, run) => `  ${lastWords(node, run)}`, () => looks.dim)],
+]);
+
+const programColumns = hostedColumns(hostedProgramCells);
+
+export const noHostedDecisionsReason =
+  'The nodes of this run are external programs, so the dashboard cannot see what they decide.';
+
+export const hostedScreen: ProtocolScreen = {
+  ...logScreen,
+  isHosted: true,
+  columns: programColumns,
+  clientColumns: programColumns,
+  stateText: ({ processState }) => processState,
+  picture: hostedPicture,
+  cellText: nodeTables.guests.shortText,
+  nodeRows,
+  wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
+  outcomeSegments,
+  statisticsRows,
+  messageColumnWidths: { label: 7, ballot: 0 },
+  routineMessagesText: null,
+  inputPrompt: () => 'Ask:',
+  inputHint,
+  parseProposalInput: parseHostedRequest,
+  parseProposeCommand: parseHostedRequest,
+  extraCommandVerbs: () => [],
+  nextWordCompletions: () => [],
+  unavailableReasons: {
+    whyNoSlots: noHostedDecisionsReason,
+    whyNoLoad:
+      'The load is fixed during this run. To set the requests per second, run "paxos-tui host" again with --rate.',
+    whyNoNextDecree: noHostedDecisionsReason,
+    whyNoMembershipChange: noHostedDecisionsReason,
+    whyNoPaceChange:
+      'The pace cannot be changed, because external programs use their own timers. To slow their messages, type ' +
+      '":delay".',
+    whyNoCertificate: noHostedDecisionsReason,
+  },
+  faultExample: hostedFaultExample,
+};
+
+function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
+  const { roles, hostedNode, client } = node;
+  if (client !== null) {
+    return {
+      roleRows: [pageRow('role', 'client, built into paxos-tui')],
+      stateRows: [
+        pageRow(
+          'requests',
+          `${formatThousands(client.invokedOperations)}, of which ` +
+            `${formatThousands(client.answeredOperations)} were answered`,
+        ),
+        pageRow('last request', client.lastOperation),
+        pageRow('its answer', client.lastResult === '' ? 'none yet' : client.lastResult),
+      ],
+    };
+  }
+  if (hostedNode === null)
+    return {
+      roleRows: [
+        pageRow('role', 'a helper, such as a key-value store, that paxos-tui runs for the hosted programs to use'),
+      ],
+      stateRows: [],
+    };
+  const { name: program = '' } = facts.cluster.preset ?? {};
+  return {
+    roleRows: [pageRow('role', roles.includes('guest') ? `hosted program ${program}` : 'service')],
+    stateRows: [
+      pageRow(
+        'requests',
+        `${formatThousands(hostedNode.requestCount)}, of which ` +
+          `${formatThousands(hostedNode.answeredCount)} were answered`,
+      ),
+      pageRow('its log', hostedNode.lastPrintedLine === '' ? 'nothing so far' : hostedNode.lastPrintedLine),
+    ],
+  };
+}
+
+function hostedSettingsOf({ cluster }: RunFacts): HostedSettings | undefined {
+  const layout = cluster.preset?.configuration.guests;
+  return layout && asHostedSettings(layout);
+}
+
+function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const rate = facts.endReason === null ? throughputSummary(facts, isShort) : '';
+  return [
+    ...outcomesByProtocol.guests(facts).map(outcomeSegment),
+    ...(rate === '' ? [] : [{ text: rate, look: looks.accent }]),
+  ];
+}
+
+function statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] {
+  const { traffic } = facts;
+  const cost = traffic.cost();
+  const shownByAll = cost?.shownByAll ?? null;
+  const parts = [
+    ...(traffic.outstandingOperations === 0
+      ? []
+      : [{ text: `${formatThousands(traffic.outstandingOperations)} pending`, paint: warn }]),
+    ...(cost === null ? [] : [{ text: `${cost.messagesPerRequest} messages each`, paint: dim }]),
+    ...(shownByAll === null
+      ? []
+      : [{ text: `values reach all nodes in ${Math.round(shownByAll.medianMs)} ms`, paint: dim }]),
+  ];
+  const rightText = `${formatThousands(traffic.answeredOperations)} done`;
+  const title = titleRow({ name: 'Requests', focused: false, parts, rightText, width, glyphs });
+  return throughputRows(title, facts, width, rows, glyphs);
+}
+
+function inputHint(_text: string, state: State, facts: RunFacts): string {
+  const workload = hostedSettingsOf(facts)?.workload;
+  return workload === undefined ? '' : `${requestSyntax(workload).join('; ')}${selectedClientText(state, facts)}`;
+}
+
+function parseHostedRequest(text: string, state: State, facts: RunFacts): ParsedCommand {
+  const workload = hostedSettingsOf(facts)?.workload;
+  if (workload === undefined) return requestRejected('This run has no external program to send a request to.');
+  const parsed = parseRequest(workload, text);
+  if (!parsed.ok) return requestRejected(parsed.reason);
+  const client = selectedRunningClient(state, facts);
+  const value = JSON.stringify(parsed.body);
+  return parsedCommands({
+    type: 'request',
+    request: { type: 'propose', value, proposer: null, client },
+    doneText: `Asked: ${text.trim()}.`,
+  });
+}
+
+function hostedFaultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
+  const { label: nodeLabel } = node;
+  const programs = nodes.filter(({ roles }) => roles.includes('guest'));
+  const others = programs.filter((other) => other !== node).map((other) => other.label);
+  const [peer = 'all'] = others;
+  const half = Math.floor(others.length / 2);
+  const partitionSides = `${[nodeLabel, ...others.slice(0, half)].join(' ')} | ${others.slice(half).join(' ')}`;
+  // We cannot observe the steps inside a hosted program. So the example crash commands name only the node, without a
+  // crash point such as "before-persist".
+  return {
+    nodeLabel,
+    linkText: `${nodeLabel} -> ${peer}`,
+    replyText: `${peer} -> ${nodeLabel}`,
+    crashArguments: nodeLabel,
+    tornWriteArguments: nodeLabel,
+    partitionSides,
+  };
+}

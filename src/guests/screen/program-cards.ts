@@ -1,0 +1,84 @@
+/** The pictures of other people's programs. Their state is unknown, so a card shows what goes in and what comes out. */
+import type { Message } from '../../paxos/message.js';
+import { hostedProgramCells } from '../../views/cluster/node-cells.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { hostedMessageParts } from '../view/hosted-words.js';
+import { formatThousands } from '../../views/words/words.js';
+import { type CardContent, cardOf, minor, nodesWithRole, textRow } from '../../tui/picture/cards.js';
+import { loadCaptions } from '../../tui/picture/load-caption.js';
+import { type MessageLabel, type Picture, span } from '../../tui/picture/model.js';
+import type { RunFacts } from '../../tui/state/facts.js';
+import { broadcastGroups, checkCaptions, printedValues } from '../../protocols/broadcast/screen/cards.js';
+
+export function hostedPicture(facts: RunFacts): Picture {
+  const cards = (role: NodeView['roles'][number], content: typeof programContent) =>
+    nodesWithRole(facts, role).map((node) => cardOf(node, facts, content(node, facts)));
+  const groups = [
+    {
+      title: 'CLIENTS',
+      cards: cards('client', clientContent),
+      bodyRows: 0,
+      textWidth: 18,
+      briefWidth: 5,
+      laneRank: 0,
+      stripOrder: 0,
+    },
+    {
+      title: 'NODES',
+      cards: cards('guest', programContent),
+      bodyRows: 3,
+      textWidth: 30,
+      briefWidth: 8,
+      laneRank: 2,
+      hasInnerLinks: true,
+    },
+    {
+      title: 'SERVICES',
+      cards: cards('service', programContent),
+      bodyRows: 0,
+      textWidth: 18,
+      briefWidth: 8,
+      laneRank: 1,
+      stripOrder: 1,
+    },
+  ];
+  return {
+    groups: groups.filter((group) => group.cards.length > 0),
+    log: null,
+    captions: loadCaptions(facts),
+    cornerText: facts.cluster.preset?.configuration.guests?.workload ?? '',
+    labelOf: programMessageLabel,
+  };
+}
+
+export const coursePicture = (facts: RunFacts): Picture => ({
+  groups: broadcastGroups(facts, programContent, programContent),
+  log: printedValues(facts),
+  captions: checkCaptions(facts),
+  cornerText: '',
+  labelOf: programMessageLabel,
+});
+
+function programContent(node: NodeView, facts: RunFacts): CardContent {
+  const [received, sent] = [node.receivedMessages, node.sentMessages].map(formatThousands);
+  const counts = textRow('', span('in ', 'dim'), span(`${received}`), span(' out ', 'dim'), span(`${sent}`));
+  const answered = hostedProgramCells[0][1](node, facts);
+  const printed = node.hostedNode?.lastPrintedLine ?? '';
+  const answers = answered === '' ? [] : [textRow('answered', span(answered))];
+  return {
+    rows: [...answers, counts, ...(printed === '' ? [] : [minor(textRow('', span(printed, 'dim')))])],
+    summary: answers[0] ?? counts,
+    brief: span(`${received} in`),
+  };
+}
+
+function clientContent({ client }: NodeView): CardContent {
+  const { invokedOperations = 0, answeredOperations = 0, lastOperation = '' } = client ?? {};
+  const summary = textRow('', invokedOperations === 0 ? span('no request', 'dim') : span(lastOperation));
+  return { rows: [summary], summary, brief: span(formatThousands(answeredOperations)) };
+}
+
+function programMessageLabel(message: Message): MessageLabel {
+  const { type = '', otherFields = '' } = message.type === 'json' ? hostedMessageParts(message.body) : {};
+  return { name: type, detail: otherFields, look: 'plain' };
+}

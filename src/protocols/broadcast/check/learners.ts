@@ -1,0 +1,260 @@
+/**
+ * Checks what the learners of an atomic broadcast print.
+ *
+ * - Same-order: all learners print the same lines in the same order. Some learners may be behind.
+ * - Only-proposed: each printed line was submitted by a client.
+ * - Executed-once: the printed lines match the decided log, with one line for each submission.
+ * - All-learned: a learner skips no value of a slot that it has learned.
+ * - Progress: a learner does not stay behind what the acceptors offer.
+ */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { digestOfText } from '../../../paxos/encoding/digest.js';
+import type { StepRecord } from '../../../schema/trace.js';
+import { quoteBytes } from '../../../views/words/byte-words.js';
+import { formatQuantity } from '../../../views/words/words.js';
+import { type Violations, evidence, type EvidenceRecord } from '../../../checker/verdict/violations.js';
+import { type DeliveredLog, Uint32List } from './delivered.js';
+import type { OfferedSlots } from './offered-slots.js';
+import type { SubmittedValues } from './submissions.js';
+import { update } from '../../../paxos/update.js';
+
+type LearnerOutput = {
+  readonly node: NodeId;
+  printedLineCount: number;
+  /** The learner has learned all slots below this one. */
+  nextSlot: number;
+  origin: EvidenceRecord;
+  /**
+   * True while `printedLineCount` is unknown, because the learner was already running when the trace began. We get the
+   * count from the line number of the learner's next output.
+   */
+  wasRunningBeforeTrace: boolean;
+  /**
+   * Whether this learner already has a violation. We report only one, since every line after a wrong line would differ,
+   * too.
+   */
+  hasViolation: boolean;
+  /** How long the learner has been behind the log without printing anything. Reset by any fault. */
+  idleMs: number;
+  /** How long the acceptors have offered the learner its next slot. */
+  offeredForMs: number;
+};
+
+/** A printed line, with the first learner that printed it. */
+type PrintedLine = { readonly value: string; readonly node: NodeId; readonly origin: EvidenceRecord };
+
+/** This many recent lines are kept as text, each with the learner that printed it first. */
+const recentLinesMax = 4_096;
+
+export class LearnerChecker {
+  readonly #byNode = new Map<NodeId, LearnerOutput>();
+  /** The digest of each line, as the first learner printed it. */
+  readonly #printedDigests = new Uint32List();
+  readonly #recentLines: PrintedLine[] = [];
+
+  constructor(
+    private readonly violations: Violations,
+    private readonly delivered: DeliveredLog,
+    private readonly submissions: SubmittedValues,
+  ) {}
+
+  /** Forgets what the learner has printed, since a restarted learner prints all lines again. */
+  recordBoot(node: NodeId, origin: EvidenceRecord): void {
+    this.#byNode.set(node, {
+      node,
+      printedLineCount: 0,
+      nextSlot: 0,
+      origin,
+      wasRunningBeforeTrace: false,
+      hasViolation: false,
+      idleMs: 0,
+      offeredForMs: 0,
+    });
+  }
+
+  recordStep(record: StepRecord): void {
+    const learner = this.#byNode.get(record.node);
+    if (learner === undefined) return;
+    // A missing step may have printed lines, or restarted the learner. So its count of lines is unknown.
+    if (this.violations.hasGap(record.node)) learner.wasRunningBeforeTrace = true;
+    const before = learner.printedLineCount;
+    for (const effect of record.effects) {
+      if (effect.type === 'snapshot') this.#startFromSnapshot(learner, effect.decree);
+      if (effect.type === 'applied') update(learner, { nextSlot: effect.decree + 1, offeredForMs: 0 });
+      if (effect.type === 'chat-log') this.#recordLines(learner, effect.from, effect.lines, record);
+    }
+    if (learner.printedLineCount > before) learner.idleMs = 0;
+    this.#judgeLineCount(learner, record);
+    learner.origin = record;
+  }
+
+  /**
+   * Reports a learner that is behind the log and has printed nothing for more than `boundMs`. Time counts only while
+   * the cluster is free of faults (`isCalm`).
+   */
+  advanceTime(passedMs: number, isCalm: boolean, boundMs: number, origin: EvidenceRecord): void {
+    for (const learner of this.#byNode.values()) {
+      const lags = isCalm && !learner.wasRunningBeforeTrace && learner.printedLineCount < this.delivered.lineCount;
+      learner.idleMs = lags ? learner.idleMs + passedMs : 0;
+      if (learner.idleMs <= boundMs || learner.hasViolation) continue;
+      learner.hasViolation = true;
+      this.#reportLag(learner, origin);
+    }
+  }
+
+  /**
+   * Reports a running learner that has not learned its next slot, although the acceptors have offered it for more than
+   * `boundMs`. Other nodes may be down meanwhile. `offered` is null while faults of the network excuse the learners.
+   */
+  judgeProgress(passedMs: number, offered: OfferedSlots | null, boundMs: number, origin: EvidenceRecord): void {
+    for (const learner of this.#byNode.values()) {
+      const { node, nextSlot } = learner;
+      const isOffered = offered?.isRunning(node) === true && nextSlot < offered.offeredBelow;
+      learner.offeredForMs = isOffered ? learner.offeredForMs + passedMs : 0;
+      if (learner.offeredForMs <= boundMs || learner.hasViolation) continue;
+      learner.hasViolation = true;
+      const label = this.violations.label(node);
+      const seconds = Math.round(learner.offeredForMs / 1000);
+      const offer = `a quorum of acceptors was up for ${seconds} s, and knew the decision`;
+      this.violations.addStall(
+        'progress',
+        [label],
+        `${label} has not learned slot ${nextSlot}, although ${offer}`,
+        evidence(learner.origin, `${label} had learned the slots below ${nextSlot}`),
+        evidence(origin, offer, { slot: nextSlot }),
+        origin.atMs - learner.offeredForMs,
+      );
+    }
+  }
+
+  /** Continues from the state that a learner had when this dashboard attached. */
+  #startFromSnapshot(learner: LearnerOutput, nextSlot: number): void {
+    update(learner, { nextSlot, wasRunningBeforeTrace: true });
+    this.violations.addUnknownReason(
+      `the recording does not show what ${this.violations.label(learner.node)} printed before the dashboard connected`,
+    );
+  }
+
+  #recordLines(learner: LearnerOutput, from: number, lines: readonly string[], record: StepRecord): void {
+    if (learner.wasRunningBeforeTrace) update(learner, { printedLineCount: from, wasRunningBeforeTrace: false });
+    if (from !== learner.printedLineCount && !learner.hasViolation) {
+      learner.hasViolation = true;
+      const label = this.violations.label(learner.node);
+      const [how, property] =
+        from < learner.printedLineCount
+          ? (['started printing again from', 'executed-once'] as const)
+          : (['skipped ahead to', 'all-learned'] as const);
+      const before = `${label} had printed ${formatQuantity(learner.printedLineCount, 'line')}`;
+      const text = `${before}, but then ${how} line ${from + 1}`;
+      const first = evidence(learner.origin, before);
+      this.violations.addViolation(property, text, first, evidence(record, `${label} printed line ${from + 1}`));
+    }
+    learner.printedLineCount = from;
+    for (const value of lines) this.#judgeLine(learner, value, record);
+  }
+
+  #judgeLine(learner: LearnerOutput, value: string, record: StepRecord): void {
+    const line = learner.printedLineCount++;
+    const printedDigest = digestOfText(value);
+    const othersDigest = this.#printedDigests.at(line);
+    if (othersDigest === undefined && line === this.#printedDigests.length) {
+      this.#printedDigests.push(printedDigest);
+      this.#recentLines[line % recentLinesMax] = { value, node: learner.node, origin: record };
+    }
+    const decidedDigest = this.delivered.lineDigestAt(line);
+    if (decidedDigest === printedDigest && (othersDigest === undefined || othersDigest === printedDigest)) return;
+    if (!learner.hasViolation)
+      this.#reportWrongLine(learner, line, value, record, { othersDigest, decidedDigest, printedDigest });
+    if (!this.submissions.wasSubmitted(value)) this.#reportUnproposed(learner, line, value, record);
+  }
+
+  /** Reports a printed line that differs from the same line of another learner's output, or of the decided log. */
+  #reportWrongLine(
+    learner: LearnerOutput,
+    line: number,
+    value: string,
+    record: StepRecord,
+    digests: {
+      readonly othersDigest: number | undefined;
+      readonly decidedDigest: number | undefined;
+      readonly printedDigest: number;
+    },
+  ): void {
+    const { othersDigest, decidedDigest, printedDigest } = digests;
+    const label = this.violations.label(learner.node);
+    const printed = `${label} printed ${quoteBytes(value)} as line ${line + 1}`;
+    if (othersDigest !== undefined && othersDigest !== printedDigest) {
+      learner.hasViolation = true;
+      const other =
+        line < this.#printedDigests.length - recentLinesMax ? undefined : this.#recentLines[line % recentLinesMax];
+      const words = other === undefined ? 'another value' : quoteBytes(other.value);
+      const who = other === undefined ? 'another learner' : this.violations.label(other.node);
+      const text = `${printed}, but ${who} printed ${words}`;
+      const first = evidence(other?.origin ?? learner.origin, `${who} printed ${words} as line ${line + 1}`);
+      this.violations.addViolation('same-order', text, first, evidence(record, printed));
+    }
+    if (decidedDigest === undefined || decidedDigest === printedDigest) return;
+    learner.hasViolation = true;
+    const right = this.delivered.lineAt(line);
+    const words = right === null ? 'another value' : quoteBytes(right.value);
+    const text = `${printed}, but according to the decided log, that line should be ${words}`;
+    const where = right === null ? 'long before' : `in slot ${right.slot}`;
+    const first = evidence(right?.origin ?? learner.origin, `${words} is decided ${where}`, { slot: right?.slot });
+    this.violations.addViolation('executed-once', text, first, evidence(record, printed));
+  }
+
+  #reportUnproposed({ node, origin }: LearnerOutput, line: number, value: string, record: StepRecord): void {
+    const printed = `${this.violations.label(node)} printed ${quoteBytes(value)} as line ${line + 1}`;
+    if (this.submissions.isSubmitterUnknown(printed)) return;
+    const text = `${printed}, but no client submitted this value`;
+    const first = evidence(origin, `no client had submitted ${quoteBytes(value)}`);
+    const second = evidence(record, `${this.violations.label(node)} printed line ${line + 1}`);
+    this.violations.addMissingEvent('only-proposed', text, first, second);
+  }
+
+  /** Checks that a learner has printed one line for each value in the slots that it has learned. */
+  #judgeLineCount(learner: LearnerOutput, record: StepRecord): void {
+    if (learner.hasViolation || learner.wasRunningBeforeTrace) return;
+    const { node, printedLineCount, nextSlot } = learner;
+    const wanted = this.delivered.lineCountBelow(nextSlot);
+    if (wanted === null || wanted === printedLineCount) return;
+    learner.hasViolation = true;
+    const label = this.violations.label(node);
+    const passed = evidence(record, `${label} had learned the slots below ${nextSlot}`);
+    if (printedLineCount < wanted) {
+      const left = this.delivered.lineAt(printedLineCount);
+      const value = left === null ? 'a value' : quoteBytes(left.value);
+      const where = left === null ? 'a slot' : `slot ${left.slot}`;
+      const first = evidence(
+        left?.origin ?? learner.origin,
+        `${label} should have printed ${value} as line ${printedLineCount + 1}`,
+        { slot: left?.slot },
+      );
+      const skipped = `${label} finished ${where} without printing ${value}, which was decided in that slot`;
+      const text = `${skipped}. In all, ${label} printed ${printedLineCount} of ${formatQuantity(wanted, 'value')}`;
+      this.violations.addViolation('all-learned', text, first, passed);
+    } else {
+      const first = evidence(learner.origin, `${label} should have printed only ${formatQuantity(wanted, 'value')}`);
+      const extra = `${label} printed ${formatQuantity(printedLineCount, 'value')}, but had learned only ${wanted}`;
+      const text = `${extra}. Each learned value must be printed exactly once`;
+      this.violations.addMissingEvent('executed-once', text, first, passed);
+    }
+  }
+
+  #reportLag({ node, printedLineCount, idleMs, origin: last }: LearnerOutput, origin: EvidenceRecord): void {
+    const label = this.violations.label(node);
+    const seconds = Math.round(idleMs / 1000);
+    const { lineCount } = this.delivered;
+    const printedText = `${label} printed only ${printedLineCount} of the ${lineCount} decided values`;
+    const text = `${printedText}, although it had ${seconds} s without faults to catch up`;
+    const first = evidence(last, `${label} had printed ${formatQuantity(printedLineCount, 'line')}`);
+    this.violations.addStall(
+      'all-learned',
+      [label],
+      text,
+      first,
+      evidence(origin, `the log had ${formatQuantity(lineCount, 'line')}`),
+      origin.atMs - idleMs,
+    );
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Which decided slots a learner can get right now. A learner needs no proposer, and not every acceptor: it needs a
+ * quorum to tell it the configuration, and one acceptor of that quorum to know the decision.
+ */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { isSameRun } from '../core/configurations.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import type { ProcessRecord, StepRecord } from '../../../schema/trace.js';
+
+type Offer = { readonly configuration: MemberConfiguration; readonly decidedBelow: number };
+
+export class OfferedSlots {
+  /** What each running acceptor has last told the learners, if it knows an active configuration. */
+  readonly #offers = new Map<NodeId, Offer>();
+  /** Nodes that are down or paused. */
+  readonly #silentNodes = new Set<NodeId>();
+  /** A quorum of acceptors is running, and offers all slots below this one. 0 if there is no such quorum. */
+  offeredBelow = 0;
+
+  isRunning(node: NodeId): boolean {
+    return !this.#silentNodes.has(node);
+  }
+
+  observeProcess({ subject, event: { type } }: ProcessRecord): void {
+    if (type === 'ready' || type === 'resumed' || type === 'reporting') this.#silentNodes.delete(subject);
+    if (type !== 'paused' && type !== 'ending' && type !== 'exited' && type !== 'not-reporting') return;
+    this.#silentNodes.add(subject);
+    if (this.#offers.delete(subject)) this.#update();
+  }
+
+  observeStep({ node, effects }: StepRecord): void {
+    for (const effect of effects) {
+      if (effect.type !== 'send' || effect.group !== 'learners' || effect.message.type !== 'acceptor-status') continue;
+      const { configuration, isActive, decidedBelow } = effect.message;
+      if (configuration === null || !isActive || !this.isRunning(node)) continue;
+      const before = this.#offers.get(node);
+      if (before?.decidedBelow === decidedBelow && before.configuration.number === configuration.number) continue;
+      this.#offers.set(node, { configuration, decidedBelow });
+      this.#update();
+    }
+  }
+
+  #update(): void {
+    const offers = [...this.#offers.values()];
+    const hasQuorum = ({ configuration }: Offer): boolean =>
+      offers.filter((other) => isSameRun(other.configuration, configuration)).length >= configuration.quorums.phase2;
+    this.offeredBelow = Math.max(0, ...offers.filter(hasQuorum).map(({ decidedBelow }) => decidedBelow));
+  }
+}

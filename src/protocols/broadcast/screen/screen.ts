@@ -1,0 +1,358 @@
+/**
+ * The screen of an atomic broadcast: its node table and pages, its part of the header, the prompt for values, and the
+ * checks of the learners' output.
+ */
+import { broadcastOutcome, tolerableAcceptorFailures } from '../../../views/cluster/outcome.js';
+import {
+  formatBallotIn,
+  logViewOf,
+  learnedViewOf,
+  nodeTables,
+  broadcastCells,
+  learnerLag,
+} from '../../../views/cluster/node-cells.js';
+import { bytesOfText, textOfBytes } from '../core/value-bytes.js';
+import { operationLengthMax } from '../../../paxos/encoding/command.js';
+import { requestRejected } from '../../../schema/session.js';
+import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { type NodeView, currentConfiguration, type ReplicaView } from '../../../views/trace/node-view.js';
+import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
+import { type State, type ParsedCommand, parsedCommands, pageRow, type PageRow } from '../../../tui/state/state.js';
+import { outcomeSegment, looks, type Glyphs, accent, bad, dim, good } from '../../../tui/terminal/look.js';
+import {
+  columnsByScreen,
+  nameColumn,
+  textColumn,
+  leaderLook,
+  stateAndFaultColumn,
+  stateColumn,
+  pidColumn,
+  numberColumn,
+  faultsColumn,
+} from '../../../tui/parts/column.js';
+import {
+  lostVoteWarning,
+  type NodePageRows,
+  type ProtocolScreen,
+  submitValue,
+  selectedRunningClient,
+  selectedClientText,
+} from '../../../tui/parts/protocol-screen.js';
+import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
+import { logScreen } from '../../log/screen/screen.js';
+import { partitionAround, peerLabelOf } from '../../decrees/screen/screen.js';
+import type { FaultExample } from '../../../tui/state/faults-in-force.js';
+import { type LearnerOutputCheck, learnerOutputChecks } from '../../../views/cluster/course-checks.js';
+import { titleRow } from '../../../tui/parts/list-pane.js';
+import { rateText } from '../../../tui/parts/load-pane.js';
+import { alignLeft } from '../../../tui/terminal/width.js';
+import { broadcastPicture } from './cards.js';
+
+const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
+  ...numberColumn(...column),
+  isForClientsOrLearners: true,
+});
+
+// biome-ignore format: keeps the columns of this table aligned.
+const columns = columnsByScreen(
+  [40, 80, 86,   108,   132], [
+  [[5,  5,  5,     5,     5], nameColumn],
+  [[9,  9,  9,     9,     9], textColumn('role', leaderOrRole, leaderLook)],
+  [[9, 12, 12,     0,     0], stateAndFaultColumn(stateText)],
+  [[0,  0,  0,    15,    15], stateColumn(stateText)],
+  [[0,  0,  0,     0,     8], pidColumn],
+  [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
+  [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
+  [[0, '9+', '9+', 15,  15], lastDecidedColumn(textOfBytes)],
+  [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
+  [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
+  [[8,  8,  8,     9,     9], clientOrLearnerColumn(...broadcastCells.learned, () => looks.good)],
+  [[0,  0,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.lag, () => looks.warn)],
+  [[0,  0,  0,     0,     8], numberColumn('in', (node) => formatThousands(node.receivedMessages))],
+  [[0,  0,  0,     0,     8], numberColumn('out', (node) => formatThousands(node.sentMessages))],
+  [[0,  0,  0, '12+', '12+'], faultsColumn],
+]);
+
+/** Height of the pane that checks the learners' output: a title, and one row for each of the three checks. */
+export const courseCheckRowsWanted = 4;
+
+export const broadcastScreen: ProtocolScreen = {
+  ...logScreen,
+  columns,
+  clientColumns: columns,
+  picture: broadcastPicture,
+  cellText: nodeTables.broadcast.shortText,
+  nodeRows,
+  wipeWarning: ({ roles }) =>
+    roles.includes('acceptor') ? lostVoteWarning : 'The node will forget everything and start afresh.',
+  outcomeSegments: (facts, isShort) => broadcastOutcome(facts, isShort).map(outcomeSegment),
+  statisticsRowsWanted: courseCheckRowsWanted,
+  statisticsRows: courseCheckRows,
+  inputPrompt: () => 'Submit:',
+  inputHint,
+  parseProposalInput: parseSubmittedValue,
+  parseProposeCommand: parseSubmittedValue,
+  extraCommandVerbs: () => [],
+  nextWordCompletions: () => [],
+  unavailableReasons: {
+    whyNoSlots: null,
+    whyNoLoad: 'The load generator is not available for an atomic broadcast. Press p to submit one value.',
+    whyNoNextDecree:
+      'In an atomic broadcast, each new value goes into a slot automatically. Press p to submit a value.',
+    whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
+    whyNoPaceChange: null,
+    whyNoCertificate: null,
+  },
+  faultExample,
+  slotPane: {
+    commandTitle: 'values',
+    commandNouns: ['value', 'values'],
+    votersTitle: 'acceptors',
+    executedTitles: ['learned', 'lrnd'],
+    isVoter: ({ roles }) => roles.includes('acceptor'),
+    isExecutor: ({ roles }) => roles.includes('learner'),
+    operationText: textOfBytes,
+  },
+};
+
+function leaderOrRole({ isLeader, roles }: NodeView): string {
+  return isLeader ? 'leader' : (roles[0] ?? '');
+}
+
+/** Returns the text of the state column: "up", "crashed", "preparing" (in phase 1), "catching up", and so on. */
+function stateText(node: NodeView, facts: RunFacts): string {
+  const { processState, replica, roles } = node;
+  if (processState !== 'up' || replica === null) return processState;
+  if (replica.state === 'scouting') return 'preparing';
+  const isBehind = roles.includes('learner') && learnerLag(node, facts) > 0;
+  return replica.isCatchingUp && isBehind ? 'catching up' : 'up';
+}
+
+// The page of a node.
+
+function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
+  return {
+    roleRows: [pageRow('role', node.roles[0] ?? ''), pageRow('group', multicastGroupText(node, facts))],
+    stateRows: roleRows(node, facts),
+    messageCountNote: ' (a multicast to 3 nodes counts as 3 messages)',
+  };
+}
+
+/** Names the multicast group in which a node receives messages, with its address. A simulation has no addresses. */
+function multicastGroupText({ roles }: NodeView, { cluster }: RunFacts): string {
+  const groups = cluster.preset?.configuration.multicast?.groups;
+  const [role] = roles;
+  const name = role === 'client' || role === 'proposer' || role === 'acceptor' || role === 'learner' ? role : null;
+  const group = name === null ? undefined : groups?.[`${name}s`];
+  if (group === undefined || group.port === 0) return `all ${name}s`;
+  return `the ${name}s, at ${group.address}:${group.port}`;
+}
+
+function roleRows(node: NodeView, facts: RunFacts): readonly PageRow[] {
+  const { replica, client, roles } = node;
+  if (client !== null) return clientRows(client);
+  if (replica === null) return [];
+  if (roles.includes('learner')) return learnerRows(node, replica, facts);
+  return roles.includes('proposer') ? proposerRows(node, replica, facts) : acceptorRows(node, replica, facts);
+}
+
+function clientRows({
+  invokedOperations,
+  answeredOperations,
+  lastOperation,
+}: NonNullable<NodeView['client']>): readonly PageRow[] {
+  return [
+    pageRow('submitted', formatCount(invokedOperations, 'value')),
+    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} confirmed as decided`),
+    ...(invokedOperations === 0 ? [] : [pageRow('last value', lastOperation)]),
+  ];
+}
+
+function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
+  const order = learnedViewOf(facts);
+  const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
+  const lag = Math.max(0, submitted - learned);
+  return [
+    pageRow('learned', `${formatCount(learned, 'value')} since this learner started`),
+    pageRow(
+      'lag',
+      lag === 0
+        ? 'none'
+        : `this node still has to print ${formatThousands(lag)} of the ${formatThousands(submitted)} submitted values`,
+    ),
+    pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
+    ...(replica.isCatchingUp ? [pageRow('', 'this learner is asking the acceptors for the slots that it missed')] : []),
+  ];
+}
+
+function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): readonly PageRow[] {
+  const parts: { readonly [part in ReplicaView['state']]: string } = {
+    idle: 'no, and this node does not know who leads',
+    scouting: 'not yet: this node is asking for promises (phase 1)',
+    leading: node.isLeader ? 'yes' : 'no longer: another node has a higher ballot, but this node has not noticed yet',
+    following: 'no (this node follows another proposer)',
+  };
+  return [
+    pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),
+    pageRow('ballot', node.ballot === null ? 'none' : formatBallotIn(facts, node.ballot)),
+  ];
+}
+
+const noSpareAcceptorRows: readonly PageRow[] = [
+  pageRow(
+    'warning',
+    'if one more acceptor loses its data, the acceptors without data will be enough for a quorum. That quorum ' +
+      'could overwrite a decision.',
+  ),
+];
+
+function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
+  const configuration = currentConfiguration(logViewOf(facts));
+  const member = configuration?.members.find((member) => member.node === node.node);
+  const membershipText =
+    member === undefined
+      ? 'no: the cluster has not added this acceptor as a member, so its votes do not count'
+      : member.disk === replica.diskId
+        ? 'yes: this acceptor is a member of the cluster, so its votes count'
+        : 'no: this acceptor restarted with an empty disk and forgot its promises, so its votes do not count';
+  const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
+  return [
+    pageRow('disk', replica.diskId ?? 'not reported yet'),
+    pageRow('voting', configuration === null ? 'not yet: the cluster is still being formed' : membershipText),
+    ...(configuration === null
+      ? []
+      : [pageRow('members', `${members}; any ${configuration.quorums.phase2} of these acceptors are a quorum`)]),
+    ...(tolerableAcceptorFailures(facts.cluster) === 0 ? noSpareAcceptorRows : []),
+    pageRow(
+      'promised',
+      node.promisedBallot === null
+        ? 'nothing'
+        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
+    ),
+    pageRow(
+      'decided',
+      replica.decidedBelow === null
+        ? 'not reported yet'
+        : `all slots below ${replica.decidedBelow}, as far as this acceptor knows`,
+    ),
+    pageRow(
+      'empty slots',
+      replica.endSlot === null ? 'not reported yet' : `${replica.endSlot} and later (no votes yet)`,
+    ),
+  ];
+}
+
+/** Parses a value for an atomic broadcast. Any line is valid, and its bytes are submitted. */
+export function parseSubmittedValue(text: string, state: State, facts: RunFacts): ParsedCommand {
+  const bytes = bytesOfText(text);
+  if (text.trim() === '') return requestRejected('Type a value, such as 99.');
+  if (bytes.length > operationLengthMax) {
+    return requestRejected(
+      `This value is too long: it has ${bytes.length} bytes, and the limit is ${operationLengthMax} bytes.`,
+    );
+  }
+  return parsedCommands(submitValue(facts, text, selectedRunningClient(state, facts)));
+}
+
+function inputHint(_text: string, state: State, facts: RunFacts): string {
+  const client = selectedClientText(state, facts);
+  return `Submit any line of text${client}. Each learner will print the line once.`;
+}
+
+function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
+  const { label: nodeLabel, roles } = node;
+  const partitionSides = partitionAround(node, nodes);
+  const [proposer, acceptor] = [peerLabelOf(node, nodes, 'proposer'), peerLabelOf(node, nodes, 'acceptor')];
+  if (roles.includes('acceptor')) {
+    const [linkText, at] = [`${proposer} -> ${nodeLabel}`, `${nodeLabel} before-persist accept`];
+    return {
+      nodeLabel,
+      linkText,
+      replyText: `accepted ${nodeLabel} -> ${proposer}`,
+      crashArguments: at,
+      tornWriteArguments: `${nodeLabel} torn accept`,
+      partitionSides,
+    };
+  }
+  const tornWriteArguments = `${acceptor} torn accept`;
+  if (roles.includes('proposer')) {
+    const [linkText, at] = [`${nodeLabel} -> ${acceptor}`, `${nodeLabel} before-send accept`];
+    return {
+      nodeLabel,
+      linkText,
+      replyText: `accepted ${acceptor} -> ${nodeLabel}`,
+      crashArguments: at,
+      tornWriteArguments,
+      partitionSides,
+    };
+  }
+  if (roles.includes('learner')) {
+    const linkText = `${acceptor} -> ${nodeLabel}`;
+    return {
+      nodeLabel,
+      linkText,
+      replyText: `accepted ${linkText}`,
+      crashArguments: `${nodeLabel} after-persist accepted`,
+      tornWriteArguments,
+      partitionSides,
+    };
+  }
+  const linkText = `${nodeLabel} -> ${proposer}`;
+  const replyText = `submitted ${proposer} -> ${nodeLabel}`;
+  return {
+    nodeLabel,
+    linkText,
+    replyText,
+    crashArguments: `${nodeLabel} before-send submit`,
+    tornWriteArguments,
+    partitionSides,
+  };
+}
+
+// The rest of this file paints the pane that checks the learners' output:
+// 1. All learners print the values in the same order.
+// 2. Only proposed values are learned.
+// 3. All values are learned.
+
+const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
+const nameColumnWidth = 15;
+const stateColumnWidth = 8;
+
+/** Returns exactly `rows` rows. If the full list does not fit, all checks share one row, without a title. */
+export function courseCheckRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] {
+  if (rows === 0) return [];
+  const checks = learnerOutputChecks(facts.cluster);
+  const blank = ' '.repeat(width);
+  if (checks.length === 0) {
+    const untold = alignLeft(` ${learnerOutputUnknownText}`, width);
+    const lines = rows < courseCheckRowsWanted ? [untold] : [courseChecksTitle(facts, width, glyphs), untold];
+    return Array.from({ length: rows }, (_, row) => lines[row] ?? blank);
+  }
+  if (rows < courseCheckRowsWanted) {
+    const text = checks.map(({ name, state }) => `${name}: ${courseCheckStateText(state)}`).join('   ');
+    return [alignLeft(` ${text}`, width), ...Array.from({ length: rows - 1 }, () => blank)];
+  }
+  const painted = checks.map(({ name, state, text }) => {
+    const stateCell = checkStatePaint(state)(alignLeft(courseCheckStateText(state), stateColumnWidth));
+    const head = ` ${dim(alignLeft(name, nameColumnWidth))}${stateCell}`;
+    const room = width - 1 - nameColumnWidth - stateColumnWidth;
+    return room < 1 ? alignLeft(` ${name} ${courseCheckStateText(state)}`, width) : `${head}${alignLeft(text, room)}`;
+  });
+  return [courseChecksTitle(facts, width, glyphs), ...painted].slice(0, rows);
+}
+
+function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
+  const { traffic, cluster, elapsedMs } = facts;
+  const { operationsPerSecond } = traffic.currentTraffic(elapsedMs);
+  const parts = [{ text: "learners' output", paint: dim }];
+  if (operationsPerSecond > 0 && facts.endReason === null)
+    parts.push({ text: `${rateText(operationsPerSecond)} values/s`, paint: accent });
+  const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};
+  const allValues = formatThousands(submittedCount + unsubmittedCount);
+  const rightText = `${formatThousands(submittedCount)} of ${allValues} values submitted`;
+  return titleRow({ name: 'Checks', focused: false, parts, rightText, width, glyphs });
+}
+
+const courseCheckStateText = (state: LearnerOutputCheck['state']): string => (state === 'open' ? '...' : state);
+
+const checkStatePaint = (state: LearnerOutputCheck['state']) => ({ OK: good, open: accent, Failed: bad })[state];

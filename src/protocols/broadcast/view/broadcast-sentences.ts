@@ -1,0 +1,121 @@
+/** Sentences about the nodes of an atomic broadcast. Those shared with the replicated log are in log-sentences.ts. */
+import { textOfBytes } from '../core/value-bytes.js';
+import type { Effect, Input } from '../../../paxos/effect.js';
+import type { StepRecord } from '../../../schema/trace.js';
+import { shortOperation } from '../../../views/words/log-words.js';
+import { formatFirstValues, formatNodes, formatQuantity, restartText, valueWords } from '../../../views/words/words.js';
+import {
+  decisionSentences,
+  infoOnce,
+  leadershipSentence,
+  type LogSentenceContext,
+  proposalSentences,
+  recoveredLogWords,
+  sendSentence,
+} from '../../slots/view/log-sentences.js';
+import type { LogTracker } from '../../slots/view/log-tracker.js';
+import { debug, info, type Sentence, type SentenceContext, warning } from '../../../views/sentences/sentence.js';
+import { readDisk } from '../../../views/trace/step-events.js';
+
+/** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
+export function broadcastSentences(
+  record: StepRecord,
+  { label, ballotText }: SentenceContext,
+  logTracker: LogTracker,
+): readonly Sentence[] {
+  const operationText = (text: string): string => shortOperation(textOfBytes(text));
+  const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText };
+  // The leader and the learners all count votes, so several nodes report the same decision. Only the first report is
+  // logged at level info.
+  const isNews = ({ decree }: { readonly decree: number }): boolean => logTracker.isFirstMention(`decided ${decree}`);
+  return [
+    inputSentence(record.input, logContext),
+    ...record.effects.map((effect) => effectSentence(effect, logContext)),
+    submittedValuesSentence(logContext),
+    ...proposalSentences(logContext),
+    ...decisionSentences(logContext, isNews),
+    printedLinesSentence(record, operationText),
+    acknowledgedValuesSentence(record),
+  ].filter((sentence) => sentence !== null);
+}
+
+function inputSentence(
+  input: Input,
+  { record, label, operationText, ballotText }: LogSentenceContext,
+): Sentence | null {
+  if (input.type === 'propose') return info(`is asked to submit ${valueWords(operationText(input.value))}`);
+  if (input.type !== 'boot') return null;
+  const { incarnation, recovered, canVote } = input;
+  if (incarnation === 1 && recovered.length === 0) return debug('starts');
+  const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
+  const role = label(record.node).charAt(0);
+  if (role === 'c')
+    return info(
+      `${starts} and forgets what it has submitted. If it submits a value again, learners may print that value twice`,
+    );
+  if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
+  if (role === 'a' && !canVote) {
+    return warning(
+      `${starts} without its original disk. If ${label(record.node)} was a member, it may have forgotten promises, ` +
+        'so it must not vote any more',
+    );
+  }
+  if (!canVote) return info(`${starts} without its original disk`);
+  const held = recoveredLogWords(readDisk(recovered), ballotText);
+  return info(held === '' ? starts : `${starts}. Its disk holds ${held}`);
+}
+
+function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentence | null {
+  switch (effect.type) {
+    case 'send':
+      return sendSentence(effect, logContext);
+    case 'scout':
+    case 'adopted':
+    case 'leader-changed':
+    case 'preempted':
+    case 'ignored':
+      return leadershipSentence(effect, logContext);
+    case 'configured': {
+      const { number, members, quorums } = effect.configuration;
+      const names = formatNodes(
+        members.map((member) => member.node),
+        logContext.label,
+      );
+      const text = `knows that the acceptors are ${names} (a quorum needs ${quorums.phase2} of them)`;
+      return infoOnce(logContext.logTracker, text, `configuration ${number}`);
+    }
+    default:
+      return null; // These effects are routine, or the sentence about the whole step covers them.
+  }
+}
+
+function submittedValuesSentence({ record, operationText }: LogSentenceContext): Sentence | null {
+  const values = record.effects.flatMap((effect) =>
+    effect.type === 'invoke' ? [operationText(effect.operation)] : [],
+  );
+  if (values.length === 0 || record.input.type === 'propose') return null;
+  return info(`submits ${formatQuantity(values.length, 'value')}: ${formatFirstValues(values)}`);
+}
+
+/**
+ * Describes a learner's output, as in "prints lines 11 to 20: 5, 8, 13 and 7 more". The learner may be a built-in one
+ * or a student's program.
+ */
+export function printedLinesSentence(
+  { effects }: StepRecord,
+  operationText: (operation: string) => string,
+): Sentence | null {
+  const printed = effects.flatMap((effect) => (effect.type === 'chat-log' ? [effect] : []));
+  const [first] = printed;
+  const lines = printed.flatMap((effect) => effect.lines.map(operationText));
+  if (first === undefined || lines.length === 0) return null;
+  const from = first.from + 1;
+  const which = lines.length === 1 ? `line ${from}` : `lines ${from} to ${first.from + lines.length}`;
+  return info(`prints ${which}: ${formatFirstValues(lines)}`);
+}
+
+function acknowledgedValuesSentence({ effects }: StepRecord): Sentence | null {
+  const { length } = effects.filter(({ type }) => type === 'respond');
+  if (length === 0) return null;
+  return debug(`learns that ${length} of its values ${length === 1 ? 'is' : 'are'} decided`);
+}

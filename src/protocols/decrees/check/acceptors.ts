@@ -1,0 +1,374 @@
+/**
+ * Stores what the trace shows about each decree (one instance of single-decree Paxos).
+ *
+ * - Votes and promises are kept for the latest 512 decrees. If a restarted node has lost a promise in an older decree,
+ *   we do not notice.
+ * - Decided values are kept for the latest 100,000 decrees. So even in a long run, we notice if two nodes disagree or a
+ *   node changes its decision.
+ */
+import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../../paxos/ballot.js';
+import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
+import type { Evidence } from '../../../checker/verdict/verdict.js';
+import { getOrAdd, keepNewest } from '../../../paxos/update.js';
+
+/** A ballot or proposal, and the record that shows it. */
+export type ValueWithEvidence<Thing> = { readonly value: Thing; readonly origin: EvidenceRecord };
+
+/** What the records show about an acceptor in one decree. */
+export type AcceptorHistory = {
+  /** The highest ballot that the acceptor promised or accepted, according to its own trace records. */
+  promised: ValueWithEvidence<Ballot> | null;
+  /** The accepted proposal with the highest ballot. */
+  accepted: ValueWithEvidence<Proposal> | null;
+  /**
+   * The highest ballot that this acceptor promised or voted for in a step whose trace record is lost. The checker
+   * infers the ballot from messages that other nodes received.
+   */
+  highestUnreportedBallot: (ValueWithEvidence<Ballot> & { readonly incarnation: number }) | null;
+  /** The content of the disk at the latest restart; null before the first restart. */
+  recoveredState: {
+    readonly incarnation: number;
+    readonly promised: Ballot | null;
+    readonly origin: EvidenceRecord;
+  } | null;
+  /**
+   * The latest step that violated promise-monotone by writing a lower promise to disk. The step may also send the lower
+   * promise. We do not report the sending as a second violation.
+   */
+  lastViolatingStep: EvidenceRecord | null;
+};
+
+/** The promises that a proposer received for its current ballot. */
+type ProposerHistory = {
+  readonly ballot: Ballot;
+  readonly promises: Map<NodeId, Proposal | null>;
+  /** Whether the first accept of this ballot was already checked. */
+  hasSentAccept: boolean;
+};
+
+/** A value that was proposed in one ballot, and the acceptors that accepted it. */
+export type BallotHistory = {
+  readonly proposal: Proposal;
+  readonly origin: EvidenceRecord;
+  readonly voters: Set<NodeId>;
+  /** The vote that completed the quorum; null before that. */
+  quorumCompletedBy: EvidenceRecord | null;
+  /**
+   * True if the proposer itself reported the proposal; we then check it against the promises that the proposer
+   * received. False if we inferred the proposal from another record.
+   */
+  readonly isReportedByProposer: boolean;
+};
+
+export type DecreeHistory = {
+  readonly decree: Decree;
+  readonly submittedValues: Set<string>;
+  /** Values whose submission may be in a lost part of the trace. They do not count as violations of validity. */
+  readonly untraceableValues: Set<string>;
+  readonly ballots: Map<number, BallotHistory>;
+  /** The first proposal that a quorum accepted. */
+  chosen: BallotHistory | null;
+  readonly acceptors: Map<NodeId, AcceptorHistory>;
+  readonly proposers: Map<NodeId, ProposerHistory>;
+  firstDecision: ValueWithEvidence<string> | null;
+  /** The decision that each node knows. */
+  readonly decisions: Map<NodeId, ValueWithEvidence<string>>;
+};
+
+const liveDecreesMax = 512;
+const retiredDecreesMax = 100_000;
+/** `compactValue` shortens values that are longer than this. */
+const compactValueLength = 64;
+
+export class DecreeHistories {
+  readonly #live = new Map<Decree, DecreeHistory>();
+  /** The first known decision of each decree whose history was dropped, oldest first. */
+  readonly #retired = new Map<Decree, ValueWithEvidence<string>>();
+  #newest = -1;
+
+  /** Returns the history of a decree, and creates it if necessary. Returns null if it was dropped. */
+  historyOf(decree: Decree): DecreeHistory | null {
+    const known = this.#live.get(decree);
+    if (known !== undefined) return known;
+    if (decree <= this.#newest - liveDecreesMax) return null;
+    const history: DecreeHistory = {
+      decree,
+      submittedValues: new Set(),
+      untraceableValues: new Set(),
+      ballots: new Map(),
+      chosen: null,
+      acceptors: new Map(),
+      proposers: new Map(),
+      firstDecision: null,
+      decisions: new Map(),
+    };
+    this.#live.set(decree, history);
+    if (decree > this.#newest) {
+      this.#newest = decree;
+      this.#retire();
+    }
+    return history;
+  }
+
+  liveHistories(): Iterable<DecreeHistory> {
+    return this.#live.values();
+  }
+
+  /** Returns the decision of a decree whose history was dropped. A long value is shortened by `compactValue`. */
+  retiredDecision(decree: Decree): ValueWithEvidence<string> | null {
+    return this.#retired.get(decree) ?? null;
+  }
+
+  #retire(): void {
+    for (const [decree, { firstDecision }] of this.#live) {
+      if (decree > this.#newest - liveDecreesMax) continue;
+      this.#live.delete(decree);
+      if (firstDecision === null) continue;
+      const { node, incarnation, sequence, atMs } = firstDecision.origin;
+      const origin = { node, incarnation, sequence, atMs };
+      this.#retired.set(decree, { value: compactValue(firstDecision.value), origin });
+    }
+    keepNewest(this.#retired, retiredDecreesMax);
+  }
+}
+
+/**
+ * Shortens a long value to a prefix, its length and its hash. The result can still be used to compare values, barring a
+ * hash collision.
+ */
+export function compactValue(value: string): string {
+  if (value.length <= compactValueLength) return value;
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < value.length; index++) hash = Math.imul(hash ^ value.charCodeAt(index), 0x01000193);
+  return `${value.slice(0, compactValueLength)}... (${value.length} characters, ${(hash >>> 0).toString(16)})`;
+}
+
+/**
+ * Converts a ballot to one number. Different ballots give different numbers, since ids are below 2^21 and rounds below
+ * 2^32.
+ */
+export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + ballot.node;
+
+// Checks two properties of an acceptor.
+//
+// - Promise-monotone: the acceptor never lowers its promise, even across a restart. If it loses its disk, and with it
+//   the promise, it must never vote again.
+// - Accept-respects-promise: the acceptor never accepts a ballot below its promise. It sends a vote only after writing
+//   the vote to disk.
+
+export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
+  return getOrAdd(history.acceptors, node, () => ({
+    promised: null,
+    accepted: null,
+    highestUnreportedBallot: null,
+    recoveredState: null,
+    lastViolatingStep: null,
+  }));
+}
+
+/** Checks a promise that an acceptor wrote to disk. */
+export function judgePromiseWritten(
+  violations: Violations,
+  acceptor: AcceptorHistory,
+  ballot: Ballot,
+  origin: EvidenceRecord,
+): void {
+  const { promised } = acceptor;
+  if (promised === null || compareBallots(ballot, promised.value) >= 0) {
+    acceptor.promised = { value: ballot, origin };
+    return;
+  }
+  acceptor.lastViolatingStep = origin; // `acceptor.promised` stays: the higher promise still binds the acceptor.
+  const text = loweredPromiseText(violations, origin, ballot, promised.value);
+  const second = newPromiseEvidence(violations, ballot, origin);
+  violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), second);
+}
+
+/** Checks that the promise which an acceptor sent is the one on its disk. */
+export function judgePromiseSent(
+  violations: Violations,
+  acceptor: AcceptorHistory,
+  ballot: Ballot,
+  origin: EvidenceRecord,
+): void {
+  const { promised } = acceptor;
+  const order = promised === null ? 1 : compareBallots(ballot, promised.value);
+  if (order === 0 || acceptor.lastViolatingStep === origin) return;
+  const sent = newPromiseEvidence(violations, ballot, origin);
+  const before = promised === null ? noPromiseEvidence(violations, origin) : promisedEvidence(violations, promised);
+  if (order < 0 && promised !== null) {
+    const text = loweredPromiseText(violations, origin, ballot, promised.value);
+    violations.addViolation('promise-monotone', text, before, sent);
+  } else {
+    const text =
+      `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
+      'but has not stored this promise on its disk';
+    violations.addMissingEvent('promise-monotone', text, before, sent);
+  }
+}
+
+/** Checks that an accepted proposal's ballot is at least as high as the acceptor's promise. */
+export function judgeAcceptance(
+  violations: Violations,
+  acceptor: AcceptorHistory,
+  proposal: Proposal,
+  origin: EvidenceRecord,
+): void {
+  const { promised } = acceptor;
+  const { ballot } = proposal;
+  if (promised !== null && compareBallots(ballot, promised.value) < 0) {
+    const what = violations.proposalText(proposal);
+    const text =
+      `${labelOfOrigin(violations, origin)} accepts ${what}, although it had promised the higher ballot ` +
+      `${violations.ballotText(promised.value)}`;
+    const second = evidence(origin, `${labelOfOrigin(violations, origin)} accepted ${what}`);
+    violations.addViolation('accept-respects-promise', text, promisedEvidence(violations, promised), second);
+  } else acceptor.promised = { value: ballot, origin };
+  raiseAcceptedProposal(acceptor, proposal, origin);
+}
+
+/** Checks that an acceptor has stored the vote that it sent. */
+export function judgeVote(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  vote: Proposal,
+  origin: EvidenceRecord,
+): void {
+  const ballot = history.ballots.get(ballotKey(vote.ballot));
+  if (ballot?.proposal.value === vote.value && ballot.voters.has(node)) return;
+  const what = violations.proposalText(vote);
+  const accepted = history.acceptors.get(node)?.accepted ?? null;
+  const first =
+    accepted === null
+      ? evidence(origin, `no record of ${violations.label(node)} storing a vote`)
+      : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.proposalText(accepted.value)}`);
+  const isSecondValue = ballot !== undefined && ballot.proposal.value !== vote.value;
+  const flaw = isSecondValue ? 'that ballot already has another value' : 'has not stored this vote on its disk';
+  const text = `${violations.label(node)} announces that it accepted ${what}, but ${flaw}`;
+  violations.addMissingEvent(
+    'accept-respects-promise',
+    text,
+    first,
+    evidence(origin, `${violations.label(node)} voted for ${what}`),
+  );
+}
+
+/**
+ * Reports a promise or vote that a node sent after it had lost its disk. Such a node has forgotten its promises, so it
+ * must not vote.
+ */
+export function judgeVoteFromOtherDisk(
+  violations: Violations,
+  node: NodeId,
+  what: string,
+  origin: EvidenceRecord,
+  boot: EvidenceRecord,
+): void {
+  const text = `${violations.label(node)} votes, although it forgot its promises when it lost its disk`;
+  const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
+  violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
+}
+
+/** Checks that the disk of a restarted acceptor still contains the promises and votes on which other nodes may rely. */
+export function judgeRecovery(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  disk: { readonly promised: Ballot | null; readonly accepted: Proposal | null },
+  boot: EvidenceRecord,
+): void {
+  const acceptor = acceptorHistoryOf(history, node);
+  const { promised, accepted, highestUnreportedBallot } = acceptor;
+  const diskEvidence = () => evidence(boot, `at the restart, the disk contained ${diskText(violations, disk)}`);
+  const known = higherPromise(promised, highestUnreportedBallot);
+  if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
+    const text = violations.forgottenText(node, `promised ballot ${violations.ballotText(known.value)}`);
+    violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), diskEvidence());
+  } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
+    const what = violations.proposalText(accepted.value);
+    const text = violations.forgottenText(node, `accepted ${what}`);
+    const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
+    violations.addViolation('promise-monotone', text, first, diskEvidence());
+  }
+  const onDisk = disk.promised === null ? null : { value: disk.promised, origin: boot };
+  acceptor.promised = higherPromise(promised, onDisk);
+  if (disk.accepted !== null) raiseAcceptedProposal(acceptor, disk.accepted, boot);
+  acceptor.highestUnreportedBallot = null;
+}
+
+/**
+ * Checks a promise or vote that we know only from the receiver's record. The acceptor was killed before its own record
+ * reached the trace. After a restart, the acceptor's disk must hold this ballot or a higher one.
+ */
+export function judgeUnreportedBallot(
+  violations: Violations,
+  acceptor: AcceptorHistory,
+  node: NodeId,
+  received: ValueWithEvidence<Ballot> & { readonly incarnation: number },
+): void {
+  const { recoveredState } = acceptor;
+  if (recoveredState !== null && received.incarnation < recoveredState.incarnation) {
+    const { promised } = recoveredState;
+    if (promised !== null && compareBallots(promised, received.value) >= 0) return;
+    const promisedBallot = violations.ballotText(received.value);
+    const text = `${violations.label(node)} restarted and forgot that it promised ballot ${promisedBallot}`;
+    const second = evidence(recoveredState.origin, 'at the restart, the disk did not contain this promise');
+    violations.addViolation('promise-monotone', text, promisedEvidence(violations, received, node), second);
+    return;
+  }
+  const known = acceptor.highestUnreportedBallot;
+  if (known === null || compareBallots(received.value, known.value) > 0) acceptor.highestUnreportedBallot = received;
+}
+
+function raiseAcceptedProposal(acceptor: AcceptorHistory, proposal: Proposal, origin: EvidenceRecord): void {
+  if (isLowerBallot(acceptor.accepted?.value ?? null, proposal)) acceptor.accepted = { value: proposal, origin };
+}
+
+const isLowerBallot = (a: Proposal | null, b: Proposal): boolean =>
+  a === null || compareBallots(a.ballot, b.ballot) < 0;
+
+export function higherPromise(
+  a: ValueWithEvidence<Ballot> | null,
+  b: ValueWithEvidence<Ballot> | null,
+): ValueWithEvidence<Ballot> | null {
+  if (a === null || b === null) return a ?? b;
+  return compareBallots(a.value, b.value) >= 0 ? a : b;
+}
+
+function diskText(
+  violations: Violations,
+  disk: { readonly promised: Ballot | null; readonly accepted: Proposal | null },
+): string {
+  const promised =
+    disk.promised === null ? 'no promise' : `a promise for ballot ${violations.ballotText(disk.promised)}`;
+  if (disk.accepted === null) return promised;
+  return `${promised} and a vote for ${violations.proposalText(disk.accepted)}`;
+}
+
+const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ballot: Ballot, promised: Ballot): string =>
+  `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
+  `although it had promised the higher ballot ${violations.ballotText(promised)}`;
+
+/** Creates the evidence that acceptor `node` made a promise. By default, `node` is the node that reported `origin`. */
+function promisedEvidence(
+  violations: Violations,
+  { value, origin }: ValueWithEvidence<Ballot>,
+  node: NodeId | null = null,
+): Evidence {
+  const acceptor = node ?? origin.node;
+  const who = acceptor === null ? 'it' : violations.label(acceptor);
+  const heard = origin.node === acceptor ? '' : ` (${labelOfOrigin(violations, origin)} received this promise)`;
+  return evidence(origin, `${who} promised ballot ${violations.ballotText(value)}${heard}`, {
+    nodes: acceptor === null ? [] : [acceptor],
+  });
+}
+
+const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: EvidenceRecord): Evidence =>
+  evidence(origin, `${labelOfOrigin(violations, origin)} promised ballot ${violations.ballotText(ballot)}`);
+
+const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
+  evidence(origin, `no record of ${labelOfOrigin(violations, origin)} storing a promise`);
+
+const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
+  node === null ? 'it' : violations.label(node);

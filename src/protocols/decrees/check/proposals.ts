@@ -1,0 +1,398 @@
+/**
+ * Checks the proposals and decisions of single-decree Paxos. The properties include:
+ * - Agreement: all decisions in one decree have the same value.
+ * - Integrity: the decision of a node never changes, not even after a restart.
+ */
+import { compareBallots, type NodeId, type Proposal } from '../../../paxos/ballot.js';
+import {
+  compactEvidence,
+  evidence,
+  type EvidenceRecord,
+  forbiddenProposalText,
+  type Violations,
+} from '../../../checker/verdict/violations.js';
+import type { Evidence } from '../../../checker/verdict/verdict.js';
+import {
+  type AcceptorHistory,
+  type BallotHistory,
+  ballotKey,
+  compactValue,
+  type DecreeHistory,
+  type ValueWithEvidence,
+} from './acceptors.js';
+import type { Message } from '../../../paxos/message.js';
+import { formatList, formatQuantity } from '../../../views/words/words.js';
+
+/** Checks a node's decision. The node may have counted the votes itself, received the result, or read it from disk. */
+export function judgeDecision(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  value: string,
+  origin: EvidenceRecord,
+): void {
+  const own = history.decisions.get(node);
+  if (own === undefined) history.decisions.set(node, { value, origin });
+  else if (own.value !== value) {
+    const text =
+      `${violations.label(node)} changed its decision from ${own.value} to ${value} in ` +
+      `${decreeText(history.decree)}`;
+    violations.addViolation(
+      'integrity',
+      text,
+      decidedEvidence(violations, history.decree, node, own),
+      decidedEvidence(violations, history.decree, node, { value, origin }),
+    );
+  }
+  const first = history.firstDecision;
+  if (first === null) history.firstDecision = { value, origin };
+  else if (first.value !== value) reportDisagreement(violations, history.decree, first, node, { value, origin });
+}
+
+/** Checks a decision in a decree whose votes are no longer in memory. */
+export function judgeRetiredDecree(
+  violations: Violations,
+  retired: { readonly decree: number; readonly decided: ValueWithEvidence<string> },
+  node: NodeId,
+  value: string,
+  origin: EvidenceRecord,
+): void {
+  const { decree, decided } = retired;
+  const thing = compactValue(value);
+  if (decided.value !== thing) reportDisagreement(violations, decree, decided, node, { value: thing, origin });
+}
+
+function reportDisagreement(
+  violations: Violations,
+  decree: number,
+  first: ValueWithEvidence<string>,
+  node: NodeId,
+  second: ValueWithEvidence<string>,
+): void {
+  const text = `two different values, ${first.value} and ${second.value}, are decided in ${decreeText(decree)}`;
+  const before = evidence(first.origin, `${labelOrSupervisor(violations, first.origin.node)} decided ${first.value}`);
+  violations.addViolation('agreement', text, before, decidedEvidence(violations, decree, node, second));
+}
+
+const decidedEvidence = (
+  violations: Violations,
+  slot: number,
+  node: NodeId,
+  { value, origin }: ValueWithEvidence<string>,
+): Evidence => evidence(origin, `${violations.label(node)} decided ${value}`, { slot, nodes: [node] });
+
+const decreeText = (decree: number): string => `decree ${decree}`;
+
+const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
+  node === null ? 'the supervisor' : violations.label(node);
+
+// Checks these rules within each decree:
+//
+// - One-value-per-ballot: each ballot carries a single value, whether proposed, accepted or decided.
+// - No two quorums accept different values.
+// - Once a quorum has accepted a value, all higher ballots carry that value.
+//
+// Votes also show a ballot's value, so the checks work even if the proposer was killed before reporting its proposal.
+
+/**
+ * Checks that a ballot has only one value, and returns the ballot's history. For a second value, reports a violation
+ * and returns null, so that its votes are not counted.
+ */
+export function judgeBallot(
+  violations: Violations,
+  history: DecreeHistory,
+  proposal: Proposal,
+  origin: EvidenceRecord,
+  isReportedByProposer = false,
+): BallotHistory | null {
+  const key = ballotKey(proposal.ballot);
+  const known = history.ballots.get(key);
+  if (known === undefined) {
+    const ballot: BallotHistory = {
+      proposal,
+      origin,
+      voters: new Set(),
+      quorumCompletedBy: null,
+      isReportedByProposer,
+    };
+    history.ballots.set(key, ballot);
+    if (history.chosen !== null) judgeHigherBallot(violations, history, history.chosen, ballot);
+    return ballot;
+  }
+  if (known.proposal.value === proposal.value) return known;
+  const ballot = violations.ballotText(proposal.ballot);
+  const values = `${known.proposal.value} and ${proposal.value}`;
+  const text = `ballot ${ballot} is used for two values in ${decreeText(history.decree)}: ${values}`;
+  const first = evidence(known.origin, `ballot ${ballot} was used for the value ${known.proposal.value}`, {
+    slot: history.decree,
+  });
+  violations.addViolation(
+    'one-value-per-ballot',
+    text,
+    first,
+    evidence(origin, `ballot ${ballot} was used for the value ${proposal.value}`),
+  );
+  return null;
+}
+
+/** Counts a vote. The caller has checked that the acceptor is allowed to vote. */
+export function countVote(
+  violations: Violations,
+  history: DecreeHistory,
+  ballot: BallotHistory,
+  voter: NodeId,
+  origin: EvidenceRecord,
+): void {
+  const { voters, proposal } = ballot;
+  if (voters.has(voter)) return;
+  voters.add(voter);
+  if (voters.size !== violations.quorum.phase2) return;
+  ballot.quorumCompletedBy = compactEvidence(origin);
+  const { chosen } = history;
+  if (chosen === null) {
+    history.chosen = ballot;
+    for (const other of history.ballots.values()) judgeHigherBallot(violations, history, ballot, other);
+  } else if (chosen.proposal.value !== proposal.value) {
+    const values = `${chosen.proposal.value} and ${proposal.value}`;
+    // Keep this text the same as in `reportDisagreement`. Either place may detect the violation first, depending on
+    // whether the votes or the decisions arrive first.
+    const text = `two different values, ${values}, are decided in ${decreeText(history.decree)}`;
+    const first = quorumEvidence(violations, history.decree, chosen);
+    violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
+  }
+}
+
+function judgeHigherBallot(
+  violations: Violations,
+  { decree }: DecreeHistory,
+  chosen: BallotHistory,
+  other: BallotHistory,
+): void {
+  if (other.isReportedByProposer) return;
+  const { ballot, value } = other.proposal;
+  if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) < 0) return;
+  const what = violations.proposalText(other.proposal);
+  const lowerBallot = violations.ballotText(chosen.proposal.ballot);
+  const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
+  const text = `in decree ${decree}, a proposer proposes ${what}. This is unsafe, because ${lower}`;
+  const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
+  violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
+}
+
+function quorumEvidence(
+  violations: Violations,
+  slot: number,
+  { proposal, origin, voters, quorumCompletedBy }: BallotHistory,
+): Evidence {
+  const quorum = [...voters].slice(0, violations.quorum.phase2);
+  const who = quorum.map((voter) => violations.label(voter)).join(', ');
+  return evidence(quorumCompletedBy ?? origin, `${who} had accepted ${violations.proposalText(proposal)}`, {
+    slot,
+    nodes: quorum,
+  });
+}
+
+// Checks that every decision rests on a quorum.
+//
+// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it.
+// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. A decision received in a message is
+//   valid only if some node had already learned it.
+
+export function judgeQuorum(
+  violations: Violations,
+  property: 'chosen-means-quorum' | 'learned-means-chosen',
+  history: DecreeHistory,
+  node: NodeId,
+  proposal: Proposal,
+  origin: EvidenceRecord,
+): void {
+  const ballot = history.ballots.get(ballotKey(proposal.ballot));
+  const isSame = ballot?.proposal.value === proposal.value;
+  const votes = isSame ? ballot.voters.size : 0;
+  if (votes >= violations.quorum.phase2) return;
+  const what = violations.proposalText(proposal);
+  const claim =
+    `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
+    `${violations.ballotText(proposal.ballot)}`;
+  const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
+  const isSecondValue = ballot !== undefined && !isSame;
+  const found = isSecondValue
+    ? 'that ballot already has another value. So the second value has 0 valid votes'
+    : `${few} accepted it in that ballot`;
+  const count = `${found}. A quorum needs ${violations.quorum.phase2}`;
+  const nodes = isSame ? [...ballot.voters] : [];
+  const voters = nodes.map((voter) => violations.label(voter)).join(', ');
+  const accepted =
+    voters === ''
+      ? `${isSecondValue ? 'no vote counts for' : 'nobody had accepted'} ${what}`
+      : `${what} is proposed, but gets votes only from ${voters}`;
+  const first = evidence(ballot?.origin ?? origin, accepted, { slot: history.decree, nodes });
+  violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
+}
+
+/** Checks a decision that a node received in a message: another node must have known this decision before. */
+export function judgeReceivedDecision(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  value: string,
+  origin: EvidenceRecord,
+): void {
+  const { firstDecision } = history;
+  if (firstDecision?.value === value) return;
+  for (const decision of history.decisions.values()) if (decision.value === value) return;
+  const what = `${value} was decided in Paxos instance ${history.decree}`;
+  const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
+  const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
+  const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
+  violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
+}
+
+// Safe-at (Paxos Made Simple, P2c): to propose a value v, a proposer needs promises from a phase-1 quorum. If these
+// promises list accepted proposals, v must be the value of the proposal with the highest ballot. If they list none, any
+// v is allowed. A proposer that has more promises than it needs may pick any quorum among them.
+//
+// The rule relies on truthful promises, so a promise that hides an accepted proposal is a violation, too.
+
+type PromiseMessage = Extract<Message, { type: 'promise' }>;
+
+/** Records a promise that the ballot's proposer received. */
+export function recordReceivedPromise(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  from: NodeId,
+  message: PromiseMessage,
+): void {
+  if (message.ballot.node !== node || !violations.acceptors.has(from)) return;
+  const known = history.proposers.get(node);
+  const order = known === undefined ? 1 : compareBallots(message.ballot, known.ballot);
+  if (known !== undefined && order === 0) known.promises.set(from, message.accepted);
+  if (order <= 0) return; // Promises for older ballots do not matter any more.
+  const promises = new Map([[from, message.accepted]]);
+  history.proposers.set(node, { ballot: message.ballot, promises, hasSentAccept: false });
+}
+
+/** Checks a proposal when the proposer sends its first accept. */
+export function judgeProposal(
+  violations: Violations,
+  history: DecreeHistory,
+  node: NodeId,
+  proposal: Proposal,
+  origin: EvidenceRecord,
+): void {
+  const proposer = history.proposers.get(node);
+  const isSame = proposer !== undefined && compareBallots(proposer.ballot, proposal.ballot) === 0;
+  if (isSame && proposer.hasSentAccept) return; // Already checked: this `accept` message is a resend.
+  const promises = isSame ? proposer.promises : new Map<NodeId, Proposal | null>();
+  if (isSame) proposer.hasSentAccept = true;
+  else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
+  if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
+  const what = violations.proposalText(proposal);
+  const who = violations.label(node);
+  const text = forbiddenProposalText(who, what, promises.size >= violations.quorum.phase1);
+  const heard = formatList(
+    [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
+  );
+  const first = evidence(
+    origin,
+    heard === '' ? `${who} had received no promise` : `${who} had received promises from ${heard}`,
+    { slot: history.decree, nodes: [...promises.keys()] },
+  );
+  violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
+}
+
+/** Checks that a promise reports the acceptor's highest-ballot accepted proposal. */
+export function judgePromiseReport(
+  violations: Violations,
+  acceptor: AcceptorHistory,
+  message: PromiseMessage,
+  origin: EvidenceRecord,
+): void {
+  const { accepted } = acceptor;
+  const report = message.accepted;
+  const order = compareReports(report, accepted?.value ?? null);
+  if (order === 0) return;
+  const promise = `promise for ballot ${violations.ballotText(message.ballot)}`;
+  const held = reportText(violations, accepted?.value ?? null);
+  const text =
+    `an acceptor misreports its highest vote. It had ${held}, but its ${promise} says that it ` +
+    `${reportText(violations, report)}`;
+  const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
+  const second = evidence(origin, `the acceptor's ${promise} says that it ${reportText(violations, report)}`);
+  if (order < 0) violations.addViolation('safe-at', text, first, second);
+  else violations.addMissingEvent('safe-at', text, first, second);
+}
+
+function compareReports(a: Proposal | null, b: Proposal | null): number {
+  if (a === null || b === null) return Number(a !== null) - Number(b !== null);
+  return compareBallots(a.ballot, b.ballot);
+}
+
+/**
+ * Whether a proposer may propose `value`. The proposer may pick any quorum of its `promises`. If those promises list
+ * accepted proposals, the one with the highest ballot must have `value`.
+ */
+function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
+  let cut: Proposal | null = null;
+  for (const report of promises.values()) {
+    if (report?.value === value && (cut === null || compareBallots(report.ballot, cut.ballot) > 0)) cut = report;
+  }
+  let members = 0;
+  for (const report of promises.values()) {
+    if (report === null || (cut !== null && compareBallots(report.ballot, cut.ballot) <= 0)) members++;
+  }
+  return members >= quorum;
+}
+
+const reportText = (violations: Violations, report: Proposal | null): string =>
+  report === null ? 'accepted nothing' : `accepted ${violations.proposalText(report)}`;
+
+// Validity: every value that is proposed, chosen or decided was submitted by a client.
+
+export class ValidityChecker {
+  /**
+   * Warnings about values that we cannot trace to a client, perhaps because the client's record is lost. The key is
+   * "DECREE VALUE".
+   */
+  readonly #unproven = new Map<string, string>();
+  /** Increases with each change of `#unproven`. */
+  changeCount = 0;
+
+  constructor(private readonly violations: Violations) {}
+
+  recordSubmission(history: DecreeHistory, value: string): void {
+    history.submittedValues.add(value);
+    if (this.#unproven.size > 0 && this.#unproven.delete(`${history.decree} ${value}`)) this.changeCount++;
+  }
+
+  judgeValue(history: DecreeHistory, value: string, origin: EvidenceRecord, what: string): void {
+    if (history.submittedValues.has(value)) return;
+    const { decree } = history;
+    if (history.untraceableValues.has(value)) {
+      if (this.#unproven.size >= untraceableValuesMax) return;
+      this.changeCount++;
+      this.#unproven.set(
+        `${decree} ${value}`,
+        `the recording does not show whether a client submitted ${value} in decree ${decree}`,
+      );
+      return;
+    }
+    const text = `${value} is ${what} in decree ${decree}, but no client submitted this value`;
+    const submissions = [...history.submittedValues].slice(0, 8).join(', ');
+    const known = submissions === '' ? 'no client had submitted anything' : `clients had submitted ${submissions}`;
+    this.violations.addMissingEvent(
+      'validity',
+      text,
+      evidence(origin, `${value} is ${what}`, { slot: decree }),
+      evidence(origin, known),
+    );
+  }
+
+  get unknownReasons(): Iterable<string> {
+    return this.#unproven.values();
+  }
+}
+
+/** Maximum number of warnings about values that cannot be traced back to a client. */
+const untraceableValuesMax = 16;

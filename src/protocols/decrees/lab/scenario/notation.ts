@@ -1,0 +1,84 @@
+/** The notation of single-decree Paxos and its election. */
+import type { BallotFormatter } from '../../../../paxos/ballot.js';
+import { type BroadcastTimer, type LogTimer, type Timer, unreachable } from '../../../../paxos/effect.js';
+import type { HostedMessage, Message, SlotMessage } from '../../../../paxos/message.js';
+import { quorumsIntersect } from '../../../../paxos/quorum.js';
+import { decreeTerm, lostDiskTerm, type ProtocolNotation, proposalTerm } from '../../../../sim/scenario/notation/terms.js';
+
+type DecreeMessage = Exclude<Message, SlotMessage | HostedMessage>;
+
+export const decreeNotation: ProtocolNotation = {
+  record: () => null,
+  effect: () => null,
+  milestoneTypes: new Set(['elected', 'started', 'preempted', 'propose', 'chosen', 'decide', 'ignored'] as const),
+  notMemberText: lostDiskTerm,
+  request: (value) => `propose ${value}`,
+  preemptedIn: decreeTerm,
+};
+
+export function formatDecreeMessage(message: DecreeMessage, ballotText: BallotFormatter): string {
+  if (!('election' in message))
+    return `${messageBody(message, ballotText)}${decreeTerm('decree' in message ? message.decree : null)}`;
+  const candidate = 'candidate' in message ? ` ${message.candidate}` : '';
+  return `${message.type === 'start' ? 'START' : message.type}${candidate} of election ${message.election}`;
+}
+
+function messageBody(message: Exclude<DecreeMessage, { election: number }>, ballotText: BallotFormatter): string {
+  switch (message.type) {
+    case 'request':
+      return `request ${message.value}`;
+    case 'prepare':
+      return `prepare ${ballotText(message.ballot)}`;
+    case 'promise':
+      return message.accepted === null
+        ? `promise ${ballotText(message.ballot)}`
+        : `promise ${ballotText(message.ballot)} (accepted ${proposalTerm(message.accepted, ballotText)})`;
+    case 'accept':
+    case 'accepted':
+    case 'decision':
+      return `${message.type} ${proposalTerm(message.proposal, ballotText)}`;
+    case 'rejected':
+      return `rejected ${ballotText(message.ballot)} (promised ${ballotText(message.promised)})`;
+    case 'start-query':
+    case 'decision-ack':
+    case 'query':
+      return message.type;
+    default:
+      return unreachable(message);
+  }
+}
+
+export function formatDecreeTimer(
+  timer: Exclude<Timer, LogTimer | BroadcastTimer>,
+  ballotText: BallotFormatter,
+): string {
+  switch (timer.type) {
+    case 'token-resend':
+      return `token-resend ${timer.candidate} of election ${timer.election}`;
+    case 'election-silence':
+      return `${timer.type} of election ${timer.election}`;
+    case 'announce-resend':
+      return `${timer.type} ${timer.saying} of election ${timer.election}`;
+    case 'start-query':
+      return timer.type;
+    case 'phase-resend':
+      return `${timer.type} ${ballotText(timer.ballot)} ${timer.repeating}${decreeTerm(timer.decree)}`;
+    case 'back-off':
+      return `${timer.type} ${ballotText(timer.ballot)}${decreeTerm(timer.decree)}`;
+    case 'request-due':
+    case 'request-retry':
+    case 'decision-resend':
+    case 'learn-query':
+      return `${timer.type}${decreeTerm(timer.decree)}`;
+    default:
+      return unreachable(timer);
+  }
+}
+
+/** The line that `cluster` prints if the size of a quorum is given. */
+export const quorumSizeLine = (quorum: number, acceptors: number): string =>
+  quorumsIntersect({ phase1: quorum, phase2: quorum }, acceptors)
+    ? `${quorum} of the ${acceptors} ${quorum === 1 ? 'is' : 'are'} a quorum, ` +
+      `and any two quorums have a member in common`
+    : `a quorum needs only ${quorum} of the ${acceptors} votes. That is too few: two quorums with no member in ` +
+      'common could choose different values';

@@ -1,0 +1,224 @@
+/** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
+import { type Role, singleDecreeQuorums } from '../../../paxos/configuration.js';
+import type { Message } from '../../../paxos/message.js';
+import { ballotText, requestedValueOf } from '../../../views/cluster/node-cells.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+import {
+  type CardContent,
+  cardOf,
+  meterRow,
+  minor,
+  namedLabel,
+  nothing,
+  progressOf,
+  textRow,
+  timerRow,
+} from '../../../tui/picture/cards.js';
+import { type Card, type CardGroup, type CardRow, type Picture, type Span, span } from '../../../tui/picture/model.js';
+import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
+
+type RoleShape = Omit<CardGroup, 'cards'> & {
+  readonly role: Role;
+  content(node: NodeView, facts: RunFacts): CardContent;
+};
+
+const shapes: readonly RoleShape[] = [
+  {
+    role: 'client',
+    title: 'CLIENTS',
+    content: clientContent,
+    bodyRows: 0,
+    textWidth: 11,
+    briefWidth: 3,
+    laneRank: 2,
+    stripOrder: 0,
+  },
+  {
+    role: 'proposer',
+    title: 'PROPOSERS',
+    content: proposerContent,
+    bodyRows: 5,
+    textWidth: 16,
+    briefWidth: 5,
+    laneRank: 0,
+  },
+  {
+    role: 'acceptor',
+    title: 'ACCEPTORS',
+    content: acceptorContent,
+    bodyRows: 3,
+    textWidth: 20,
+    briefWidth: 5,
+    laneRank: 3,
+  },
+  {
+    role: 'learner',
+    title: 'LEARNERS',
+    content: learnerContent,
+    bodyRows: 3,
+    textWidth: 11,
+    briefWidth: 3,
+    laneRank: 1,
+    stripOrder: 1,
+  },
+];
+
+export function decreePicture(facts: RunFacts): Picture {
+  const nodes = nodesOf(facts);
+  const groups = shapes.map(({ role, content, ...shape }): CardGroup => {
+    const own = nodes.filter(({ roles }) => roles.length === 1 && roles[0] === role);
+    return { ...shape, cards: own.map((node) => cardWithElection(node, facts, content(node, facts))) };
+  });
+  const cards = nodes.filter(({ roles }) => roles.length !== 1).map((node) => manyRolesCard(node, facts));
+  const mixed = { title: 'NODES', cards, bodyRows: 6, textWidth: 24, briefWidth: 5, laneRank: 4, hasInnerLinks: true };
+  return {
+    groups: [...groups, mixed].filter((group) => group.cards.length > 0),
+    log: null,
+    captions: phaseCaptions(facts),
+    cornerText: `decree ${facts.cluster.decree}`,
+    labelOf: (message) => namedLabel(message, messageDetail(message, facts)),
+  };
+}
+
+/** Until a node has its role, its card shows its part in the ring election. */
+function cardWithElection(node: NodeView, facts: RunFacts, content: CardContent): Card {
+  if (node.hasAssignedRole || node.roles.includes('client') || node.decidedProposal !== null)
+    return cardOf(node, facts, content);
+  const isElecting = facts.cluster.leader === null && node.passedToken !== null;
+  const word = node.isLeader ? 'elected' : isElecting ? `token ${node.passedToken}` : 'no role';
+  const standing = span(word, node.isLeader ? 'accent' : 'dim');
+  return cardOf(node, facts, { ...content, standing });
+}
+
+function manyRolesCard(node: NodeView, facts: RunFacts): Card {
+  const contents = shapes.filter(({ role }) => node.roles.includes(role)).map(({ content }) => content(node, facts));
+  const byLabel = new Map(contents.flatMap(({ rows }) => rows).map((row) => [row.label, row]));
+  const main = (node.ballot === null ? contents.find((each) => each.brief !== nothing) : undefined) ?? contents[0];
+  const summary = decidedRow(node) ?? main?.summary ?? textRow('');
+  const rows = [textRow('roles', span(node.roles.map((role) => role.slice(0, 4)).join(' '))), ...byLabel.values()];
+  const standing = contents.find((each) => each.standing != null)?.standing ?? null;
+  return cardWithElection(node, facts, { rows, summary, brief: decidedSpan(node) ?? main?.brief ?? nothing, standing });
+}
+
+const decidedSpan = ({ decidedProposal }: NodeView): Span | null =>
+  decidedProposal === null ? null : span(decidedProposal.value, 'good');
+
+function decidedRow(node: NodeView): CardRow | null {
+  const value = decidedSpan(node);
+  return value === null ? null : textRow('decided', value);
+}
+
+/** The value that the node has proposed in the current decree; empty if there is none. */
+function offeredValue(node: NodeView, facts: RunFacts): string {
+  const { offer } = progressOf(node, facts);
+  return offer?.decree === facts.cluster.decree ? offer.value : '';
+}
+
+function clientContent(node: NodeView, facts: RunFacts): CardContent {
+  const value = requestedValueOf(node, facts) ?? '';
+  const wish = value === '' ? textRow('', span('no value', 'dim')) : textRow('wants', span(value));
+  const summary = decidedRow(node) ?? wish;
+  return { rows: [summary], summary, brief: decidedSpan(node) ?? span('..', 'dim') };
+}
+
+function quorumOf({ cluster: { preset } }: RunFacts, phase: 'phase1' | 'phase2') {
+  if (preset === null) return { voters: [], needed: 1 };
+  return { voters: preset.configuration.acceptors, needed: singleDecreeQuorums(preset.configuration)[phase] };
+}
+
+const phaseStandings: { readonly [ballotPhase: string]: Span } = {
+  preparing: span('phase 1', 'accent'),
+  accepting: span('phase 2', 'voted'),
+  'backing off': span('pre-empted', 'warn'),
+  'given up': span('gave up', 'dim'),
+  chosen: span('won', 'good'),
+};
+
+function proposerContent(node: NodeView, facts: RunFacts): CardContent {
+  const { ballot, ballotPhase } = node;
+  const progress = progressOf(node, facts);
+  const about = { decree: facts.cluster.decree, ballot };
+  const promises = meterRow('promises', progress.promises, about, quorumOf(facts, 'phase1'));
+  const votes = meterRow('votes', progress.votes, about, quorumOf(facts, 'phase2'));
+  const value = ballotPhase === 'preparing' || ballot === null ? '' : offeredValue(node, facts);
+  const last = decidedRow(node) ?? timerRow(node, facts);
+  const meter = { preparing: promises, accepting: votes }[ballotPhase];
+  return {
+    standing: phaseStandings[ballotPhase] ?? null,
+    rows: [
+      textRow('ballot', span(ballotText(ballot, facts))),
+      minor(textRow('value', span(value, 'voted'))),
+      meter === promises ? promises : minor(promises),
+      meter === votes ? votes : minor(votes),
+      ...(last === null ? [] : [last]),
+    ],
+    summary: decidedRow(node) ?? meter ?? last ?? textRow('', span('idle', 'dim')),
+    brief: decidedSpan(node) ?? (ballot === null ? nothing : span(ballotText(ballot, facts), 'accent')),
+  };
+}
+
+function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
+  const { promisedBallot, acceptedProposal: vote } = node;
+  const promised = textRow('promised', span(ballotText(promisedBallot, facts)));
+  const voted =
+    vote === null
+      ? textRow('voted')
+      : textRow('voted', span(vote.value, 'voted'), span(` in ${ballotText(vote.ballot, facts)}`));
+  const decided = decidedRow(node);
+  const hasMovedOn = vote !== null && ballotText(vote.ballot, facts) !== ballotText(promisedBallot, facts);
+  const promise = promisedBallot === null ? nothing : span(ballotText(promisedBallot, facts), 'accent');
+  return {
+    standing: hasMovedOn ? span(`promised ${promise.text}`, 'accent') : null,
+    rows: [promised, voted, ...(decided === null ? [] : [decided])],
+    summary: decided ?? (vote === null ? promised : voted),
+    brief: decidedSpan(node) ?? (vote === null ? promise : span(`(${vote.value})`, 'voted')),
+  };
+}
+
+function learnerContent(node: NodeView, facts: RunFacts): CardContent {
+  const tally = progressOf(node, facts).votes;
+  const about = { decree: facts.cluster.decree, ballot: tally?.ballot ?? null };
+  const votes = meterRow('votes', tally, about, quorumOf(facts, 'phase2'));
+  const timer = timerRow(node, facts);
+  return {
+    rows: [minor(votes), decidedRow(node) ?? textRow('decided'), ...(timer === null ? [] : [minor(timer)])],
+    summary: decidedRow(node) ?? votes,
+    brief: decidedSpan(node) ?? span('..', 'dim'),
+  };
+}
+
+/** How far the decree has come: each step is done once any node has taken it. */
+function phaseCaptions(facts: RunFacts): readonly (readonly Span[])[] {
+  const nodes = nodesOf(facts);
+  const { cluster } = facts;
+  const reached: readonly (readonly [name: string, isDone: boolean])[] = [
+    ['roles', nodes.some(({ hasAssignedRole }) => hasAssignedRole)],
+    ['request', nodes.some(({ ballot }) => ballot !== null)],
+    ['prepare', nodes.some(({ promisedBallot }) => promisedBallot !== null)],
+    ['promise', nodes.some(({ ballotPhase }) => ballotPhase === 'accepting')],
+    ['accept', nodes.some(({ acceptedProposal }) => acceptedProposal !== null)],
+    ['chosen', (facts.chosenProposal ?? cluster.chosenProposal) !== null],
+    ['learned', cluster.chosenProposal !== null && cluster.decidedNodesCount === cluster.decisionReceiversCount],
+  ];
+  const next = reached.findLastIndex(([, isDone]) => isDone) + 1;
+  const steps = reached.map(([name], index) =>
+    index < next ? span(`✓ ${name}`, 'good') : index === next ? span(`▶ ${name}`, 'key') : span(name, 'dim'),
+  );
+  const joined = (shown: readonly Span[], gap: string): readonly Span[] =>
+    shown.flatMap((step, index) => (index === 0 ? [step] : [span(gap, 'faint'), step]));
+  const near = Math.max(0, Math.min(steps.length - 3, next - 1));
+  return [
+    [span('Phases  ', 'dim'), ...joined(steps, ' ─ ')],
+    joined(steps, '  '),
+    joined(steps.slice(near, near + 3), '  '),
+  ];
+}
+
+function messageDetail(message: Message, facts: RunFacts): string {
+  if ('proposal' in message) return message.proposal.value;
+  if (message.type === 'request') return message.value;
+  if (message.type === 'token') return `${message.candidate}`;
+  if (message.type === 'promise' && message.accepted !== null)
+    return `${ballotText(message.ballot, facts)} (${message.accepted.value})`;
+  return 'ballot' in message ? ballotText(message.ballot, facts) : '';
+}

@@ -1,0 +1,83 @@
+/** The prompt for a value of a single decree. It decides which decree the value is for, and says so. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { requestRejected, typedRequestId } from '../../../schema/session.js';
+import { shortOperation } from '../../../views/words/log-words.js';
+import { quotedUnlessNumber } from '../../../views/words/words.js';
+import { nodeLabelIn, nodesOf, type RunFacts } from '../../../tui/state/facts.js';
+import { type ParsedCommand, parsedCommands, type ScreenCommand, type State } from '../../../tui/state/state.js';
+
+/** The value that a quorum has accepted in the current decree, whether or not a node knows that. */
+const settledValue = ({ cluster, chosenProposal }: RunFacts): string | null =>
+  cluster.protocol === 'decrees' ? ((cluster.chosenProposal ?? chosenProposal)?.value ?? null) : null;
+
+/** Whether no other value can win the current decree. */
+export const isDecreeSettled = (facts: RunFacts): boolean => settledValue(facts) !== null;
+
+const settledText = (facts: RunFacts): string =>
+  `Decree ${facts.cluster.decree} has chosen ${quotedUnlessNumber(shortOperation(settledValue(facts) ?? ''))}`;
+
+const proposersOf = (facts: RunFacts) => nodesOf(facts).filter((node) => node.roles.includes('proposer'));
+
+export const proposalPrompt = (facts: RunFacts): string =>
+  `Propose for decree ${facts.cluster.decree + (isDecreeSettled(facts) ? 1 : 0)}:`;
+
+export function proposalHint(_text: string, _state: State, facts: RunFacts): string {
+  const labels = proposersOf(facts).map((node) => node.label);
+  const pick = labels.length > 1 ? ` "99 ${labels.at(-1)}" picks the proposer.` : '';
+  if (!isDecreeSettled(facts)) return `Type a value, such as 99. It competes with the clients' other values.${pick}`;
+  const { decree } = facts.cluster;
+  const next = `${settledText(facts)}, so your value opens decree ${decree + 1}, alone.`;
+  return `${next} Tab tries it in decree ${decree} instead.${pick}`;
+}
+
+export const lateProposalPrompt = ({ cluster }: RunFacts): string => `Propose for decree ${cluster.decree}:`;
+
+export const lateProposalHint = (text: string, state: State, facts: RunFacts): string =>
+  isDecreeSettled(facts)
+    ? `${settledText(facts)}. Can your value change that? Tab goes back to decree ${facts.cluster.decree + 1}.`
+    : proposalHint(text, state, facts);
+
+/** Parses the text after the key `p`. After a decision, the value gets the next decree for itself. */
+export const parseProposalInput = (text: string, _state: State, facts: RunFacts): ParsedCommand =>
+  parseProposal(text, facts, isDecreeSettled(facts) ? proposeInNextDecree : proposeInCurrentDecree);
+
+export const parseCurrentDecreeProposal = (text: string, _state: State, facts: RunFacts): ParsedCommand =>
+  parseProposal(text, facts, proposeInCurrentDecree);
+
+type Propose = (facts: RunFacts, value: string, proposer: NodeId | null) => ScreenCommand;
+
+/** Parses a proposal: "99" or "99 p1", a value and optionally its proposer. */
+function parseProposal(text: string, facts: RunFacts, propose: Propose): ParsedCommand {
+  const trimmed = text.trim();
+  const proposers = proposersOf(facts);
+  if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
+  if (proposers.some((node) => node.label === trimmed))
+    return requestRejected(`The value is missing. Type the value first, then the proposer, as in "99 ${trimmed}".`);
+  const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
+  if (match === null) return parsedCommands(propose(facts, trimmed, null));
+  const proposer = proposers.find((node) => String(node.node) === match[2]);
+  if (proposer === undefined)
+    return requestRejected(
+      `p${match[2]} is not a proposer. The proposers are ${proposers.map((node) => node.label).join(', ')}.`,
+    );
+  return parsedCommands(propose(facts, match[1] ?? '', proposer.node));
+}
+
+const proposedText = (facts: RunFacts, value: string, proposer: NodeId | null): string =>
+  `Proposed "${value}"${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
+
+const proposeInNextDecree: Propose = (facts, value, proposer) => ({
+  type: 'request',
+  request: { type: 'next-decree', only: { value, proposer } },
+  doneText: `${proposedText(facts, value, proposer)} for decree ${facts.cluster.decree + 1}.`,
+});
+
+const proposeInCurrentDecree: Propose = (facts, value, proposer) => {
+  const winner = facts.cluster.chosenProposal;
+  const late = winner === null ? '' : `, but "${winner.value}" is already chosen. To have your value decided, press p`;
+  return {
+    type: 'request',
+    request: { type: 'propose', value, proposer, client: null, requestId: typedRequestId },
+    doneText: `${proposedText(facts, value, proposer)}${late}.`,
+  };
+};

@@ -1,0 +1,440 @@
+/** Sentences about the steps of nodes that agree on single decrees. They say what each node did, and why. */
+import {
+  type Ballot,
+  type BallotFormatter,
+  compareBallots,
+  type Decree,
+  type NodeId,
+  type Proposal,
+} from '../../../paxos/ballot.js';
+import { type Effect, type Input, isLogEffect, unreachable, type SendEffect } from '../../../paxos/effect.js';
+import type { Message, RoleLists } from '../../../paxos/message.js';
+import { isSlotMessage } from '../../../schema/wire/messages.js';
+import type { StepRecord } from '../../../schema/trace.js';
+import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
+import { type Sentence, type SentenceContext, debug, info, warning, ownWork, quotedSend } from '../../../views/sentences/sentence.js';
+import { logEffectWords } from '../../../views/words/log-words.js';
+import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
+import { formatList, formatNodes, plannedValueText, proposalWords, restartText, valueWords } from '../../../views/words/words.js';
+import { type DiskEvent, hasEvent, readDisk } from '../../../views/trace/step-events.js';
+
+type NodeLabel = (node: NodeId) => string;
+
+/** Maximum number of nodes to list by name. Longer lists are shown as a count. */
+const namedNodesMax = 4;
+
+const manyNodes = (nodes: readonly NodeId[], label: NodeLabel): string =>
+  nodes.length > namedNodesMax ? `${nodes.length} nodes` : formatNodes(nodes, label);
+
+export function stepSentences(record: StepRecord, context: SentenceContext): readonly Sentence[] {
+  const { input, effects } = record;
+  const sentences: Sentence[] = [];
+  const opening = inputSentence(record, context);
+  if (opening !== null) sentences.push(opening);
+  for (const effect of effects) {
+    const sentence = effectSentence(effect, record, context);
+    if (sentence !== null) sentences.push(sentence);
+  }
+  if (input.type === 'message' && effects.every(isSilentEffect)) {
+    const sentence = unansweredMessageSentence(record.node, input.from, input.message, context);
+    if (sentence !== null) sentences.unshift(sentence);
+  }
+  const note = decreeNote(record, context.currentDecree?.() ?? 0);
+  return note === '' ? sentences : sentences.map((sentence) => ({ ...sentence, text: `${note}${sentence.text}` }));
+}
+
+/**
+ * Names the decree of a step that could be mistaken for a step of another decree: any step of an older decree, and a
+ * decision after the first decree. Otherwise two decrees with two values would look like a violation.
+ */
+function decreeNote(record: StepRecord, current: number): string {
+  const { input } = record;
+  const subject = input.type === 'message' ? input.message : input.type === 'timer' ? input.timer : null;
+  if (subject === null || !('decree' in subject)) return '';
+  const isAmbiguous = subject.decree < current || (current > 0 && hasEvent(record, 'learned'));
+  return isAmbiguous ? `(decree ${subject.decree}) ` : '';
+}
+
+/** Whether the effect needs no sentence, like an acknowledgement. */
+const isSilentEffect = (effect: Effect): boolean =>
+  effect.type === 'persist' ||
+  effect.type === 'set-timer' ||
+  (effect.type === 'send' && effect.message.type.endsWith('-ack'));
+
+function inputSentence({ node, input, effects }: StepRecord, context: SentenceContext): Sentence | null {
+  const { label } = context;
+  switch (input.type) {
+    case 'boot':
+      return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
+    case 'timer':
+      // Usually the 'election-silence' timer just sets itself again. A visible effect, such as a sent message, means
+      // that the node has restarted the election.
+      return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
+        ? info('has received no election message for a while, so it restarts the election')
+        : null;
+    case 'propose': {
+      // Do not name the proposer twice: the sentence for a 'submit' effect already names it.
+      const proposer = hasEffect({ effects }, 'submit') ? null : input.proposer;
+      const where = proposer === null ? '' : `, and picks ${label(proposer)} as its proposer`;
+      return info(`wants ${valueWords(input.value)} to be chosen${where}`);
+    }
+    case 'act':
+      // 'act' occurs only in runs of users' own programs. See hosted-sentences.ts.
+      return null;
+    case 'open-decree':
+      return ownWork(`opens decree ${input.decree}`);
+    case 'plan-value':
+      return debug(plannedValueText(input));
+    case 'load':
+      return info(
+        input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests',
+      );
+    case 'message':
+      if (input.message.type === 'decision') return lateAnswerSentence(node, input.message, effects, context);
+      return input.message.type === 'role' ? roleSentence(input.message, label) : null;
+  }
+}
+
+function bootSentence(
+  input: Extract<Input, { type: 'boot' }>,
+  mayVote: boolean,
+  { ballotText, currentDecree }: SentenceContext,
+): Sentence {
+  if (!input.canVote) {
+    const restarts = `${restartText(input.incarnation)} without its disk`;
+    if (!mayVote) return info(restarts);
+    return warning(`${restarts}. It has forgotten its promises and ballots, so it no longer votes or proposes`);
+  }
+  if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
+  const held = recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree?.() ?? 0) > 0);
+  return info(`${restartText(input.incarnation)}. Its disk holds ${held === '' ? 'nothing' : held}`);
+}
+
+/**
+ * Describes the recovered state. The disk may hold records from several decrees, so only the newest event of each type
+ * is shown.
+ */
+function recoveredStateText(
+  recovered: readonly DiskEvent[],
+  ballotText: BallotFormatter,
+  namesDecrees: boolean,
+): string {
+  const last = new Map<string, string>();
+  for (const event of recovered) {
+    const of = namesDecrees && 'decree' in event ? ` (decree ${event.decree})` : '';
+    if (event.type === 'began-round') last.set(event.type, `its last round number (${event.round})${of}`);
+    else if (event.type === 'promised') last.set(event.type, `its promise for ballot ${ballotText(event.ballot)}${of}`);
+    else if ('proposal' in event) {
+      const what = event.type === 'accepted' ? 'its vote for' : 'the decision';
+      last.set(event.type, `${what} ${proposalWords(event.proposal, ballotText)}${of}`);
+    }
+  }
+  return formatList([...last.values()]);
+}
+
+function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
+  return debug(
+    `receives the list of proposers, acceptors and learners from ${label(message.leader)}, ` +
+      'which was elected to assign these roles',
+  );
+}
+
+function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
+  const { label, ballotText } = context;
+  if (isLogEffect(effect)) return info(logEffectWords(effect, label, ballotText));
+  switch (effect.type) {
+    case 'send':
+      return sendSentence(effect, record, context);
+    case 'elected':
+      return info(
+        'has the highest id of all reachable nodes, so it wins the startup ' +
+          `election${effect.election === 1 ? '' : ` (attempt ${effect.election})`}. The winner only hands out the ` +
+          'roles',
+      );
+    case 'started':
+      // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
+      // line is at level info.
+      return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
+    case 'suspect':
+      return warning(`gets no answer from ${label(effect.node)}, so the election goes on without that node`);
+    case 'preempted':
+      return info(
+        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by the higher ballot ` +
+          `${ballotText(effect.by)}. It will wait, and then try a new ballot`,
+      );
+    case 'propose':
+      return info(proposeText(effect, record.node, context));
+    case 'chosen':
+      return info(
+        `sees that ${valueWords(effect.proposal.value)} is chosen${quorumText(effect, record.node, context)}`,
+      );
+    case 'decide':
+      return effect.counted
+        ? info(`learns that ${valueWords(effect.proposal.value)} is decided${quorumText(effect, record.node, context)}`)
+        : info(receivedDecisionText(record.node, effect, context));
+    case 'submit':
+      return info(`submits ${valueWords(effect.value)} to ${label(effect.proposer)}`);
+    case 'failover':
+      return info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
+    case 'ignored':
+      return warning(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`);
+    case 'persist':
+    case 'set-timer':
+    case 'print':
+    case 'state':
+    case 'read':
+    case 'warning':
+      return null; // These effects need no sentence of their own.
+    default:
+      return unreachable(effect);
+  }
+}
+
+type DecidedProposal = { readonly decree: Decree; readonly proposal: Proposal };
+
+function receivedDecisionText(
+  node: NodeId,
+  { decree, proposal }: DecidedProposal,
+  { pendingSubmissions }: SentenceContext,
+): string {
+  const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
+  const lost = own === null || own === proposal.value ? '' : ` (it had asked for ${valueWords(own)})`;
+  return `learns the decision: ${valueWords(proposal.value)}${lost}`;
+}
+
+/**
+ * Describes the reply to a late submission. The client had already learned the decision when it submitted its value.
+ * Example: "learns that its value 7 was not chosen: 5 was already decided in ballot 1.p0".
+ */
+function lateAnswerSentence(
+  node: NodeId,
+  { decree, proposal }: DecidedProposal,
+  effects: readonly Effect[],
+  { pendingSubmissions, ballotText }: SentenceContext,
+): Sentence | null {
+  const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
+  if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
+  const known = `${valueWords(proposal.value)} was already decided in ballot ${ballotText(proposal.ballot)}`;
+  return info(own === proposal.value ? known : `learns that its value ${valueWords(own)} was not chosen: ${known}`);
+}
+
+function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
+  const heard = input.type === 'message' && input.message.type === 'start' ? input.message : null;
+  const seats = heard?.roles ?? findSentMessage({ effects }, 'start')?.roles ?? null;
+  return `knows the role of each node${seats === null ? '' : `: ${roleListsText(seats, label)}`}`;
+}
+
+/** Returns a text such as "proposer p0; acceptors a1, a2 and a3; learners l4 to l9". */
+function roleListsText(seats: RoleLists, label: NodeLabel): string {
+  const part = (nodes: readonly NodeId[], role: string): string => {
+    const first = nodes[0];
+    const last = nodes.at(-1);
+    if (first === undefined || last === undefined) return `no ${role}s`;
+    const isRun = nodes.length > 3 && last - first === nodes.length - 1;
+    const names = isRun ? `${label(first)} to ${label(last)}` : formatList(nodes.map(label));
+    return `${role}${nodes.length === 1 ? '' : 's'} ${names}`;
+  };
+  const { proposers, acceptors, learners } = seats;
+  return [part(proposers, 'proposer'), part(acceptors, 'acceptor'), part(learners, 'learner')].join('; ');
+}
+
+/**
+ * Explains the value of phase 2, as in Paxos Made Simple: the proposer must adopt the highest-numbered proposal among
+ * the promises. If the promises report no proposal, the proposer is free to choose a value.
+ */
+function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId, context: SentenceContext): string {
+  const { ballot, value } = effect.proposal;
+  const { ballotText } = context;
+  const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
+  // Do not mention a quorum if the trace shows too few promises. The proposer may be broken, or the promises may be
+  // older than the recording.
+  if (promises !== undefined && promises.size < (context.phase1Quorum?.() ?? 0))
+    return `proposes ${valueWords(value)} in ballot ${ballotText(ballot)}`;
+  const names =
+    promises === undefined || promises.size === 0 ? '' : ` (from ${formatNodes(promises.keys(), context.label)})`;
+  const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
+  const { adoptedFrom } = effect;
+  if (adoptedFrom === null) {
+    // The proposer uses its own value. Check whether a promise reported a vote. A deliberately broken proposer may
+    // ignore the vote, and then the sentence must point out the mistake.
+    const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
+    const own = `proposes its own value, ${valueWords(value)}`;
+    if (reporter === undefined || !report)
+      return `${quorum}. No promise reports a vote, so ${context.label(node)} ${own}`;
+    const ignored = `${context.label(reporter)} reports a vote for ${valueWords(report.value)}`;
+    return `${quorum}. ${ignored}, but ${context.label(node)} wrongly ${own}`;
+  }
+  const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
+  const who = reporter === null ? 'An acceptor' : context.label(reporter);
+  const why = `${who} reports a vote for ${valueWords(value)} in ballot ${ballotText(adoptedFrom)}`;
+  return `${quorum}. ${why}, so ${context.label(node)} must propose ${valueWords(value)}`;
+}
+
+function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
+  for (const [node, accepted] of promises) {
+    if (accepted !== null && compareBallots(accepted.ballot, ballot) === 0) return node;
+  }
+  return null;
+}
+
+/** Returns ": a3 and a4 accepted it in ballot 2.p1", or just " in ballot 2.p1" if the voters are unknown. */
+function quorumText(
+  effect: { readonly decree: Decree; readonly proposal: Proposal },
+  node: NodeId,
+  { voteTracker, label, ballotText }: SentenceContext,
+): string {
+  const { ballot } = effect.proposal;
+  const voters = voteTracker?.votersFor(node, effect.decree, ballot) ?? [];
+  return `${voters.length === 0 ? '' : `: ${formatNodes(voters, label)} accepted it`} in ballot ${ballotText(ballot)}`;
+}
+
+/** Describes a message that caused no reply and no visible change. */
+function unansweredMessageSentence(
+  self: NodeId,
+  from: NodeId,
+  message: Message,
+  { label, ballotText }: SentenceContext,
+): Sentence | null {
+  switch (message.type) {
+    case 'token':
+      return debug(
+        message.candidate < self
+          ? `does not forward ${tokenWords(message.candidate, label)}: the highest id wins the election, ` +
+              `and ${label(self)} has a higher id than ${label(message.candidate)}`
+          : `has seen ${tokenWords(message.candidate, label)} before, and does not forward this copy`,
+      );
+    case 'promise':
+    case 'accepted':
+    case 'rejected':
+    case 'request':
+    case 'decision':
+      return debug(`receives ${messageWords(message, ballotText)} from ${label(from)}`);
+    case 'prepare':
+    case 'accept':
+      return debug(`does not answer ${messageWords(message, ballotText)} from ${label(from)}`);
+    case 'query':
+      return debug(`does not know the decision, so it cannot answer ${label(from)}`);
+    default:
+      return null; // Acknowledgements and repeated announcements need no sentence.
+  }
+}
+
+// Sentences about sent messages. Resends are logged at level debug.
+
+function sendSentence({ to, message }: SendEffect, record: StepRecord, context: SentenceContext): Sentence | null {
+  const { label, ballotText } = context;
+  const { node, input } = record;
+  if (isSlotMessage(message))
+    return quotedSend(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
+  switch (message.type) {
+    case 'token':
+      return (isFirstForward(message.candidate, record) ? info : debug)(
+        tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
+      );
+    case 'role':
+      // A node assigns the roles in the step in which it wins the election. Any later 'role' message is a resend.
+      return hasEffect(record, 'elected')
+        ? info(`assigns roles to ${manyNodes(to, label)}`)
+        : repeatedMessageSentence(to, message, context);
+    case 'start':
+      return hasEffect(record, 'started')
+        ? info(`has assigned the roles, and tells ${manyNodes(to, label)} to start Paxos`)
+        : repeatedMessageSentence(to, message, context);
+    case 'request':
+      return hasEffect(record, 'submit') ? null : repeatedMessageSentence(to, message, context);
+    case 'prepare':
+      if (!hasEvent(record, 'began-round')) return repeatedMessageSentence(to, message, context);
+      return info(`prepares ballot ${ballotText(message.ballot)}: it asks ${formatNodes(to, label)} for promises`);
+    case 'promise':
+      return promiseSentence(to, message, record, context);
+    case 'accept':
+      return hasEffect(record, 'propose') ? null : repeatedMessageSentence(to, message, context);
+    case 'accepted':
+      if (isRepeatedVote('accepted', message, record, context)) return repeatedMessageSentence(to, message, context);
+      return info(`accepts ${proposalWords(message.proposal, ballotText)}`);
+    case 'rejected':
+      return info(rejectionText(message.ballot, message.promised, record, context));
+    case 'decision':
+      return debug(`tells ${formatNodes(to, label)} that ${valueWords(message.proposal.value)} is decided`);
+    case 'token-ack':
+    case 'role-ack':
+    case 'start-ack':
+    case 'decision-ack':
+      return debug(`tells ${formatNodes(to, label)} that ${acknowledgedWords[message.type]} has arrived`);
+    case 'start-query':
+      return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
+    case 'json':
+      return null; // Only users' own programs send 'json' messages. See hosted-sentences.ts.
+    case 'query':
+      return debug(`asks ${formatNodes(to, label)} what was decided`);
+    default:
+      return unreachable(message);
+  }
+}
+
+const acknowledgedWords = {
+  'token-ack': 'the election token',
+  'role-ack': 'the list of roles',
+  'start-ack': 'the order to start Paxos',
+  'decision-ack': 'the decision',
+};
+
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `${label(candidate)}'s election token`;
+
+function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
+  const token = tokenWords(candidate, label);
+  if (isRepeat) return `sends ${token} to ${next} again`;
+  if (next === label(candidate) && candidate !== self) {
+    return `tells ${next} that no node has a higher id than ${next} (startup election)`;
+  }
+  return candidate === self
+    ? `sends its id (an "election token") to ${next}. The election only picks the node that hands out the roles`
+    : `forwards ${token} to ${next}`;
+}
+
+const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>
+  candidate !== node && !isTokenResend(input);
+
+const isTokenResend = (input: Input): boolean => input.type === 'timer' && input.timer.type === 'token-resend';
+
+function promiseSentence(
+  to: readonly NodeId[],
+  message: Extract<Message, { type: 'promise' }>,
+  record: StepRecord,
+  context: SentenceContext,
+): Sentence {
+  if (isRepeatedVote('promised', message, record, context)) return repeatedMessageSentence(to, message, context);
+  const { ballot, accepted } = message;
+  const { ballotText } = context;
+  const report = accepted === null ? 'no earlier vote' : `its vote for ${proposalWords(accepted, ballotText)}`;
+  return info(`promises ballot ${ballotText(ballot)}, and reports ${report}`);
+}
+
+/**
+ * Whether this `promise` or `accepted` is a resend: the step does not write it to disk, and the node has sent it
+ * before. We check both conditions, because a broken node may skip the write even for a first send.
+ */
+const isRepeatedVote = (
+  written: 'promised' | 'accepted',
+  message: Message,
+  record: StepRecord,
+  { voteTracker }: SentenceContext,
+): boolean => !hasEvent(record, written) && voteTracker?.hasSentBefore(record.node, message) !== false;
+
+function rejectionText(ballot: Ballot, promised: Ballot, { input }: StepRecord, context: SentenceContext): string {
+  const { label, ballotText } = context;
+  const message = input.type === 'message' ? `the ${input.message.type} message for ` : '';
+  const what = `${message}ballot ${ballotText(ballot)}`;
+  const order =
+    promised.round === ballot.round
+      ? ` (same round, but ${label(promised.node)} ranks above ${label(ballot.node)})`
+      : '';
+  const why = `because it has promised the higher ballot ${ballotText(promised)}${order}`;
+  return `rejects ${what}, ${why}`;
+}
+
+const repeatedMessageSentence = (
+  to: readonly NodeId[],
+  message: Message,
+  { label, ballotText }: SentenceContext,
+): Sentence => debug(`repeats ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);

@@ -1,0 +1,278 @@
+/**
+ * Explains each event of a single-decree run to a student of Paxos: what a promise forbids, why a message was rejected,
+ * why a proposer must adopt an earlier value, when a value is chosen, and which nodes have learned it. The explanations
+ * use the global state, which no single node can see. Start with `explainRecord`.
+ */
+import type { NodeId } from '../../../../paxos/ballot.js';
+import { unreachable } from '../../../../paxos/effect.js';
+import type { Message } from '../../../../paxos/message.js';
+import { faultOfEvent, isNodeFaultEvent } from '../../../../schema/node-faults.js';
+import type { RefusedDatagramRecord, TraceRecord } from '../../../../schema/trace.js';
+import {
+  explainAccept,
+  explainAccepted,
+  explainPrepare,
+  explainPromise,
+  explainRejected,
+} from './promises-and-votes.js';
+import { nodeFaultText } from '../../../../views/faults/node-fault-kinds.js';
+import { findSentMessage, hasEffect } from '../../../../views/trace/step.js';
+import { explainWrongStep } from './wrong-steps.js';
+import {
+  explainDecision,
+  explainLostMessages,
+  explainProcessEvent,
+  explainQuery,
+  explainRequest,
+  explainRestart,
+  explainSubmit,
+  explainTimer,
+  type ManuallyMovedMessage,
+} from './other-events.js';
+import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
+import { shownRefusalWords, ignoredReasonWords } from '../../../../views/words/message-words.js';
+import { quorumWords } from '../../../../views/words/words.js';
+import { VotingStatus } from './voting-status.js';
+import { ballotFormatterOf, labelOf, protocolOf } from '../../../../paxos/configuration.js';
+import { stepSentences } from '../decree-sentences.js';
+import type { EventLogLine } from '../../../../views/sentences/event-log.js';
+
+/** Introduces the nodes of a new cluster. */
+export function explainClusterRoles(
+  { clusterView, acceptors, quorumSize }: VotingStatus,
+  naming: Naming,
+): readonly string[] {
+  const nodes = [...clusterView.nodes.values()];
+  const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));
+  const [voting, proposing] = [
+    nodeNames(naming, acceptors),
+    nodeNames(
+      naming,
+      proposers.map(({ node }) => node),
+    ),
+  ];
+  return [
+    acceptors.length === 1
+      ? `${voting} is the only acceptor, so one vote is a quorum.`
+      : `${voting} are the acceptors; ${quorumWords(quorumSize, acceptors.length)}.`,
+    `${voting === proposing ? 'Each of them' : proposing} may propose.`,
+  ];
+}
+
+/** Returns the sentences that explain a record, if any. `statusBefore` is the state before the record. */
+export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, naming: Naming): readonly string[] {
+  switch (record.kind) {
+    case 'step':
+      return explainStep({ record, statusBefore, ...naming });
+    case 'process':
+      return explainProcessEvent(record, statusBefore, naming);
+    case 'refused': {
+      const from = record.message === null ? 'an unknown sender' : naming.label(record.message.from);
+      const self = naming.label(record.node);
+      const hasLostDisk = statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true;
+      return [`${self} ignores a message from ${from}: ${refusalText(record, from, self, hasLostDisk)}.`];
+    }
+    case 'decree':
+      return [
+        `A new instance of Paxos begins (decree ${record.decree}). ` +
+          'The nodes choose one more value, with new ballots and votes.',
+      ];
+    default:
+      return [];
+  }
+}
+
+/**
+ * Describes a step or a node fault in the words of the event log. Use it for records that have no explanation, such as
+ * the startup election, earlier decrees and planned crashes.
+ */
+export function eventLogSentences(record: TraceRecord, naming: Naming): readonly string[] {
+  if (record.kind === 'process' && isNodeFaultEvent(record.event))
+    return [`${naming.label(record.subject)} ${nodeFaultText(faultOfEvent(record.event))}.`];
+  if (record.kind !== 'step') return [];
+  const { input, effects } = record;
+  const self = naming.label(record.node);
+  const isElectionTimeout = input.type === 'timer' && input.timer.type === 'election-silence';
+  if (isElectionTimeout && effects.length === 1 && hasEffect(record, 'set-timer'))
+    return [`${self} has received an election message since the timer was set, so ${self} keeps waiting.`];
+  return stepSentences(record, naming).map(({ text }) => `${self} ${text}.`);
+}
+
+/** Keeps each sentence of a `wait` command once, because timers repeat the same events during a long wait. */
+export function withoutRepeats(isWait: boolean, sentences: readonly string[]): readonly string[] {
+  const distinct = [...new Set(sentences)];
+  if (!isWait || distinct.length === sentences.length) return sentences;
+  return [...distinct, 'Repeated lines are left out.'];
+}
+
+/** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
+export function explainManualMoves(
+  traffic: readonly ManuallyMovedMessage[],
+  how: 'lost' | 'held' | 'twice' | 'nobody' | 'waits' | 'writing' | 'put',
+  naming: Naming,
+): readonly string[] {
+  if (how === 'lost') return explainLostMessages(traffic, naming);
+  return traffic.map((moved) => {
+    const [from, to, type] = [naming.label(moved.from), naming.label(moved.to), moved.message.type];
+    switch (how) {
+      case 'twice':
+        return `The ${messageNoun(type)} from ${from} to ${to} now exists twice. Paxos must cope with duplicates.`;
+      case 'nobody':
+        return `${to} is not running, so the ${messageNoun(type)} from ${from} is lost.`;
+      case 'held':
+        return `The ${messageNoun(type)} from ${from} is held back: ${to} gets it only when you release it.`;
+      case 'waits':
+        return `The ${messageNoun(type)} from ${from} has reached ${to}, and is queued until ${to} can read it.`;
+      case 'writing':
+        return `The ${messageNoun(type)} from ${from} has reached ${to}, but ${to} must first finish a disk write.`;
+      case 'put':
+        return `You forge ${/^a/.test(type) ? 'an' : 'a'} ${messageNoun(type)} to ${to}, with ${from} as the sender.`;
+      default:
+        return unreachable(how);
+    }
+  });
+}
+
+function explainStep(step: StepToExplain): string[] {
+  const { record } = step;
+  const { input } = record;
+  const refusal = record.effects.find((effect) => effect.type === 'ignored');
+  if (refusal !== undefined) {
+    const self = step.label(record.node);
+    return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
+      ? [`${self}'s disk was lost, so ${self} may have forgotten promises, and must not vote any more.`]
+      : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
+  }
+  const wrongStep = explainWrongStep(step, input);
+  if (wrongStep !== null) return wrongStep;
+  switch (input.type) {
+    case 'boot':
+      return explainRestart(step);
+    case 'message':
+      return explainMessage(step, input.from, input.message);
+    case 'timer':
+      return explainTimer(step, input.timer);
+    case 'propose':
+      return explainSubmit(
+        step,
+        input.value,
+        record.effects.find((effect) => effect.type === 'submit')?.proposer ?? null,
+      );
+    case 'open-decree':
+    case 'plan-value':
+    case 'load':
+    case 'act':
+      return [];
+    default:
+      return unreachable(input);
+  }
+}
+
+function refusalText(record: RefusedDatagramRecord, from: string, self: string, hasLostDisk: boolean): string {
+  if (record.reason === 'not the disk of that seat')
+    return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
+  if (record.reason !== 'not for this disk' || !hasLostDisk) return shownRefusalWords(record);
+  return `${self} lost its disk and now counts as a new node, but the message is addressed to the old ${self}`;
+}
+
+function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
+  const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
+  const self = step.label(step.record.node);
+  if (isPast) {
+    const sentences = eventLogSentences(step.record, step).map((text) => `In decree ${message.decree}, ${text}`);
+    return sentences.length > 0
+      ? sentences
+      : [`In decree ${message.decree}, ${self} receives the ${messageNoun(message.type)} from ${step.label(from)}.`];
+  }
+  const { record, statusBefore } = step;
+  const answer = findSentMessage(record, 'promise') ?? findSentMessage(record, 'accepted');
+  if (answer !== null && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
+    const verb = answer.type === 'promise' ? 'promise' : 'vote';
+    return [
+      `${self}'s disk was lost, so ${self} may have forgotten promises. ` +
+        `${self} must not ${verb}, but ${verb}s anyway.`,
+    ];
+  }
+  switch (message.type) {
+    case 'request':
+      return explainRequest(step, from, message.value);
+    case 'prepare':
+      return explainPrepare(step, from, message);
+    case 'promise':
+      return explainPromise(step, from, message);
+    case 'accept':
+      return explainAccept(step, from, message);
+    case 'accepted':
+      return explainAccepted(step, from, message);
+    case 'rejected':
+      return explainRejected(step, from, message);
+    case 'decision':
+      return explainDecision(step, from, message);
+    case 'decision-ack':
+      return [`${step.label(from)} has confirmed the decision, so ${self} stops resending it to ${step.label(from)}.`];
+    case 'query':
+      return explainQuery(step, from);
+    default:
+      return []; // Messages of the election are not part of Paxos.
+  }
+}
+
+// Explains a single event by replaying the records before it. Only single-decree Paxos has explanations.
+
+/**
+ * Explains the last of these records. The result is empty if there is nothing to explain, or if the run's first records
+ * were dropped.
+ */
+export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly string[] {
+  const records: TraceRecord[] = [];
+  for (const record of recordsSoFar) {
+    // Only single-decree runs have explanations. The first record names the protocol, so for other runs we can stop
+    // here.
+    if (records.length === 0 && !hasExplanations(record)) return [];
+    records.push(record);
+  }
+  const [run, last] = [records[0], records.at(-1)];
+  if (run?.kind !== 'run' || last === undefined) return [];
+  const { configuration } = run.preset;
+  const ballotStatus = new VotingStatus();
+  // Rebuild the state by replaying the records. Steps before the latest decree (Paxos instance) are skipped, except for
+  // node boots.
+  const opened = records.findLastIndex(({ kind }) => kind === 'decree');
+  for (const [index, record] of records.slice(0, -1).entries()) {
+    if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);
+  }
+  const label = (node: Parameters<typeof labelOf>[1]): string => labelOf(configuration, node);
+  return explainRecord(last, ballotStatus, { label, ballotText: ballotFormatterOf(configuration) });
+}
+
+const hasExplanations = (first: TraceRecord): boolean =>
+  first.kind === 'run' && protocolOf(first.preset.configuration) === 'decrees';
+
+// The event log of the playground: each event with its explanation.
+
+/** Returns a line for each explanation. The first record must be the start of a run. */
+export function explanationLines(records: readonly TraceRecord[]): readonly EventLogLine[] {
+  const [run] = records;
+  if (run?.kind !== 'run') return [];
+  const { configuration } = run.preset;
+  const naming = {
+    label: (node: Parameters<typeof labelOf>[1]) => labelOf(configuration, node),
+    ballotText: ballotFormatterOf(configuration),
+  };
+  const ballotStatus = new VotingStatus();
+  const lines: EventLogLine[] = [];
+  for (const [index, record] of records.entries()) {
+    const node = record.kind === 'process' ? record.subject : record.node;
+    const label = node === null ? '' : naming.label(node);
+    const explanation = explainRecord(record, ballotStatus, naming).join(' ').replace(/\.$/, '');
+    ballotStatus.fold(record);
+    if (explanation === '') continue;
+    const text = withoutLeadingLabel(explanation, label);
+    lines.push({ id: lines.length, event: index + 1, atMs: record.atMs, node, label, level: 'info', text });
+  }
+  return lines;
+}
+
+/** Strips the node's label from the start of the text, since a log line shows the label separately. */
+const withoutLeadingLabel = (text: string, label: string): string =>
+  label !== '' && text.startsWith(`${label} `) ? text.slice(label.length + 1) : text;

@@ -1,0 +1,141 @@
+/**
+ * Runs a user's state machine in place of the built-in apps. Users can supply one only on the command line or through
+ * the library API, not in a preset, recording or scenario.
+ *
+ * Processes that have not loaded the user's code, such as clients, run a placeholder that returns empty results.
+ */
+import type { App } from '../../../../paxos/settings/app.js';
+import { operationLengthMax } from '../../../../paxos/encoding/command.js';
+import { errorMessageOf, isUserCodeError, UserCodeError, userErrorText } from '../../../../paxos/user-error.js';
+
+/** The state machine that a user writes. Its functions must give the same results on all replicas. */
+export type UserStateMachine = {
+  create(): unknown;
+  /** Executes the command: changes the state, and returns the result. */
+  apply(state: unknown, command: string): unknown;
+  /** Serializes the state. You can omit this function if the state is plain data that JSON can represent. */
+  readonly snapshot?: (state: unknown) => string;
+  readonly restore?: (text: string) => unknown;
+  /** Sample commands that clients send in simulations and tests. */
+  readonly commands?: readonly string[];
+};
+
+type CustomApp = {
+  readonly stateMachine: UserStateMachine;
+  /**
+   * The file that contains the state machine, so that worker processes and threads can load it, too. Null if the state
+   * machine was passed through the library API.
+   */
+  readonly file: string | null;
+};
+
+let registered: CustomApp | null = null;
+
+export const customApp = (): CustomApp | null => registered;
+
+export function registerCustomApp(app: CustomApp | null): void {
+  registered = app;
+}
+
+/** Is told of an exception in `apply`. Null unless `watchCustomApp` is running. */
+let onApplyError: ((text: string) => void) | null = null;
+
+/**
+ * Runs a simulation, and names its seed in every report of an exception in the user's state machine. An exception in
+ * `apply` only makes the command fail, so the first one becomes a warning.
+ */
+export function watchCustomApp<Result>(seed: number, warn: (text: string) => void, simulate: () => Result): Result {
+  onApplyError = (text) => {
+    onApplyError = null;
+    warn(`with seed ${seed}, ${text}. The client gets the result "failed"`);
+  };
+  try {
+    return simulate();
+  } catch (error) {
+    throw isUserCodeError(error) ? new UserCodeError(`with seed ${seed}, ${error.message}`, { cause: error }) : error;
+  } finally {
+    onApplyError = null;
+  }
+}
+
+/** Calls a function of the user. `given` describes its input. */
+function callUser<Result>(name: string, given: string | null, call: () => Result): Result {
+  try {
+    return call();
+  } catch (error) {
+    throw new UserCodeError(userErrorText(`${name}() function`, error, given), { cause: error });
+  }
+}
+
+const givenCommand = (command: string): string => `given the command ${JSON.stringify(command)}`;
+
+/** Holds the user's state in an object, since the state itself may be a number or a text. */
+type CustomState = { value: unknown };
+
+export const custom: App<CustomState> = {
+  create: () => ({ value: callUser('create', null, () => registered?.stateMachine.create()) }),
+  execute({ value }, command) {
+    if (registered === null) return '';
+    try {
+      return resultText(registered.stateMachine.apply(value, command));
+    } catch (error) {
+      onApplyError?.(userErrorText('apply() function', error, givenCommand(command)));
+      return resultText(`failed: ${errorMessageOf(error)}`);
+    }
+  },
+  // Any command of a user's state machine might change the state, so none is treated as a read: each takes a slot.
+  isRead: () => false,
+  read: () => '',
+  save: ({ value }) => (registered === null ? '' : saveState(registered.stateMachine, value)),
+  load: (text) => ({ value: registered === null ? null : restoreState(registered.stateMachine, text) }),
+};
+
+/** Converts a result to one line that fits in a message. */
+const resultText = (result: unknown): string =>
+  String(typeof result === 'object' && result !== null ? JSON.stringify(result) : (result ?? 'ok'))
+    .replace(/[\p{Cc}\p{Surrogate}]/gu, ' ')
+    .slice(0, operationLengthMax);
+
+const saveState = ({ snapshot }: UserStateMachine, state: unknown): string =>
+  snapshot === undefined ? plainDataText(state) : String(callUser('snapshot', null, () => snapshot(state)));
+
+const restoreState = ({ restore = JSON.parse }: UserStateMachine, text: string): unknown =>
+  callUser('restore', `given ${text.slice(0, 200)}`, () => restore(text));
+
+/**
+ * Converts the state to JSON. Throws for a Map, a class instance or a function, because JSON would leave out their
+ * content.
+ */
+const plainDataText = (state: unknown): string =>
+  JSON.stringify(state, (key, value: unknown) => {
+    const isObject = typeof value === 'object' && value !== null;
+    const isPlain = !isObject || Array.isArray(value) || Object.getPrototypeOf(value)?.constructor?.name === 'Object';
+    if (isPlain && typeof value !== 'function') return value;
+    throw new UserCodeError(
+      `${key === '' ? 'the state' : `"${key}" in the state`} is not plain data, so it cannot be saved as JSON. ` +
+        'Add the functions snapshot(state) and restore(text) to your state machine',
+    );
+  }) ?? '';
+
+/**
+ * Smoke-tests a user's state machine: applies its sample commands, and checks that the state survives a snapshot and
+ * restore. Returns a description of the problem, or null if the test passes.
+ */
+export function stateMachineProblem(given: unknown): string | null {
+  const { create, apply, snapshot, restore, commands = [] } = (given ?? {}) as Partial<UserStateMachine>;
+  if (typeof create !== 'function' || typeof apply !== 'function')
+    return 'expected a state machine with the functions create() and apply(state, command)';
+  if (typeof snapshot !== typeof restore) return 'expected both snapshot(state) and restore(text), or neither';
+  if (!Array.isArray(commands) || commands.some((command) => typeof command !== 'string'))
+    return 'commands: expected an array of strings';
+  const stateMachine = given as UserStateMachine;
+  try {
+    const state = callUser('create', null, create);
+    for (const command of commands) callUser('apply', givenCommand(command), () => apply(state, command));
+    const saved = saveState(stateMachine, state);
+    const again = saveState(stateMachine, restoreState(stateMachine, saved));
+    return again === saved ? null : `restore() must undo snapshot(), but the state ${saved} came back as ${again}`;
+  } catch (error) {
+    return errorMessageOf(error);
+  }
+}

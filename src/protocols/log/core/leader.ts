@@ -1,0 +1,301 @@
+/**
+ * Leader: runs phase 2 after a scout has won phase 1 (Paxos Made Moderately Complex, section 2.3). It proposes batches
+ * of commands in consecutive slots, several at a time. Once the first accept is sent, a slot's value never changes at
+ * this ballot.
+ */
+import { type Ballot, maxSlot, type NodeId, type Slot, slotPlus } from '../../../paxos/ballot.js';
+import { type Effect, send, setTimer } from '../../../paxos/effect.js';
+import { deferChange, takeReadyChange } from './membership/membership-change.js';
+import { batchLengthMax, countFittingBatches, noOp } from '../../../paxos/encoding/command.js';
+import { configurationAt } from './membership/membership.js';
+import { type Commander, type CommandQueue, type Leader, type Replica, type Scout, hasPromisesFor } from './state.js';
+import { resentDatagramsMax, smallBatchesInFlightMax } from '../../../paxos/settings/timing.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import { logTimerWaits } from './timing.js';
+import { update } from '../../../paxos/update.js';
+
+export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): Leader {
+  const { appliedBelow } = replica.learner;
+  const nextSlot = maxSlot(appliedBelow, scout.compactedBelow);
+  const leader: Leader = {
+    ballot: scout.ballot,
+    nextSlot,
+    commanders: new Map(),
+    tick: 0,
+    isResending: false,
+    queue: createCommandQueue(),
+    sessions: new Map(),
+    nonce: 0,
+    ackedRound: new Map(),
+    pendingReads: [],
+    followers: new Map(),
+    pendingChange: null,
+    lastInactiveMembersReport: '',
+    heartbeatsSent: 0,
+    incompleteChanges: [],
+    lastMissingLogReport: '',
+    ackedRoundAtLastCheck: null,
+    unpromisedConfigurationNumber: null,
+    appliedAtLastCheck: null,
+    skippedSlot: null,
+    isFirstLeader: nextSlot === 0 && scout.endSlot === 0,
+    holeAtLastHeartbeat: null,
+  };
+  replica.leader = leader;
+  // Announces that phase 1 has succeeded for the current configuration.
+  effects.push({
+    type: 'adopted',
+    ballot: scout.ballot,
+    from: appliedBelow,
+    promises: [...scout.promiseStartByMember.keys()],
+  });
+  return leader;
+}
+
+/**
+ * Proposes in as many slots as possible. The leader needs a quorum of promises for each slot, and stays within `window`
+ * slots of the first unapplied slot. The value for a slot is:
+ * - the value that a promise reported for the slot, if any;
+ * - otherwise a no-op, if a promise reported a value for a later slot;
+ * - otherwise a batch of waiting commands.
+ */
+export function proposeNext(replica: Replica, effects: Effect[]): void {
+  const { leader, scout, membership, learner, logSettings } = replica;
+  if (leader === null || scout === null || membership === null) return;
+  // This leader is behind: it has not applied some slots that an acceptor has already compacted. Compacted slots are
+  // decided. The leader must install a snapshot before it proposes.
+  if (learner.appliedBelow < scout.compactedBelow) {
+    deferChange(leader);
+    return;
+  }
+  leader.nextSlot = maxSlot(leader.nextSlot, learner.appliedBelow);
+  const proposing: SlotProposal[] = [];
+  const end = learner.appliedBelow + logSettings.window;
+  let isFree = false;
+  while (leader.nextSlot < end) {
+    const slot = leader.nextSlot;
+    // A membership change takes effect `window` slots later. So the members that vote on slot s are known only once
+    // slot (s - window) has been applied.
+    const configuration = configurationAt(membership, slot, learner.appliedBelow);
+    if (configuration === null) break;
+    // Waits for promises from a quorum of `configuration`. Otherwise the leader could miss a value that was already
+    // chosen in this slot.
+    if (!hasPromisesFor(scout, configuration, slot) && !replica.bugs.has('fills-holes-early')) break;
+    if (isSkippedOnPurpose(replica, leader, scout, slot)) {
+      leader.skippedSlot = slot;
+      leader.nextSlot = slotPlus(slot, 1);
+      continue;
+    }
+    const value = valueForSlot(replica, leader, scout, slot, effects);
+    isFree = value === null;
+    if (value === null) break;
+    leader.nextSlot = slotPlus(slot, 1);
+    const isOld = replica.bugs.has('counts-old-members');
+    const asked = isOld ? (membership.configurations[0] ?? configuration) : configuration;
+    proposing.push({ slot, value: value.value, adoptedFrom: value.adoptedFrom, configuration: asked });
+  }
+  if (!isFree) deferChange(leader);
+  startCommanders(replica, leader, proposing, effects);
+}
+
+type ValueToPropose = { readonly value: string; readonly adoptedFrom: Ballot | null };
+
+function valueForSlot(
+  replica: Replica,
+  leader: Leader,
+  scout: Scout,
+  slot: Slot,
+  effects: Effect[],
+): ValueToPropose | null {
+  const { bugs, learner } = replica;
+  const reported = scout.highestAccepted.get(slot);
+  scout.highestAccepted.delete(slot);
+  // If the slot is already decided (but not yet applied), proposes the decided value, whatever the promises reported.
+  // Any other value would contradict the decision.
+  const decided = learner.decided.get(slot);
+  const isSettled = decided !== undefined && !(reported !== undefined && bugs.has('proposes-over-decision'));
+  if (isSettled) return { value: decided.value, adoptedFrom: decided.ballot };
+  if (reported !== undefined && !bugs.has('proposes-over-reports')) {
+    return { value: reported.value, adoptedFrom: reported.ballot };
+  }
+  if (slot < scout.endSlot) return { value: noOp, adoptedFrom: null };
+  const change = takeReadyChange(replica, leader, scout, effects);
+  if (change !== null) return { value: change, adoptedFrom: null };
+  // Only `window` slots may be in flight. While a membership change is waiting, keep one of those slots free for it.
+  if (leader.pendingChange !== null && slot + 1 >= learner.appliedBelow + replica.logSettings.window) return null;
+  const isEager = leader.commanders.size < smallBatchesInFlightMax;
+  const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
+  if (batch !== null) return { value: batch, adoptedFrom: null };
+  // No batch is ready. If a new configuration starts at a later slot, we propose no-ops to reach that slot.
+  const last = replica.membership?.configurations.at(-1)?.from ?? 0;
+  return slot < last ? { value: noOp, adoptedFrom: null } : null;
+}
+
+/**
+ * Whether to leave this slot empty, as the setting `skipSlot` asks. The setting demonstrates how a gap is repaired. A
+ * slot is never skipped if a promise reported a value for it, because that value might have been chosen.
+ */
+function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Scout, slot: Slot): boolean {
+  const isMeant = slot === logSettings.skipSlot && slot >= scout.endSlot;
+  return isMeant && leader.isFirstLeader && leader.skippedSlot === null && leader.queue.commandCount > 0;
+}
+
+/**
+ * Fills a slot that this leader skipped (see `isSkippedOnPurpose`), so that later slots can be applied. Called at each
+ * heartbeat. If two calls in a row find the same hole, the leader proposes the next batch there, or a no-op.
+ *
+ * Any value is safe in the hole: no promise reported a value for it, and this leader has proposed none.
+ */
+export function fillHole(replica: Replica, effects: Effect[]): void {
+  const { leader, scout, membership, learner } = replica;
+  if (leader === null || scout === null || membership === null) return;
+  const slot = learner.appliedBelow;
+  const isHole = slot < leader.nextSlot && slot >= scout.compactedBelow && !leader.commanders.has(slot);
+  const wasHole = leader.holeAtLastHeartbeat === slot;
+  leader.holeAtLastHeartbeat = isHole ? slot : null;
+  const configuration = configurationAt(membership, slot, learner.appliedBelow);
+  if (!isHole || !wasHole || configuration === null || !hasPromisesFor(scout, configuration, slot)) return;
+  const value = nextBatch(leader.queue, replica.logSettings.batchMax, true) ?? noOp;
+  startCommanders(replica, leader, [{ slot, value, adoptedFrom: null, configuration }], effects);
+}
+
+// Phase 2. For each slot in flight, the leader keeps a commander: the proposed value and the votes so far. Accepts are
+// resent only to members that have not voted. The votes are counted in learner.ts.
+
+type SlotProposal = {
+  readonly slot: Slot;
+  readonly value: string;
+  readonly adoptedFrom: Ballot | null;
+  readonly configuration: MemberConfiguration;
+};
+
+/** Starts phase 2 (a commander) for each proposal. Consecutive slots are sent together in one accept message. */
+function startCommanders(
+  replica: Replica,
+  leader: Leader,
+  proposing: readonly SlotProposal[],
+  effects: Effect[],
+): void {
+  if (proposing.length === 0) return;
+  const { ballot, commanders } = leader;
+  const started: Commander[] = [];
+  for (const { slot, value, adoptedFrom, configuration } of proposing) {
+    const commander = { slot, value, configuration, voters: new Set<NodeId>(), sentInTick: leader.tick };
+    commanders.set(slot, commander);
+    started.push(commander);
+    effects.push({ type: 'propose', decree: slot, proposal: { ballot, value }, adoptedFrom });
+  }
+  sendAccepts(replica, leader, started, Number.MAX_SAFE_INTEGER, effects);
+  if (leader.isResending) return;
+  leader.isResending = true;
+  effects.push(setTimer({ type: 'commander-resend', ballot, attempt: 0 }, logTimerWaits.commanderResend, 0));
+}
+
+/**
+ * Resends the accepts of slots that have waited a full timer interval, to members that have not voted. Sends at most
+ * `resentDatagramsMax` messages per call.
+ */
+export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
+  const { commanders, ballot } = leader;
+  if (commanders.size === 0) {
+    leader.isResending = false;
+    return;
+  }
+  const due: Commander[] = [];
+  for (const commander of commanders.values()) if (commander.sentInTick < leader.tick) due.push(commander);
+  leader.tick++;
+  if (replica.bugs.has('recomputes-batch'))
+    for (const each of due) update(each, { value: `${each.value}${nextBatch(leader.queue, 1, true) ?? ''}` });
+  sendAccepts(replica, leader, due, resentDatagramsMax, effects);
+  const next = due.length === 0 ? 0 : attempt + 1;
+  effects.push(setTimer({ type: 'commander-resend', ballot, attempt: next }, logTimerWaits.commanderResend, next));
+}
+
+function sendAccepts(
+  replica: Replica,
+  { ballot }: Leader,
+  commanders: readonly Commander[],
+  datagramsMax: number,
+  effects: Effect[],
+): void {
+  const textAt = (index: number): string => commanders[index]?.value ?? '';
+  let datagrams = 0;
+  for (let at = 0; at < commanders.length && datagrams < datagramsMax; datagrams++) {
+    const first = commanders[at];
+    if (first === undefined) return;
+    const to = nodesWithoutVote(replica, first);
+    let end = at + 1;
+    while (end < commanders.length && fitsSameDatagram(replica, commanders[end - 1], commanders[end], to)) end++;
+    const count = countFittingBatches(textAt, at, end);
+    const values = commanders.slice(at, at + count).map(({ value }) => value);
+    effects.push(
+      send(to, { type: 'slot-accept', ballot, first: first.slot, decided: replica.learner.appliedBelow, values }),
+    );
+    at += count;
+  }
+}
+
+function nodesWithoutVote({ bugs, replicas }: Replica, { configuration, voters }: Commander): readonly NodeId[] {
+  if (bugs.has('joiner-votes')) return replicas;
+  const { members } = configuration;
+  return members.filter(({ seat }) => !voters.has(seat)).map(({ node }) => node);
+}
+
+/** Whether two slots can share one accept message. The slots must be consecutive and have the same receivers (`to`). */
+function fitsSameDatagram(
+  replica: Replica,
+  before: Commander | undefined,
+  after: Commander | undefined,
+  to: readonly NodeId[],
+): boolean {
+  if (before === undefined || after === undefined || after.slot !== before.slot + 1) return false;
+  if (before.voters.size === 0 && after.voters.size === 0) return before.configuration === after.configuration;
+  const others = nodesWithoutVote(replica, after);
+  return others.length === to.length && others.every((node, index) => node === to[index]);
+}
+
+// The queue of commands that wait for a slot. Each entry is a string with one or more commands from one client request.
+// The leader builds a slot's batch from whole entries, and never splits an entry.
+
+function createCommandQueue(): CommandQueue {
+  return { commandTexts: [], commandCounts: [], firstWaitingIndex: 0, commandCount: 0, characterCount: 0 };
+}
+
+export function enqueue(queue: CommandQueue, text: string, count: number): void {
+  queue.commandTexts.push(text);
+  queue.commandCounts.push(count);
+  queue.commandCount += count;
+  queue.characterCount += text.length;
+}
+
+/**
+ * Takes the next batch from the queue, or returns null if no batch is ready. With `isEager`, a single command is
+ * enough. Without it, the queue must hold a full batch.
+ */
+function nextBatch(queue: CommandQueue, batchMax: number, isEager: boolean): string | null {
+  if (queue.commandCount === 0) return null;
+  if (!isEager && queue.commandCount < batchMax && queue.characterCount < batchLengthMax) return null;
+  let batch = '';
+  let count = 0;
+  for (; queue.firstWaitingIndex < queue.commandTexts.length; queue.firstWaitingIndex++) {
+    const text = queue.commandTexts[queue.firstWaitingIndex] ?? '';
+    const more = queue.commandCounts[queue.firstWaitingIndex] ?? 0;
+    if (count > 0 && (count + more > batchMax || batch.length + text.length > batchLengthMax)) break;
+    batch += text;
+    count += more;
+  }
+  queue.commandCount -= count;
+  queue.characterCount -= batch.length;
+  trimQueue(queue);
+  return batch;
+}
+
+/**
+ * Removes consumed entries from the front of the queue. This is done in bulk, because each removal shifts the array.
+ */
+function trimQueue(queue: CommandQueue): void {
+  if (queue.firstWaitingIndex < queue.commandTexts.length && queue.firstWaitingIndex < 1024) return;
+  queue.commandTexts.splice(0, queue.firstWaitingIndex);
+  queue.commandCounts.splice(0, queue.firstWaitingIndex);
+  queue.firstWaitingIndex = 0;
+}

@@ -1,0 +1,41 @@
+/**
+ * Timeouts and limits of the replicated log. Times are in milliseconds, before any slow motion is applied. The safety
+ * of a log never depends on these times: they only decide when a node sends, retries or gives up.
+ */
+import { patientRangeOf, type TimerWait } from '../../../paxos/settings/timing.js';
+
+export const logTimerWaits = {
+  scoutResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 600 },
+  commanderResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 600 },
+  heartbeat: { minMs: 40, maxMs: 60, growthPercent: 100, ceilingMs: 60 },
+  /**
+   * The election timeout is several heartbeats long. Its range is wide, so that two replicas rarely campaign at the
+   * same time. The timeout grows on a slow network, which we detect by late replies to pre-votes.
+   */
+  electionTimeout: { minMs: 350, maxMs: 700, growthPercent: 150, ceilingMs: 10_000 },
+  preVoteTimeout: { minMs: 90, maxMs: 140, growthPercent: 100, ceilingMs: 140 },
+  joinResend: { minMs: 150, maxMs: 250, growthPercent: 150, ceilingMs: 1500 },
+  snapshotResend: { minMs: 80, maxMs: 120, growthPercent: 200, ceilingMs: 1000 },
+  catchUp: { minMs: 150, maxMs: 250, growthPercent: 150, ceilingMs: 1000 },
+} as const satisfies { readonly [name: string]: TimerWait };
+
+/** The election timeout reaches its ceiling at this back-off. Only replies that are later still raise it further. */
+const backoffAtCeiling = 7;
+
+export const electionTimeoutAt = (backoff: number): { readonly minMs: number; readonly maxMs: number } =>
+  patientRangeOf(logTimerWaits.electionTimeout, backoff, backoffAtCeiling);
+
+/** Number of times that a candidate sends its prepare before it gives up, on a network that needs no back-off. */
+export const prepareSendsMax = 10;
+
+/**
+ * Returns how often a candidate sends its prepare before it gives up. A pre-vote has made the round trip within one
+ * election timeout, so the campaign lasts longer by twice as much as that timeout has grown.
+ */
+export function prepareSendsAt(backoff: number): number {
+  const grownMs = electionTimeoutAt(backoff).maxMs - logTimerWaits.electionTimeout.maxMs;
+  return prepareSendsMax + Math.ceil((2 * grownMs) / logTimerWaits.scoutResend.ceilingMs);
+}
+
+/** Maximum number of reads that wait at a leader. Further reads are dropped, and clients resend them. */
+export const pendingReadsMax = 20_000;

@@ -1,0 +1,72 @@
+/** The cluster of a log: "replicas=3 joiners=1 clients=1 app=kv window=4". */
+import { nodeId, type NodeId, type Slot } from '../../../../paxos/ballot.js';
+import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import { formatList } from '../../../../views/words/words.js';
+import { appNames } from '../../../../paxos/settings/app.js';
+import type { LogSettings } from '../../../../paxos/settings/log-settings.js';
+import { majorityQuorums } from '../../../../paxos/quorum.js';
+
+export const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
+
+export const logClusterUsage =
+  'an option has a wrong name or value. Write options such as replicas=3, clients=2 or app=kv. ' +
+  `The apps are ${formatList(appNames)}. See docs/scenarios.md for more options`;
+
+type LogClusterOptions = {
+  replicas: number;
+  joiners: number;
+  clients: number;
+  window: number;
+  batch: number;
+  'snapshot-every': number;
+};
+
+const defaultLogOptions: LogClusterOptions = {
+  replicas: 3,
+  joiners: 0,
+  clients: 1,
+  window: 4,
+  batch: 1,
+  'snapshot-every': 100,
+};
+
+/**
+ * Parses the `cluster` options of a replicated log. Ids go first to the initial members, then to replicas that join
+ * later, then to clients, as in "r0 r1 r2 r3 c4". By default, 4 slots may be in flight, each slot holds one client
+ * command, and snapshots are rare. Returns null for an unknown option.
+ */
+export function parseLogLayout(words: readonly string[]): ClusterLayout | null {
+  const draft = { ...defaultLogOptions };
+  let app: LogSettings['app'] = 'kv';
+  let quorums: LogSettings['quorums'] | null = null;
+  let skipSlot: Slot | null = null;
+  for (const word of words) {
+    const [name = '', value = ''] = word.split('=');
+    const knownApp = appNames.find((known) => known === value);
+    const [, phase1, phase2] = /^([1-9])\+([1-9])$/.exec(value) ?? [];
+    const isNumber = /^\d{1,5}$/.test(value);
+    if (isLogOptionName(name) && isNumber) draft[name] = Number(value);
+    else if (name === 'app' && knownApp !== undefined) app = knownApp;
+    else if (name === 'quorums' && phase2 !== undefined) quorums = { phase1: Number(phase1), phase2: Number(phase2) };
+    else if (name === 'skip-slot' && isNumber) skipSlot = Number(value) as Slot;
+    else return null;
+  }
+  const { replicas, joiners, clients, window, batch } = draft;
+  if (replicas < 1 || window < 1 || batch < 1 || draft['snapshot-every'] < 1) return null;
+  let next = 0;
+  const take = (count: number): readonly NodeId[] => Array.from({ length: count }, () => nodeId(next++));
+  const [members, joining, asking] = [take(replicas), take(joiners), take(clients)];
+  const log: LogSettings = {
+    members,
+    joiners: joining,
+    quorums: quorums ?? majorityQuorums(replicas),
+    app,
+    window,
+    batchMax: batch,
+    snapshotEvery: draft['snapshot-every'],
+    skipSlot,
+  };
+  return { proposers: [], acceptors: [], learners: [], clients: asking, log };
+}
+
+const isLogOptionName = (name: string): name is keyof LogClusterOptions => Object.hasOwn(defaultLogOptions, name);

@@ -1,0 +1,480 @@
+/** The screen of a replicated log: its node table and pages, its part of the header, and the prompt for operations. */
+import { slotOutcome, membershipOutcome } from '../../../views/cluster/outcome.js';
+import {
+  formatBallotIn,
+  logViewOf,
+  nodeTables,
+  replicaCells,
+  clientProgressCell,
+  logRoleText,
+} from '../../../views/cluster/node-cells.js';
+import { formatDigest, workloadWords } from '../../../views/words/log-words.js';
+import {
+  type NodeView,
+  membershipStatusOf,
+  slotsBehind,
+  type ReplicaView,
+  type LogClusterView,
+  currentConfiguration,
+} from '../../../views/trace/node-view.js';
+import { plainMembershipProblem, plainResult } from '../../../views/words/recorded-words.js';
+import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../../views/cluster/waits.js';
+import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
+import { outcomeSegment, looks } from '../../../tui/terminal/look.js';
+import {
+  textColumn,
+  leaderLook,
+  stateColumn,
+  stateAndFaultColumn,
+  columnsByScreen,
+  nameColumn,
+  pidColumn,
+  ballotColumn,
+  promisedBallotColumn,
+  numberColumn,
+  faultsColumn,
+  worstFaultText,
+} from '../../../tui/parts/column.js';
+import {
+  lostVoteWarning,
+  type NodePageRows,
+  type ProtocolScreen,
+  submitOperation,
+  selectedRunningClient,
+  selectedClientText,
+} from '../../../tui/parts/protocol-screen.js';
+import { lastDecidedColumn, storeRows } from '../../slots/screen/decided-data.js';
+import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../../../tui/state/state.js';
+import type { Segment } from '../../../tui/parts/rows.js';
+import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../../../tui/parts/load-pane.js';
+import type { AppName } from '../../../paxos/settings/app.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import { operationLengthMax, commandsOf } from '../../../paxos/encoding/command.js';
+import { replicasOf } from '../../../paxos/settings/log-settings.js';
+import { startApp } from '../core/state-machine.js';
+import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../core/membership/membership.js';
+import { requestRejected } from '../../../schema/session.js';
+import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '../view/app-usage.js';
+import { didYouMean } from '../../../views/words/nearest.js';
+import { currentProposal } from '../../../views/trace/slots.js';
+import type { FaultExample } from '../../../tui/state/faults-in-force.js';
+import { logPicture } from './cards.js';
+
+const role = textColumn('role', logRoleText, leaderLook);
+const state = stateColumn(stateText);
+const stateAndFault = stateAndFaultColumn((node, facts, width) =>
+  stateText(node, facts, worstFaultText(node, facts) === undefined ? width : 0),
+);
+
+// biome-ignore format: keeps the columns of this table aligned.
+const columns = columnsByScreen(
+  [ 40, 80,   100,   116,   132,   148], [
+  [[ 5,  5,     5,     5,     5,     5], nameColumn],
+  [[ 8,  8,     8,     8,     8,     8], role],
+  [[12, 17,     0,     0,     0,     0], stateAndFault],
+  [[ 0,  0,    17,    17,    17,    17], state],
+  [[ 0,  0,     0,     0,     8,     8], pidColumn],
+  [[ 0,  8,     8,     8,     8,     8], ballotColumn],
+  [[ 0,  9,     9,     9,     9,     9], promisedBallotColumn],
+  [[ 0,  0,     0,     0,    10,    10], textColumn(...replicaCells.accepted)],
+  [[16, 14,    12,    16,    14,    14], lastDecidedColumn((operation) => operation)],
+  [[ 9,  9,     9,     9,     9,     9], numberColumn('executed', executedSlotsText)],
+  [[ 5,  5,     5,     5,     5,     5], numberColumn(...replicaCells.lag, () => looks.warn)],
+  [[ 0,  0,    10,    10,    10,    10], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],
+  [[ 0,  0,     0,    12,    12,    12], textColumn('  history', historyDigestText, () => looks.dim)],
+  [[ 0,  0,     0,     0,     0,     8], numberColumn('in', (node) => `${node.receivedMessages}`)],
+  [[ 0,  0,     0,     0,     0,     8], numberColumn('out', (node) => `${node.sentMessages}`)],
+  [[ 0,  0, '12+', '12+', '12+', '12+'], faultsColumn],
+]);
+
+// biome-ignore format: keeps the columns of this table aligned.
+const clientColumns = columnsByScreen(
+  [   40,    80,   100,   132], [
+  [[   5,     5,     5,     5], nameColumn],
+  [[   8,     8,     8,     8], role],
+  [[  12,    17,     0,     0], stateAndFault],
+  [[   0,     0,    17,    17], state],
+  [[   0,     0,     0,     8], pidColumn],
+  [['10+', '10+', '10+', '10+'], textColumn(...clientProgressCell)],
+]);
+
+const isReplica = ({ replica }: NodeView): boolean => replica !== null;
+
+/** The screen of a replicated log. The screens of the other slot-based protocols copy it and override some fields. */
+export const logScreen: ProtocolScreen = {
+  decisionUnit: 'slot',
+  isHosted: false,
+  openDecree: () => null,
+  columns,
+  clientColumns,
+  stateText,
+  picture: logPicture,
+  cellText: nodeTables.log.shortText,
+  nodeRows,
+  wipeWarning: (node) =>
+    isReplica(node)
+      ? 'The replica will forget its promises, so it must stop voting. To let it vote again, type ' +
+        `":members remove r${node.node} add r${node.node}".`
+      : lostVoteWarning,
+  outcomeSegments,
+  statisticsRowsWanted: trafficRowsWanted,
+  statisticsRows: trafficRows,
+  messageColumnWidths: { label: 4, ballot: 6 },
+  routineMessagesText: 'heartbeats',
+  inputPrompt: () => 'Propose:',
+  inputHint,
+  parseProposalInput,
+  parseProposeCommand,
+  extraCommandVerbs,
+  nextWordCompletions,
+  unavailableReasons: {
+    whyNoSlots: null,
+    whyNoLoad: null,
+    whyNoNextDecree:
+      'In a replicated log, each new command goes into a slot automatically. Press p to propose a command.',
+    whyNoMembershipChange: null,
+    whyNoPaceChange: null,
+    whyNoCertificate: null,
+  },
+  faultExample,
+  slotPane: {
+    commandTitle: 'command',
+    commandNouns: ['command', 'commands'],
+    votersTitle: 'members',
+    executedTitles: ['executed', 'exec'],
+    isVoter: isReplica,
+    isExecutor: isReplica,
+    operationText: (operation) => operation,
+  },
+};
+
+/** Returns the text of the state column, such as "up" or "catching up". */
+function stateText(node: NodeView, facts: RunFacts, width = 0): string {
+  const { replica, processState } = node;
+  if (processState !== 'up' || replica === null) return processState;
+  const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other));
+  if (awaited.length > 0) {
+    const texts = [`waits for ${awaited.join(', ')}`, `waits for ${awaited.length} more`];
+    return texts.find(({ length }) => length < width) ?? 'waiting';
+  }
+  if (replica.state === 'scouting') return 'preparing';
+  const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
+  // The countdown of the election timer takes priority over "catching up". `stateColumn` shows the countdown in place
+  // of "up".
+  return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
+}
+
+const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
+  currentWaits(node, facts).filter(({ timer }) => timer.type === 'election-timeout');
+
+/** A range, since the number of the last slot alone would read as a count that is one too low. */
+function executedSlotsText({ replica }: NodeView): string {
+  return replica?.lastAppliedSlot == null ? '' : `0..${replica.lastAppliedSlot}`;
+}
+
+/** The digest of all operations that the replica has executed. */
+function historyDigestText({ replica }: NodeView): string {
+  return replica?.historyDigest == null ? '' : `  ${formatDigest(replica.historyDigest)}`;
+}
+
+// The page of a node.
+
+function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
+  const { replica } = node;
+  if (replica === null) return { roleRows: [pageRow('role', 'client')], stateRows: clientRows(node) };
+  const log = logViewOf(facts);
+  const stateRows = [...storeRows(replica, facts), pageRow('', ''), ...replicaRows(node, replica, log, facts)];
+  return { roleRows: membershipRows(node, replica, log), stateRows };
+}
+
+const membershipTexts = {
+  member: 'member: this replica has the right to vote',
+  joiner: 'joining: this replica copies the log, but its votes do not count yet',
+  removed: 'removed from the cluster: the votes of this replica no longer count',
+} as const;
+
+function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterView): readonly PageRow[] {
+  const parts: { readonly [part in ReplicaView['state']]: string } = {
+    idle: 'no, and this node does not know who leads',
+    scouting: 'not yet: this node is asking for promises (phase 1)',
+    leading: node.isLeader
+      ? 'yes'
+      : 'no longer: another replica has a higher ballot, but this replica has not noticed yet',
+    following: 'no (this replica is a follower)',
+  };
+  return [
+    pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
+    pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[replica.state] : 'no'),
+    pageRow('disk', replica.diskId ?? 'not reported yet'),
+  ];
+}
+
+function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, facts: RunFacts): readonly PageRow[] {
+  const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
+  const lag = slotsBehind(replica, log);
+  const lagText = lag === 0 ? 'none' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ' (catching up)' : ''}`;
+  const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
+  return [
+    ...(waits === '' ? [] : [pageRow('waits for', waits)]),
+    pageRow('ballot', node.ballot === null ? 'none' : formatBallotIn(facts, node.ballot)),
+    pageRow(
+      'promised',
+      node.promisedBallot === null
+        ? 'nothing'
+        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
+    ),
+    pageRow('accepted', upTo(replica.lastAcceptedSlot)),
+    pageRow('decided', upTo(replica.lastDecidedSlot)),
+    pageRow('executed', upTo(replica.lastAppliedSlot)),
+    pageRow('lag', lagText),
+    pageRow('snapshot', replica.snapshotSlot === null ? 'none' : `covers all slots below ${replica.snapshotSlot}`),
+    pageRow(
+      'history',
+      replica.historyDigest === null
+        ? 'empty'
+        : `${formatDigest(replica.historyDigest)}, a hash of all executed commands. Replicas that executed the ` +
+            'same slots have the same hash',
+    ),
+  ];
+}
+
+function clientRows({ client }: NodeView): readonly PageRow[] {
+  if (client === null) return [];
+  const { invokedOperations, answeredOperations, lastOperation, lastResult, workload } = client;
+  return [
+    pageRow(
+      'workload',
+      workload === null ? 'this client sends nothing by itself; press p to send an operation' : workloadWords(workload),
+    ),
+    pageRow('asked for', formatCount(invokedOperations, 'operation')),
+    pageRow(
+      'answered',
+      `${formatThousands(answeredOperations)}, with ${formatThousands(invokedOperations - answeredOperations)} pending`,
+    ),
+    ...(invokedOperations === 0 ? [] : [pageRow('last request', lastOperation)]),
+    ...(answeredOperations === 0 ? [] : [pageRow('last answer', plainResult(lastResult))]),
+  ];
+}
+
+/** Segments with the leader, the number of decided slots, and the throughput. */
+function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  return [
+    ...slotOutcome(facts, isShort).map(outcomeSegment),
+    electionSegment(facts),
+    { text: throughputText(facts, isShort), look: looks.plain },
+    ...membershipOutcome(facts).map(outcomeSegment),
+  ];
+}
+
+/** Shows that an election runs, or how soon the next one will begin. The text is empty while there is a leader. */
+function electionSegment(facts: RunFacts): Segment {
+  const nodes = [...facts.cluster.nodes.values()].filter((node) => electionWaits(node, facts).length > 0);
+  const waits = nodes.flatMap((node) => electionWaits(node, facts));
+  if (waits.some(({ words }) => words === preVoteWords) || nodes.some(({ replica }) => replica?.state === 'scouting'))
+    return { text: 'an election is under way', look: looks.warn };
+  const leftMs = Math.min(...waits.map((wait) => wait.leftMs));
+  return { text: waits.length === 0 ? '' : `election starts within ${formatWaitTime(leftMs)}`, look: looks.warn };
+}
+
+/** The throughput: operations a second if clients report them, else slots a second. */
+function throughputText(facts: RunFacts, isShort: boolean): string {
+  if (facts.endReason !== null || electionSegment(facts).text !== '') return '';
+  const { slotsPerSecond } = facts.traffic.currentTraffic(facts.elapsedMs);
+  const text = throughputSummary(facts, isShort);
+  if (text !== '') return text;
+  return slotsPerSecond === 0 ? '' : `${rateText(slotsPerSecond)} slots/s`;
+}
+
+// The functions below parse the operations that the user types, so that errors show before anything is sent.
+// Each app has its own syntax.
+
+const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
+
+const operationUsage = (app: AppName): readonly string[] => [
+  ...usageByApp[app].map(({ syntax }) => syntax),
+  membersCommandUsage,
+];
+
+const appVerbs = (app: AppName): readonly string[] => operationUsage(app).map((form) => form.split(' ')[0] ?? '');
+
+function extraCommandVerbs(facts: RunFacts): readonly string[] {
+  return appVerbs(logViewOf(facts).settings.app);
+}
+
+/** Matches the app's replies to malformed operations. These operations fail in every state of the app. */
+const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
+
+/** Parses the text typed after the `p` key. In the chat app, ordinary text becomes a chat message. */
+function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
+  if (logViewOf(facts).settings.app !== 'chat' || text.trim() === '') return parseProposeCommand(text, state, facts);
+  const line = parseChatLine(text);
+  return parseProposeCommand(line.type === 'text' ? `say ${line.text}` : line.text, state, facts);
+}
+
+function parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand {
+  const log = logViewOf(facts);
+  const operation = withNodeNumbers(text.trim());
+  const { app } = log.settings;
+  if (operation === '') {
+    const forms = usageByApp[app].map(({ syntax }) => syntax).join('; ');
+    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members add r3".`);
+  }
+  if (operation.length > operationLengthMax) {
+    return requestRejected(
+      `This operation is too long: it has ${operation.length} characters, and the limit is ${operationLengthMax}.`,
+    );
+  }
+  const problem = isMembersOperation(operation)
+    ? membershipChangeProblem(operation, log)
+    : operationProblem(operation, app);
+  if (problem !== null) return requestRejected(problem);
+  return parsedCommands(submitOperation(facts, operation, selectedRunningClient(state, facts)));
+}
+
+function operationProblem(operation: string, app: AppName): string | null {
+  const result = startApp(app, null).execute(operation);
+  if (!invalidOperationPattern.test(result)) return null;
+  const [verb = ''] = operation.split(/\s+/);
+  const verbs = appVerbs(app);
+  if (result.startsWith('no: ')) return `${capitalized(plainResult(result).slice(4))}.`;
+  const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
+  if (form !== undefined)
+    return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
+  const advice = didYouMean(verb, verbs) || `. Valid operations: ${operationUsage(app).join('; ')}.`;
+  return `"${verb}" is not an operation of this application (${app})${advice}`;
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+function membershipChangeProblem(operation: string, log: LogClusterView): string | null {
+  const parsed = parseMembershipChange(operation);
+  if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
+  const { add, remove } = parsed.change;
+  const replicaNames = (nodes: readonly number[]): string => nodes.map((node) => `r${node}`).join(', ');
+  const stranger = add.find(({ node }) => !replicasOf(log.settings).includes(node));
+  if (stranger !== undefined) {
+    const known = replicaNames(replicasOf(log.settings));
+    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}.`;
+  }
+  const members = newestMembers(log);
+  const gone = remove.find((node) => !members.includes(node));
+  return gone === undefined
+    ? null
+    : `Node ${gone} cannot be removed, because it is not a member. The members are ${replicaNames(members)}.`;
+}
+
+/** Members of the newest known configuration, even if it is not active yet. */
+function newestMembers(log: LogClusterView): readonly NodeId[] {
+  const newest = log.configurations.at(-1) ?? currentConfiguration(log);
+  return newest?.members.map(({ node }) => node) ?? log.settings.members;
+}
+
+/** Returns the words that may come next in an operation. */
+function nextWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] {
+  const log = logViewOf(facts);
+  if (words.length === 0) return extraCommandVerbs(facts);
+  if (words[0] !== 'members') return recentNameCompletions(words, log.settings.app, facts);
+  const members = newestMembers(log);
+  switch (words.at(-1)) {
+    case 'add':
+      return replicasOf(log.settings)
+        .filter((node) => !members.includes(node))
+        .map(String);
+    case 'remove':
+      return members.map(String);
+    case 'quorums':
+      return quorumCompletions(members.length);
+    default:
+      return ['add', 'remove', 'quorums'].filter((verb) => verb !== 'quorums' || !words.includes(verb));
+  }
+}
+
+/** Tab completion for an operation: offers the names (keys, bank accounts) that the latest slots used. */
+function recentNameCompletions(words: readonly string[], app: AppName, facts: RunFacts): readonly string[] {
+  const { firstSlot, lastSlot } = facts.slots;
+  const names = new Set<string>();
+  for (let slot = lastSlot ?? -1; slot >= Math.max(firstSlot, (lastSlot ?? 0) - recentSlotsMax); slot--) {
+    const view = facts.slots.slotAt(slot);
+    const value = view === null ? null : (currentProposal(view)?.value ?? null);
+    for (const { operation } of (value === null ? null : commandsOf(value)) ?? []) {
+      for (const name of namesInOperation(app, operation)) names.add(name);
+    }
+  }
+  return completeOperation(app, names, `${words.join(' ')} `)[0].map((word) => word.trimEnd());
+}
+
+const recentSlotsMax = 200;
+
+/**
+ * Tab completions for the phase-1 and phase-2 quorum sizes, such as "3+3" and "4+2" for five members. Each pair adds up
+ * to `members + 1`, the smallest sum that guarantees overlap. The pair with a simple majority in phase 1 comes first.
+ */
+function quorumCompletions(members: number): readonly string[] {
+  const usual = Math.floor(members / 2) + 1;
+  const sizes = Array.from({ length: members }, (_, index) => index + 1).filter((size) => size !== usual);
+  return [usual, ...sizes].map((phase1) => `${phase1}+${Math.max(1, members + 1 - phase1)}`);
+}
+
+/** The text below the prompt. */
+function inputHint(text: string, state: State, facts: RunFacts): string {
+  const { app } = logViewOf(facts).settings;
+  const [verb = '', ...rest] = text.trimStart().split(/\s+/);
+  const through = selectedClientText(state, facts);
+  const known = operationUsage(app).filter((form) => form.split(' ')[0] === verb);
+  if (rest.length === 0 || known.length === 0) {
+    const fitting = operationUsage(app).filter((form) => form.startsWith(verb));
+    return `${(fitting.length === 0 ? operationUsage(app) : fitting).join('; ')}${through}`;
+  }
+  const next =
+    verb === 'members'
+      ? nextWordCompletions([verb, ...rest.slice(0, -1)], facts).filter((word) => word.startsWith(rest.at(-1) ?? ''))
+      : [];
+  return `${known.join('; ')}${next.length === 0 ? '' : ` (Tab: ${next.join(', ')})`}${through}`;
+}
+
+/**
+ * Creates the examples for the faults panel. The examples are about messages between the leader and another replica.
+ */
+function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
+  const { label: nodeLabel } = node;
+  const replicas = nodes.filter(({ roles }) => roles.includes('replica'));
+  const others = replicas.filter((other) => other !== node);
+  const peer = (others.find(({ isLeader }) => isLeader) ?? others[0])?.label ?? 'all';
+  const partitionSides = minorityPartition(node, replicas);
+  if (!node.roles.includes('replica')) {
+    const linkText = `${nodeLabel} -> ${peer}`;
+    const [at, tornWriteArguments] = [`${nodeLabel} before-send client-request`, `${peer} torn accept`];
+    return {
+      nodeLabel,
+      linkText,
+      replyText: `client-reply ${peer} -> ${nodeLabel}`,
+      crashArguments: at,
+      tornWriteArguments,
+      partitionSides,
+    };
+  }
+  const [linkText, back] = node.isLeader
+    ? [`${nodeLabel} -> ${peer}`, `${peer} -> ${nodeLabel}`]
+    : [`${peer} -> ${nodeLabel}`, `${nodeLabel} -> ${peer}`];
+  const at = node.isLeader ? `${nodeLabel} before-send accept` : `${nodeLabel} before-persist accept`;
+  return {
+    nodeLabel,
+    linkText,
+    replyText: `accepted ${back}`,
+    crashArguments: at,
+    tornWriteArguments: `${nodeLabel} torn accept`,
+    partitionSides,
+  };
+}
+
+/**
+ * Returns an example partition that puts `node` on the minority side, and a majority of the replicas on the other side.
+ */
+function minorityPartition(node: NodeView, replicas: readonly NodeView[]): string {
+  const ordered = [...replicas].sort((one, other) => Number(other === node) - Number(one === node));
+  const fewMax = Math.max(1, Math.floor((replicas.length - 1) / 2));
+  const minority = new Set([node, ...ordered.slice(0, fewMax)]);
+  const majority = replicas.filter((replica) => !minority.has(replica));
+  return [[...minority], majority].map((side) => side.map(({ label }) => label).join(' ')).join(' | ');
+}

@@ -1,0 +1,59 @@
+/** Computes a replica's copy of the data by executing the decided commands. The trace does not contain the data. */
+import type { Slot } from '../../../paxos/ballot.js';
+import { parseFields, parsePairs } from '../../../paxos/encoding/base-36.js';
+import { createExecutor, type Executor, executeBatch, hasCodeOf } from '../core/state-machine.js';
+import type { AppName } from '../../../paxos/settings/app.js';
+import type { BugName } from '../../../paxos/bugs.js';
+import { currentProposal, type SlotsView } from '../../../views/trace/slots.js';
+
+type StoreEntry = readonly [name: string, value: string];
+
+export type ReplicaStore =
+  | { readonly kind: 'known'; readonly entries: readonly StoreEntry[] }
+  /** The file of the user's application is not loaded. */
+  | { readonly kind: 'no-code' }
+  /** The replicas have a deliberate bug, so they may not have executed what was decided. */
+  | { readonly kind: 'broken' }
+  /** The dashboard does not have the commands of this slot. */
+  | { readonly kind: 'missing-slot'; readonly slot: number };
+
+/** The latest computation for each view of the slots. A page is drawn several times a second, and continues from it. */
+const replays = new WeakMap<SlotsView, { readonly executor: Executor; nextSlot: number }>();
+
+export function storeAfter(
+  lastSlot: Slot | null,
+  { slots, app, bugs }: { readonly slots: SlotsView; readonly app: AppName; readonly bugs: readonly BugName[] },
+): ReplicaStore {
+  if (!hasCodeOf(app)) return { kind: 'no-code' };
+  if (bugs.length > 0) return { kind: 'broken' };
+  const end = (lastSlot ?? -1) + 1;
+  const kept = replays.get(slots);
+  const replay = kept !== undefined && kept.nextSlot <= end ? kept : { executor: createExecutor(app), nextSlot: 0 };
+  replays.set(slots, replay);
+  for (; replay.nextSlot < end; replay.nextSlot++) {
+    const batch = decidedBatchAt(slots, replay.nextSlot);
+    if (batch === null) return { kind: 'missing-slot', slot: replay.nextSlot };
+    // A change of the members leaves the data alone.
+    executeBatch(
+      replay.executor,
+      batch,
+      () => '',
+      () => {},
+    );
+  }
+  return { kind: 'known', entries: [...entriesOfSavedState[app](replay.executor.app.save())] };
+}
+
+/** Returns the commands that were decided in the slot, or null if they are unknown. */
+export function decidedBatchAt(slots: SlotsView, slot: number): string | null {
+  const view = slots.slotAt(slot);
+  return view?.decision == null ? null : (currentProposal(view)?.value ?? null);
+}
+
+const entriesOfSavedState: { readonly [Name in AppName]: (saved: string) => Iterable<StoreEntry> } = {
+  kv: parsePairs,
+  bank: parsePairs,
+  register: (saved) => parseFields(saved).map((value) => ['value', value]),
+  chat: (saved) => parseFields(saved).map((line, index) => [`line ${index + 1}`, line]),
+  custom: (saved) => [['state', saved]],
+};

@@ -1,0 +1,130 @@
+/**
+ * Judges the trace of a user's own protocol: the nodes agree slot by slot, the invariants hold, and the goal is
+ * reached. The user's code is not needed, since the run has written what that code found into the trace.
+ */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { brokenInvariantPrefix } from '../../../schema/hosted-settings.js';
+import { cutOffReasonOf, type FindingRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
+import { findingText, stateWords } from '../view/own-protocol-words.js';
+import type { Evidence, PropertyName } from '../../../checker/verdict/verdict.js';
+import {
+  compactEvidence,
+  type EvidenceRecord,
+  evidence,
+  shortenedText,
+  type Violations,
+} from '../../../checker/verdict/violations.js';
+import { OwnProtocolOutcome } from './own-protocol-outcome.js';
+
+/** A step, and the state of its node after it, as JSON. */
+type StepWithState = { readonly origin: EvidenceRecord; readonly state: string };
+
+/** In a large cluster, the evidence shows the states of the nodes that changed last. */
+const otherStatesShownMax = 8;
+
+export class OwnProtocolChecker {
+  checked: readonly PropertyName[] = ['agreement', 'invariants'];
+  readonly notChecked: readonly PropertyName[] = [];
+  readonly pendingRecords = 0;
+  readonly pendingSinceMs = null;
+  readonly #outcome = new OwnProtocolOutcome();
+  readonly #firstDecisions = new Map<number, StepWithState & { readonly value: string }>();
+  /** For each node that has a state and is not down, the step that last changed it. The latest change comes last. */
+  readonly #states = new Map<NodeId, StepWithState>();
+  /** The sequence number that the next record must have, for each start of each node and for the supervisor. */
+  readonly #nextSequences = new Map<string, number>();
+  #start: EvidenceRecord | null = null;
+
+  constructor(readonly violations: Violations) {}
+
+  get unknownCount(): number {
+    return this.violations.unknownCount;
+  }
+
+  unknownReasons(): readonly string[] {
+    return this.violations.unknownReasons;
+  }
+
+  fold(record: TraceRecord): void {
+    this.#outcome.fold(record);
+    if (record.kind !== 'end' || cutOffReasonOf(record) === null) this.#checkSequence(record);
+    if (record.kind === 'step') this.#step(record);
+    else if (record.kind === 'finding') this.#finding(record);
+    else if (record.kind === 'process' && record.event.type === 'exited') this.#states.delete(record.subject);
+    else if (record.kind === 'end' && !this.#outcome.isAnythingChecked && this.unknownCount === 0)
+      this.violations.addUnknownReason(
+        'nothing was checked: no node decided anything, and the protocol exports no invariants',
+      );
+  }
+
+  #checkSequence({ node, incarnation, sequence }: EvidenceRecord): void {
+    const reporter = `${node} ${incarnation}`;
+    if (sequence !== (this.#nextSequences.get(reporter) ?? 0))
+      this.violations.addUnknownReason(`some records of ${this.#label({ node })} are missing from the recording`);
+    this.#nextSequences.set(reporter, sequence + 1);
+  }
+
+  #step(record: StepRecord): void {
+    const { node, effects } = record;
+    const origin = compactEvidence(record);
+    this.#start ??= origin;
+    const changed = effects.find((effect) => effect.type === 'state');
+    if (changed !== undefined) {
+      this.#states.delete(node);
+      this.#states.set(node, { origin, state: changed.text });
+    }
+    const step = { origin, state: this.#states.get(node)?.state ?? '{}' };
+    for (const effect of effects) {
+      if (effect.type === 'decide') this.#decision(step, effect.decree, effect.proposal.value);
+      else if (effect.type === 'print' && effect.isStray) {
+        const cause = evidenceWithState(step, `${this.#label(origin)} took the step that caused this violation`);
+        this.#addViolation('invariants', effect.text.slice(brokenInvariantPrefix.length), cause);
+      }
+    }
+  }
+
+  #decision(step: StepWithState, slot: number, value: string): void {
+    const first = this.#firstDecisions.get(slot);
+    if (first === undefined) this.#firstDecisions.set(slot, { ...step, value });
+    if (first === undefined || first.value === value) return;
+    const place = slot === 0 && this.#firstDecisions.size === 1 ? '' : ` in slot ${slot}`;
+    const before = `${this.#label(first.origin)} decided ${shortenedText(first.value)}`;
+    const now = `${this.#label(step.origin)} decided ${shortenedText(value)}${place}`;
+    this.violations.addViolation(
+      'agreement',
+      `${now}, and ${before}`,
+      evidenceWithState(first, `${before}${place}`),
+      evidenceWithState(step, now),
+    );
+  }
+
+  #finding(record: FindingRecord): void {
+    const { finding } = record;
+    if (finding.type === 'checks' && finding.hasGoal) {
+      this.checked = [...this.checked, 'progress'];
+      this.violations.setCheckedProperties(this.checked);
+    }
+    const text = findingText(finding, record.atMs);
+    if (text === null || finding.type === 'goal-reached') return;
+    if (finding.type === 'goal-missed' && finding.isHealed)
+      this.#addViolation('progress', text, evidence(record, 'the run ended without the goal'));
+    else this.violations.limits = [...this.violations.limits, text];
+  }
+
+  /** Adds a violation whose evidence shows the states of the other nodes before its last step. */
+  #addViolation(property: PropertyName, text: string, last: Evidence): void {
+    const others = [...this.#states.values()].filter(({ origin }) => origin.node !== last.node);
+    const [first = evidence(this.#start ?? last, 'the run began'), ...more] = others
+      .slice(-otherStatesShownMax)
+      .map(({ origin, state }) => evidence(origin, `${this.#label(origin)} reached the state ${stateWords(state)}`));
+    const [second = last, ...rest] = [...more, last];
+    this.violations.addViolation(property, text, first, second, ...rest);
+  }
+
+  #label({ node }: Pick<EvidenceRecord, 'node'>): string {
+    return node === null ? 'the simulator' : this.violations.label(node);
+  }
+}
+
+const evidenceWithState = ({ origin, state }: StepWithState, text: string): Evidence =>
+  evidence(origin, state === '{}' ? text : `${text}; its state: ${stateWords(state)}`);

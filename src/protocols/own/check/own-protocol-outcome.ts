@@ -1,0 +1,67 @@
+/** Tells from the trace whether a user's own protocol did its work: decided, answered, and reached its goal. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
+import { cutOffReasonOf, type TraceRecord } from '../../../schema/trace.js';
+import { formatQuantity } from '../../../views/words/words.js';
+import type { ExpectationState } from '../../../checker/verdict/verdict.js';
+
+export class OwnProtocolOutcome {
+  readonly #decidedNodes = new Set<NodeId>();
+  #nodeCount = 0;
+  #answerCount = 0;
+  #checks: ProtocolFinding & { type: 'checks' } = { type: 'checks', invariants: [], hasGoal: false, requests: 0 };
+  #isGoalReached = false;
+  #isCutOff = false;
+
+  fold(record: TraceRecord): void {
+    if (record.kind === 'run') this.#nodeCount = record.preset.configuration.guests?.nodes.length ?? 0;
+    if (record.kind === 'finding') {
+      const { finding } = record;
+      if (finding.type === 'checks') this.#checks = finding;
+      else if (finding.type === 'goal-reached') this.#isGoalReached = true;
+    }
+    if (record.kind === 'end') this.#isCutOff = cutOffReasonOf(record) !== null;
+    if (record.kind !== 'step') return;
+    for (const { type } of record.effects) {
+      if (type === 'decide') this.#decidedNodes.add(record.node);
+      if (type === 'respond') this.#answerCount++;
+    }
+  }
+
+  get hasDecision(): boolean {
+    return this.#decidedNodes.size > 0;
+  }
+
+  /** Without a decision and without an invariant, no run could violate safety. */
+  get isAnythingChecked(): boolean {
+    return this.hasDecision || this.#checks.invariants.length > 0;
+  }
+
+  get isGoalOpen(): boolean {
+    return this.#checks.hasGoal && !this.#isGoalReached;
+  }
+
+  /** A protocol with a goal or with requests is measured by these. In any other, every node has to decide. */
+  get isWorkDone(): boolean {
+    const { hasGoal, requests } = this.#checks;
+    if (hasGoal || requests > 0) return !this.isGoalOpen && this.#answerCount >= requests;
+    return this.#decidedNodes.size === this.#nodeCount;
+  }
+
+  /** The outcome stays open if the run was cut off too early, or if it has nothing to show. */
+  state(): ExpectationState {
+    const { hasGoal, requests } = this.#checks;
+    const decided = `${this.#decidedNodes.size} of ${this.#nodeCount} nodes decided`;
+    const parts = [
+      ...(hasGoal ? [`the goal was ${this.#isGoalReached ? '' : 'not '}reached`] : []),
+      ...(requests > 0 ? [`${this.#answerCount} of ${formatQuantity(requests, 'request')} answered`] : []),
+      ...(this.hasDecision ? [decided] : []),
+    ];
+    const text = parts.join(', ') || 'no node decided anything';
+    if (this.isWorkDone) return { state: 'held', text };
+    if (this.#isCutOff) return { state: 'open', text };
+    if (parts.length > 0) return { state: 'failed', text };
+    // A protocol need not decide, if its invariants say what it is for.
+    return { state: this.isAnythingChecked ? 'held' : 'open', text };
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Wraps one node of a user-written protocol in the `Machine` interface. The machine knows nothing of the simulator: it
+ * reads the clock and random numbers from a `NodeHost`, and reports each reading as an effect. So the inputs and
+ * readings in a trace suffice to take the same steps again.
+ */
+import { type NodeId, nodeId } from '../../../paxos/ballot.js';
+import type { Effect, Input } from '../../../paxos/effect.js';
+import type { Machine } from '../../../paxos/machine-options.js';
+import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
+import { brokenInvariantPrefix } from '../../../schema/hosted-settings.js';
+import type { RequestBody } from './protocol-client.js';
+import { EffectTranslator, savedDataIn } from './user-effects.js';
+import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
+import { plainFieldsOf, recordableText, stateText } from './user-values.js';
+
+/** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
+export type UserCall = { readonly name: string; readonly given: string | null };
+
+/** The client has the id after the last node. Null if the protocol has no requests. */
+export const clientOf = (protocol: UserProtocol): NodeId | null =>
+  requestsOf(protocol) === null ? null : nodeId(protocol.nodes);
+
+/** Reports a broken invariant to the checker, by printing a line with a special prefix. */
+export const brokenRule = (text: string): Effect => ({
+  type: 'print',
+  text: recordableText(`${brokenInvariantPrefix}${text}`),
+  isStray: true,
+});
+
+/** The longest list that a recording can hold. */
+const listLengthMax = 99_000;
+const inputLengthShownMax = 200;
+const missingNode = Symbol('create() returned no node');
+
+export class ProtocolMachine implements Machine {
+  /** The user's node. Null until `create` has returned it. */
+  node: UserNode | null = null;
+  /** The user's function that is running. It stays set if the function never returns. */
+  runningCall: UserCall | null = null;
+  readonly #translator: EffectTranslator;
+  readonly #warned = new Set<string>();
+  #warnings: Effect[] = [];
+  /** What the current step has read. The clock stands still within a step. */
+  #clockMs: number | null = null;
+  #randoms: number[] = [];
+  #reportedState = '{}';
+
+  constructor(
+    private readonly protocol: UserProtocol,
+    private readonly self: NodeId,
+    private readonly host: NodeHost,
+  ) {
+    this.#translator = new EffectTranslator(self, protocol.nodes, clientOf(protocol), (text) => this.#warn(text));
+  }
+
+  step(input: Input): Effect[] {
+    [this.#clockMs, this.#randoms, this.#warnings] = [null, [], []];
+    const effects = this.#effectsOf(input);
+    const text = this.#stateText();
+    this.runningCall = null;
+    if (this.#clockMs !== null || this.#randoms.length > 0)
+      effects.push({ type: 'read', clockMs: this.#clockMs, randoms: [...this.#randoms] });
+    if (text !== this.#reportedState) effects.push({ type: 'state', text });
+    this.#reportedState = text;
+    effects.push(...this.#warnings);
+    return effects;
+  }
+
+  /** Returns what the node's `describe()` chooses, or else its plain fields. */
+  state(): unknown {
+    const { node } = this;
+    if (node === null) return {};
+    try {
+      return typeof node.describe === 'function'
+        ? this.#call('describe', null, () => node.describe?.())
+        : plainFieldsOf(node);
+    } catch (error) {
+      this.#warn(userErrorText('describe() function', error, null));
+      return {};
+    }
+  }
+
+  #stateText(): string {
+    try {
+      const text = stateText(this.state());
+      return recordableText(text) === text ? text : '"too large to show; choose less in describe()"';
+    } catch (error) {
+      this.#warn(`the state cannot be shown: ${errorMessageOf(error)}`);
+      return '{}';
+    }
+  }
+
+  #effectsOf(input: Input): Effect[] {
+    let returned: unknown;
+    try {
+      returned = this.#handle(input) ?? [];
+    } catch (error) {
+      return [
+        brokenRule(userErrorText(`${this.runningCall?.name}() function`, error, this.runningCall?.given ?? null)),
+      ];
+    }
+    if (returned === missingNode)
+      return [brokenRule('your create() function must return a node: an object with functions such as start()')];
+    const yours = `your ${this.runningCall?.name}() function`;
+    if (!Array.isArray(returned) || returned.length > listLengthMax) {
+      const example = 'For example, [{ send: "hello", to: 1 }] sends a message to node 1';
+      const limit = Array.isArray(returned) ? `, at most ${listLengthMax}` : '';
+      return [brokenRule(`${yours} must return an array of actions${limit}. ${example}`)];
+    }
+    try {
+      return returned.map((effect) => this.#translator.translate(effect)).filter((effect) => effect !== null);
+    } catch (error) {
+      return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
+    }
+  }
+
+  #handle(input: Input): unknown {
+    const { node } = this;
+    if (input.type === 'boot') return this.#boot(savedDataIn(input.recovered));
+    if (input.type === 'timer' && input.timer.type === 'lane-due') {
+      const name = this.#translator.takeTimer(input.timer.lane);
+      return name === null ? [] : this.#call('timer', `given the timer "${name}"`, () => node?.timer?.(name));
+    }
+    if (input.type !== 'message' || input.message.type !== 'json') return [];
+    const { from, message } = input;
+    const body: unknown = JSON.parse(message.body);
+    if (from !== clientOf(this.protocol))
+      return this.#call('message', `given ${shortened(message.body)} from n${from}`, () => node?.message?.(from, body));
+    const { id, request } = body as RequestBody;
+    if (node?.request === undefined) this.#warn('"requests" has no effect: the node has no request() function');
+    return this.#call('request', `given ${shortened(JSON.stringify(request))}`, () => node?.request?.(id, request));
+  }
+
+  #boot(disk: unknown): unknown {
+    const { protocol, self } = this;
+    const nodes = Array.from({ length: protocol.nodes }, (_, id) => id);
+    const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
+    const node = this.#call('create', given, () =>
+      // A function of three parameters may have a fourth one with a default value, which must keep that value.
+      protocol.create.length === 3
+        ? protocol.create(self, nodes, disk)
+        : protocol.create(self, nodes, disk, this.#recordingHost()),
+    );
+    if (node === undefined || node === null) return missingNode;
+    this.node = node;
+    return this.#call('start', given, () => node.start?.());
+  }
+
+  #recordingHost(): NodeHost {
+    return {
+      now: () => {
+        this.#clockMs ??= this.host.now();
+        return this.#clockMs;
+      },
+      random: () => {
+        if (this.#randoms.length >= listLengthMax) throw new Error(`one step drew ${listLengthMax} random numbers`);
+        const drawn = this.host.random();
+        this.#randoms.push(drawn);
+        return drawn;
+      },
+    };
+  }
+
+  #call<Result>(name: string, given: string | null, call: () => Result): Result {
+    this.runningCall = { name, given };
+    return call();
+  }
+
+  #warn(text: string): void {
+    if (!this.#warned.has(text)) this.#warnings.push({ type: 'warning', text: recordableText(text) });
+    this.#warned.add(text);
+  }
+}
+
+const shortened = (json = 'undefined'): string =>
+  json.length <= inputLengthShownMax ? json : `${json.slice(0, inputLengthShownMax)}...`;

@@ -1,0 +1,132 @@
+/** Translates the effects that a user's node returns into those of a `Machine`, and keeps the node's timers. */
+import { decreeNumber, type NodeId, nodeId, type Slot } from '../../../paxos/ballot.js';
+import type { Effect, PersistRecord } from '../../../paxos/effect.js';
+import { answerBody } from './protocol-client.js';
+import { decisionText, recordableText, toJson } from './user-values.js';
+
+type UserEffect = { readonly [name: string]: unknown };
+
+const slotMax = 2 ** 32 - 1;
+/** The longest message that a recording can hold. */
+const messageLengthMax = 2 ** 24;
+
+export class EffectTranslator {
+  /** The names of the timers that have neither fired nor been cancelled. Each setting gets a number of its own. */
+  readonly #timerNames = new Map<number, string>();
+  #timerCount = 0;
+
+  /** `client` is null if the protocol has no requests. */
+  constructor(
+    private readonly self: NodeId,
+    private readonly nodeCount: number,
+    private readonly client: NodeId | null,
+    private readonly warn: (text: string) => void,
+  ) {}
+
+  /** Returns the name of a timer that fires, or null if it was cancelled. */
+  takeTimer(number: number): string | null {
+    const name = this.#timerNames.get(number) ?? null;
+    this.#timerNames.delete(number);
+    return name;
+  }
+
+  /** Throws an error with one sentence if the effect is invalid. */
+  translate(effect: unknown): Effect | null {
+    const given = (typeof effect === 'object' && effect !== null ? effect : {}) as UserEffect;
+    const kinds = effectKinds.filter((kind) => kind in given);
+    const [kind, ignored] = kinds;
+    if (ignored !== undefined)
+      this.warn(`an action has both "${kind}" and "${ignored}", so "${ignored}" has no effect; return two actions`);
+    switch (kind) {
+      case 'send':
+        return this.#send(this.#receivers(given.to), this.#messageJson(given.send));
+      case 'timer':
+        return this.#setTimer(String(given.timer), given.afterMs);
+      case 'save':
+        return this.#save(given.save);
+      case 'decide':
+        return this.#decide(given.decide, given.slot ?? 0);
+      case 'log':
+        return { type: 'print', text: recordableText(String(given.log)), isStray: false };
+      case 'cancel':
+        for (const [number, name] of this.#timerNames)
+          if (name === String(given.cancel)) this.#timerNames.delete(number);
+        return null;
+      case 'answer':
+        return this.#answer(given.answer, given.to);
+      default:
+        throw new Error(`${JSON.stringify(effect)}. ${expectedEffect}`);
+    }
+  }
+
+  #receivers(given: unknown): readonly NodeId[] {
+    const to: readonly unknown[] = [given].flat();
+    const wrong = to.findIndex((node) => !isWholeNumberUpTo(node, this.nodeCount - 1));
+    if (wrong < 0) return (to as number[]).map(nodeId);
+    throw new Error(`"to" must be the id of an existing node, not ${decisionText(to[wrong])}`);
+  }
+
+  #messageJson(message: unknown): string {
+    const { json, change } = toJson(message);
+    if (change?.isLoss === true) this.warn(`a message does not arrive as it was sent: ${change.text}`);
+    if (json.length <= messageLengthMax) return json;
+    throw new Error(`a message may have ${messageLengthMax} characters as JSON, but this one has ${json.length}`);
+  }
+
+  #send(to: readonly NodeId[], body: string): Effect | null {
+    return to.length === 0 ? null : { type: 'send', to, message: { type: 'json', body } };
+  }
+
+  #setTimer(name: string, afterMs: unknown): Effect {
+    const ms = Math.ceil(Number(afterMs));
+    if (!(Number(afterMs) >= 0 && Number.isSafeInteger(ms)))
+      throw new Error(`the timer "${name}" needs a delay ("afterMs") of 0 ms or more, not ${String(afterMs)}`);
+    const lane = this.#timerCount++;
+    this.#timerNames.set(lane, name);
+    return { type: 'set-timer', timer: { type: 'lane-due', lane }, minMs: ms, maxMs: ms };
+  }
+
+  #save(data: unknown): Effect {
+    const { json: text, change } = toJson(data);
+    if (change !== null) {
+      const problem = `the saved data would not come back as it was: ${change.text}`;
+      if (change.isLoss) throw new Error(`${problem}. Save only objects, arrays, strings, numbers, booleans and null`);
+      this.warn(problem);
+    }
+    const snapshot = { type: 'log-snapshot', slot: 0 as Slot, digest: 0, text } as const;
+    return { type: 'persist', record: { type: 'checkpoint', records: [snapshot] } };
+  }
+
+  #decide(value: unknown, slot: unknown): Effect {
+    if (!isWholeNumberUpTo(slot, slotMax))
+      throw new Error(`"slot" must be a whole number from 0 to ${slotMax}, not ${decisionText(slot)}`);
+    const proposal = { ballot: { round: 0, node: this.self }, value: decisionText(value) };
+    return { type: 'decide', decree: decreeNumber(slot), proposal, counted: true };
+  }
+
+  #answer(answer: unknown, id: unknown): Effect | null {
+    if (this.client === null) throw new Error('there is no client to answer, since the protocol exports no "requests"');
+    if (!isWholeNumberUpTo(id, Number.MAX_SAFE_INTEGER))
+      throw new Error(`"to" of an answer must be the id that request(id, request) was given, not ${decisionText(id)}`);
+    return this.#send([this.client], answerBody(id, this.#messageJson(answer)));
+  }
+}
+
+/** If an action has several of these keys, the first one counts. */
+const effectKinds = ['send', 'timer', 'save', 'decide', 'log', 'cancel', 'answer'] as const;
+
+const expectedEffect =
+  'An action needs one of the keys "send", "timer", "cancel", "save", "decide", "answer" or "log" ' +
+  '(see "effects" in docs/library.md)';
+
+const isWholeNumberUpTo = (value: unknown, max: number): value is number =>
+  Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+
+/**
+ * Returns the value that the user's node last saved to disk. User data has no record type of its own, so it is stored
+ * as JSON in a `log-snapshot` record.
+ */
+export function savedDataIn(recovered: readonly PersistRecord[]): unknown {
+  const last = recovered.findLast(({ type }) => type === 'log-snapshot');
+  return last?.type === 'log-snapshot' ? JSON.parse(last.text) : undefined;
+}

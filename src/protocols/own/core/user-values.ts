@@ -1,0 +1,114 @@
+/** Turns a user's values into text: decisions to compare, data to save, and states to show. */
+import { digestOfText } from '../../../paxos/encoding/digest.js';
+
+/** A text in a recording may have 70,000 characters. */
+const textLengthMax = 60_000;
+
+/** Shortens a text so that a recording can hold it. Different texts stay different. */
+export const recordableText = (text: string): string =>
+  text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}... (digest ${digestOfText(text)})`;
+
+/**
+ * Returns the same text for two decisions exactly if they are the same value. The order of fields, and of the members
+ * of a Set or Map, does not count. A string gets quotes only if it could be mistaken for something else.
+ */
+export function decisionText(value: unknown): string {
+  const isBare = typeof value === 'string' && !startOfOtherValue.test(value);
+  return recordableText(isBare ? value : canonicalText(value));
+}
+
+const startOfOtherValue = /^(?:$|["[{]|(?:Set|Map) \{|(?:-?(?:\d[\d.e+-]*n?|Infinity)|NaN|true|false|null|undefined)$)/;
+
+function canonicalText(given: unknown): string {
+  const value = withToJson(given);
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  // A value that has travelled in a message has lost its undefined parts. It is still the same value.
+  if (Array.isArray(value)) return `[${Array.from(value, (item) => canonicalText(item ?? null)).join(',')}]`;
+  if (value instanceof Set) return `Set {${[...value].map(canonicalText).sort().join(',')}}`;
+  const entries = value instanceof Map ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
+  const fields = entries.map(([key, field]) => `${canonicalText(key)}:${canonicalText(field)}`);
+  return `${value instanceof Map ? 'Map ' : ''}{${fields.sort().join(',')}}`;
+}
+
+const isData = (value: unknown): boolean => value !== undefined && typeof value !== 'function';
+
+function withToJson(value: unknown): unknown {
+  const { toJSON } = (typeof value === 'object' && value !== null ? value : {}) as { readonly toJSON?: unknown };
+  return typeof toJSON === 'function' ? toJSON.call(value) : value;
+}
+
+/** A part of a value that JSON changes. If `isLoss` is false, its content survives, and only its form changes. */
+export type JsonChange = { readonly text: string; readonly isLoss: boolean };
+
+/** Returns the value as JSON, and the worst change that this makes to it. */
+export function toJson(value: unknown): { readonly json: string; readonly change: JsonChange | null } {
+  let change: JsonChange | null = null;
+  const json = JSON.stringify(value, function (this: { readonly [key: string]: unknown }, key, part: unknown) {
+    const isItem = Array.isArray(this);
+    const found = jsonChangeOf(this[key] instanceof Date ? this[key] : part, isItem);
+    if (found !== null && (change === null || (found.isLoss && !change.isLoss))) {
+      const place = isItem ? `item ${key} of an array` : key === '' ? 'the value' : `"${key}"`;
+      change = { ...found, text: `${place} is ${found.text}` };
+    }
+    return part;
+  });
+  return { json: json ?? 'null', change };
+}
+
+function jsonChangeOf(part: unknown, isItem: boolean): JsonChange | null {
+  if (typeof part === 'number')
+    return Number.isFinite(part) ? null : { text: `${part}, which JSON turns into null`, isLoss: true };
+  if (typeof part === 'function') return { text: 'a function, which JSON leaves out', isLoss: false };
+  if (part === undefined) return isItem ? { text: 'undefined, which JSON turns into null', isLoss: false } : null;
+  if (typeof part !== 'object' || part === null || Array.isArray(part)) return null;
+  const builtIn = Object.prototype.toString.call(part).slice('[object '.length, -1);
+  if (builtIn !== 'Object') return { text: `a ${builtIn}, which JSON cannot hold`, isLoss: true };
+  const className: string = Object.getPrototypeOf(part)?.constructor?.name ?? 'Object';
+  if (className === 'Object') return null;
+  return { text: `of the class ${className}, which JSON turns into a plain object`, isLoss: false };
+}
+
+/** Returns the fields of a node that hold data. */
+export const plainFieldsOf = (node: object): { readonly [name: string]: unknown } =>
+  Object.fromEntries(Object.entries(node).filter(([, field]) => isData(field)));
+
+// Every step may record a state, so its size is bounded.
+const itemsShownMax = 32;
+const depthShownMax = 5;
+const partsShownMax = 1_000;
+const charactersShownMax = 200;
+
+/**
+ * Returns a state as JSON for people to read. A Map becomes an object, and a Set an array. Of a long list, such as a
+ * log, only the end is kept; "..." marks whatever is left out.
+ */
+export function stateText(state: unknown): string {
+  let partsLeft = partsShownMax;
+  const textOf = (given: unknown, depth: number): string => {
+    const value = withToJson(given);
+    if (typeof value === 'number') return Number.isFinite(value) ? String(value) : `"${value}"`;
+    if (typeof value === 'boolean') return String(value);
+    if (!isData(value) || value === null) return 'null';
+    if (typeof value !== 'object') return quoted(String(value));
+    if (depth > depthShownMax || partsLeft <= 0) return '"..."';
+    if (Array.isArray(value) || value instanceof Set) {
+      const all: readonly unknown[] = Array.isArray(value) ? value : [...value];
+      const items = Array.from(shownPart(all), (item) => textOf(item, depth + 1));
+      return `[${all.length > items.length ? `"... ${all.length - items.length} more",` : ''}${items.join(',')}]`;
+    }
+    const all = value instanceof Map ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
+    const shown = depth === 0 ? all.slice(0, partsShownMax) : shownPart(all);
+    const fields = shown.map(([key, field]) => `${quoted(String(key))}:${textOf(field, depth + 1)}`);
+    return `{${all.length > fields.length ? `"...":"${all.length - fields.length} more",` : ''}${fields.join(',')}}`;
+  };
+  const shownPart = <Item>(all: readonly Item[]): readonly Item[] => {
+    partsLeft -= Math.min(all.length, itemsShownMax);
+    return all.length > itemsShownMax ? all.slice(-itemsShownMax) : all;
+  };
+  return textOf(state, 0);
+}
+
+const quoted = (text: string): string =>
+  JSON.stringify(text.length > charactersShownMax ? `${text.slice(0, charactersShownMax)}...` : text);

@@ -1,0 +1,48 @@
+/** Words for the findings and states in a run of a user's own protocol. */
+import type { Effect } from '../../../paxos/effect.js';
+import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
+import { formatThousands } from '../../../views/words/words.js';
+
+/** Returns a sentence about the finding, or null if it is not worth one. */
+export function findingText(finding: ProtocolFinding, atMs: number): string | null {
+  switch (finding.type) {
+    case 'checks':
+      return null;
+    case 'goal-reached':
+      return 'the goal was reached';
+    case 'goal-missed':
+      return finding.isHealed
+        ? `the goal was not reached, although the nodes had ${goalWithinMs / 1000} s without faults`
+        : 'the goal was not reached, but the faults never ended';
+    case 'ended-early':
+      return `the nodes had done their work, but were watched no further: ${limitText(finding, atMs)}`;
+  }
+}
+
+export const limitText = ({ unit, limit }: { readonly unit: string; readonly limit: number }, atMs: number): string =>
+  `at ${(atMs / 1000).toFixed(3)} s the simulation reached its limit of ${formatThousands(limit)} ${unit}`;
+
+/** A decision without a slot is one in slot 0. */
+export const decisionWords = ({ decree, proposal }: Effect & { type: 'decide' }): string =>
+  `decides ${proposal.value}${decree === 0 ? '' : ` in slot ${decree}`}`;
+
+/**
+ * Formats a node's state, given as JSON: `term=2 role="leader"`. If there is an earlier state, only the fields that
+ * differ from it are shown.
+ */
+export function stateWords(json: string, earlierJson = '{}'): string {
+  const [fields, earlier] = [fieldsOf(json), fieldsOf(earlierJson)];
+  if (fields === null) return json;
+  const names = new Set([...fields.keys(), ...(earlier?.keys() ?? [])]);
+  const changed = [...names].filter((name) => fields.get(name) !== earlier?.get(name));
+  return changed.map((name) => `${name}=${fields.get(name) ?? 'undefined'}`).join(' ');
+}
+
+function fieldsOf(json: string): ReadonlyMap<string, string> | null {
+  if (!json.startsWith('{')) return null;
+  try {
+    return new Map(Object.entries(JSON.parse(json)).map(([name, value]) => [name, JSON.stringify(value)]));
+  } catch {
+    return null; // The recording was edited by hand. The caller shows the text as it is.
+  }
+}

@@ -1,0 +1,366 @@
+/**
+ * Checks the properties of a replicated log. The inputs are the nodes' starts, promises, votes, proposals and applied
+ * slots. step-reader.ts extracts them from the trace, so the checks here work at both trace levels, `steps` and
+ * `decisions`.
+ */
+import type { Ballot, NodeId, Slot } from '../../../paxos/ballot.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { Clocks } from '../../../checker/verdict/clocks.js';
+import {
+  type Violations,
+  evidence,
+  type EvidenceRecord,
+  batchOrDigestText,
+  configurationEvidence,
+  quorumAnswersText,
+  slotProposalText,
+} from '../../../checker/verdict/violations.js';
+import { formatList } from '../../../views/words/words.js';
+import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
+import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
+import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';
+import { PhaseOne } from './phase-one.js';
+import { AppliedSlots, type ReportedSnapshot } from './applied-slots.js';
+
+/** Some checks must wait for more trace records. These checks are retried once per this many records. */
+const reportsPerReview = 16;
+
+type LogPropertiesOptions = {
+  readonly violations: Violations;
+  readonly clocks: Clocks;
+  readonly logSettings: LogSettings;
+  /**
+   * Whether this is an atomic broadcast rather than a replicated state machine. A broadcast has no membership commands
+   * in its log, and its learners are separate from its acceptors.
+   */
+  readonly isBroadcast: boolean;
+  /**
+   * Called when a slot's value is chosen. May be called again for the same slot: if we learn of a membership change
+   * late, we recount the votes.
+   */
+  readonly chosen?: (history: SlotHistory) => void;
+};
+
+export class LogProperties {
+  readonly violations: Violations;
+  readonly slots = new SlotLedger();
+  readonly acceptors: Acceptors;
+  readonly configurations: Configurations;
+  readonly chosenValues: ChosenValues;
+  readonly pendingQuorums: PendingQuorums;
+  readonly appliedSlots: AppliedSlots;
+  readonly phaseOne: PhaseOne;
+  readonly promiseCrossCheck: PromiseCrossCheck;
+  readonly reportTimes: ReportTimes;
+  readonly isBroadcast: boolean;
+  readonly #window: number;
+  readonly #log: LogSettings;
+  #toReview = reportsPerReview;
+
+  constructor({ violations, clocks, logSettings, isBroadcast, chosen }: LogPropertiesOptions) {
+    this.violations = violations;
+    this.isBroadcast = isBroadcast;
+    this.#window = isBroadcast ? Number.POSITIVE_INFINITY : logSettings.window;
+    this.reportTimes = new ReportTimes(clocks);
+    this.acceptors = new Acceptors(violations);
+    this.configurations = new Configurations(violations);
+    this.chosenValues = new ChosenValues(violations, this.slots, this.configurations, (history) => {
+      this.pendingQuorums.recordChosenValue(history);
+      chosen?.(history);
+    });
+    this.pendingQuorums = new PendingQuorums(
+      violations,
+      this.reportTimes,
+      this.configurations,
+      this.acceptors,
+      this.chosenValues,
+    );
+    this.#log = logSettings;
+    this.appliedSlots = new AppliedSlots(violations, this.slots, logSettings.app);
+    this.phaseOne = new PhaseOne(violations, this.configurations);
+    this.promiseCrossCheck = new PromiseCrossCheck(violations, this.reportTimes);
+    this.chosenValues.markConfigurationsKnownBelow(this.#window);
+  }
+
+  /** Records that an acceptor or replica starts with this disk. `held` describes the content of the disk. */
+  recordBoot(
+    node: NodeId,
+    disk: string,
+    held: { promised: Ballot | null; snapshotBelow: number },
+    origin: EvidenceRecord,
+  ): Acceptor {
+    const before = this.acceptors.findAcceptor(node, disk);
+    if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
+      const label = this.violations.label(node);
+      const known = `But it never took or received a snapshot that covers slot ${before.snapshotBelow} or higher`;
+      const text =
+        `${label} skips slots when it restarts: it claims to have a snapshot of the slots below ` +
+        `${held.snapshotBelow}. ${known}`;
+      const first = evidence(
+        origin,
+        `before the restart, ${label}'s snapshot covered only the slots below ${before.snapshotBelow}`,
+      );
+      this.violations.addMissingEvent(
+        'total-order',
+        text,
+        first,
+        evidence(origin, `${label} restarted at slot ${held.snapshotBelow}`),
+      );
+    }
+    this.reportTimes.recordProcessStart(node, origin.incarnation);
+    this.appliedSlots.recordBoot(node, held.snapshotBelow as Slot, origin);
+    return this.acceptors.recordBoot(node, disk, held, origin);
+  }
+
+  recordConfiguration(node: NodeId, configuration: MemberConfiguration, origin: EvidenceRecord): void {
+    if (!this.configurations.recordConfiguration(node, configuration, origin)) return;
+    if (configuration.number === 0 && !this.isBroadcast) this.#judgeFirstConfiguration(node, configuration, origin);
+    if (configuration.from < this.appliedSlots.highestAppliedSlot + this.#window)
+      this.chosenValues.recountVotesFromSlot(configuration.from);
+  }
+
+  recordProposal(
+    ballot: Ballot,
+    slot: Slot,
+    digest: number,
+    text: string | null,
+    origin: EvidenceRecord,
+  ): Candidate | null {
+    return this.#candidate(ballot, slot, digest, text, origin);
+  }
+
+  /** Records that an acceptor wrote a proposal to disk. That write counts as the acceptor's vote. */
+  recordAccepted(
+    acceptor: Acceptor,
+    ballot: Ballot,
+    slot: Slot,
+    digest: number,
+    text: string | null,
+    origin: EvidenceRecord,
+  ): void {
+    const words = (): string =>
+      slotProposalText(batchOrDigestText(digest, text), slot, this.violations.ballotText(ballot));
+    this.acceptors.recordAccepted(acceptor, ballot, slot, words, origin);
+    if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
+      this.#reportVoteOfNonMember(acceptor, slot, words(), origin);
+      return;
+    }
+    this.recordVote(acceptor, ballot, slot, digest, text, origin);
+  }
+
+  /** Records a vote, no matter which kind of record shows it. */
+  recordVote(
+    acceptor: Acceptor,
+    ballot: Ballot,
+    slot: Slot,
+    digest: number,
+    text: string | null,
+    origin: EvidenceRecord,
+  ): void {
+    const history = this.slots.historyOf(slot);
+    if (history === null) return;
+    if (text !== null && history.textDigest !== digest) recordValueText(history, digest, text);
+    const candidate = this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
+    if (candidate === null) return;
+    this.chosenValues.recordVote(history, candidate, acceptor, origin);
+    if (history.firstAppliedBy !== null) this.#judgeSeat(history, candidate, acceptor, origin);
+  }
+
+  /**
+   * Records that a replica applied a slot. `isCausal` means that the checker has already processed the records that led
+   * to this step, such as the votes.
+   */
+  recordAppliedSlot(
+    node: NodeId,
+    slot: Slot,
+    digest: number,
+    history: number,
+    origin: EvidenceRecord,
+    isCausal: boolean,
+  ): void {
+    const isFirst = this.slots.findHistory(slot)?.firstAppliedBy == null;
+    const known = this.appliedSlots.recordAppliedSlot(node, slot, digest, history, origin);
+    this.chosenValues.markConfigurationsKnownBelow(this.appliedSlots.highestAppliedSlot + 1 + this.#window);
+    if (known === null) return;
+    if (known.chosen?.digest !== digest) this.#judgeUnchosen(known, digest, node, origin, isCausal);
+    if (isFirst) this.#judgeSeats(known);
+  }
+
+  #judgeUnchosen(known: SlotHistory, digest: number, node: NodeId, origin: EvidenceRecord, isCausal: boolean): void {
+    this.chosenValues.recheckCandidates(known);
+    const { chosen } = known;
+    if (chosen === null) this.pendingQuorums.addPendingQuorum(known, digest, node, origin, isCausal);
+    else if (chosen.digest !== digest) this.#reportOtherThanChosen(known, chosen, digest, node, origin);
+  }
+
+  recordSnapshot(node: NodeId, snapshot: ReportedSnapshot, origin: EvidenceRecord): void {
+    const acceptor = this.acceptors.currentAcceptor(node);
+    if (acceptor !== null && snapshot.slot > acceptor.snapshotBelow) acceptor.snapshotBelow = snapshot.slot;
+    this.appliedSlots.recordSnapshot(node, snapshot, origin);
+    this.chosenValues.markConfigurationsKnownBelow(this.appliedSlots.highestAppliedSlot + 1 + this.#window);
+  }
+
+  /** Checks that a node which compacts the slots below `slot` has a snapshot of them. */
+  recordCompaction(node: NodeId, slot: Slot, origin: EvidenceRecord): void {
+    const acceptor = this.acceptors.currentAcceptor(node);
+    if (acceptor === null || slot <= acceptor.snapshotBelow) return;
+    const label = this.violations.label(node);
+    const text =
+      `${label} deletes the slots below ${slot} from its log, but its snapshot covers ` +
+      `only the slots below ${acceptor.snapshotBelow}`;
+    const first = evidence(
+      origin,
+      `the recording does not show that ${label} had a snapshot of the slots below ${slot}`,
+    );
+    this.violations.addMissingEvent(
+      'snapshot-keeps-slots',
+      text,
+      first,
+      evidence(origin, `${label} deleted the slots below ${slot}`),
+    );
+  }
+
+  /**
+   * Whether the newest configuration can form both a phase-1 and a phase-2 quorum. A member whose disk was replaced
+   * does not count.
+   */
+  hasQuorums(): boolean {
+    const { latest } = this.configurations;
+    if (latest === null) return false;
+    const { members, quorums } = latest;
+    const seated = members.filter(({ node, disk }) => this.acceptors.currentAcceptor(node)?.disk === disk);
+    return seated.length >= Math.max(quorums.phase1, quorums.phase2);
+  }
+
+  /** Number of checks that wait for reports of other nodes. */
+  get waiting(): number {
+    return this.pendingQuorums.waiting + this.promiseCrossCheck.waiting;
+  }
+
+  get waitingSinceMs(): number | null {
+    const [claims, pledges] = [this.pendingQuorums.waitingSinceMs, this.promiseCrossCheck.waitingSinceMs];
+    return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
+  }
+
+  /** Notes a trace record from `node`. Every so often, retries the checks that are waiting for more records. */
+  recordReport(node: NodeId, origin: EvidenceRecord): void {
+    this.reportTimes.recordReport(node, origin);
+    if (--this.#toReview > 0 || this.waiting === 0) return;
+    this.#toReview = reportsPerReview;
+    this.reviewPendingEvidence(false);
+  }
+
+  /** Retries the checks that are waiting for more trace records. `isOver` is true at the end of the trace. */
+  reviewPendingEvidence(isOver: boolean): void {
+    this.pendingQuorums.reviewPendingQuorums(isOver);
+    this.promiseCrossCheck.reviewPendingPromises(isOver);
+  }
+
+  /** Records a leader's claim that the members with the ids `seats` promised `ballot`. Trace level `decisions` only. */
+  recordCountedPromises(leader: NodeId, ballot: Ballot, seats: readonly NodeId[], origin: EvidenceRecord): void {
+    const acceptors = seats.map((seat) => this.configurations.memberWithId(seat));
+    const known = acceptors.flatMap((member) =>
+      member === null ? [] : [this.acceptors.acceptorOf(member.node, member.disk)],
+    );
+    this.promiseCrossCheck.recordCountedPromises(leader, ballot, known, origin);
+  }
+
+  #candidate(
+    ballot: Ballot,
+    slot: Slot,
+    digest: number,
+    text: string | null,
+    origin: EvidenceRecord,
+  ): Candidate | null {
+    const history = this.slots.historyOf(slot);
+    if (history === null) return null;
+    if (text !== null) recordValueText(history, digest, text);
+    return this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
+  }
+
+  #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
+    const label = this.violations.label(acceptor.node);
+    const text =
+      `${label} accepts ${words}, but is not a member of the cluster. ` +
+      `Only members may vote, and a node that loses its disk is no longer a member`;
+    const first = evidence(origin, `no member list includes ${label} with its current disk`, {
+      slot,
+      nodes: [acceptor.node],
+    });
+    this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
+  }
+
+  /**
+   * Checks that everyone who has voted in the slot is a member of the slot's configuration. Called when the slot is
+   * first applied, since the configuration may be unknown earlier. Later votes are checked as they arrive.
+   */
+  #judgeSeats(history: SlotHistory): void {
+    for (const candidate of history.candidates) {
+      for (const voter of candidate.voters) this.#judgeSeat(history, candidate, voter, candidate.origin);
+    }
+  }
+
+  #judgeSeat(history: SlotHistory, { ballot, digest }: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
+    if (this.isBroadcast) return;
+    const configuration = this.configurations.configurationAt(history.slot);
+    // Here we check only that the voter's node id belongs to a member. The voter's disk id is checked in
+    // `recordAccepted`.
+    if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
+    const label = this.violations.label(acceptor.node);
+    const value = batchOrDigestText(digest, valueTextOf(history, digest));
+    const what = slotProposalText(value, history.slot, this.violations.ballotText(ballot));
+    const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
+    const first = evidence(
+      origin,
+      `the member list for slot ${history.slot} (configuration ${configuration.number}) does not include ${label}`,
+      { slot: history.slot, nodes: [acceptor.node] },
+    );
+    this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
+  }
+
+  /** Checks that the initial members and their quorums are those of the preset. */
+  #judgeFirstConfiguration(node: NodeId, configuration: MemberConfiguration, origin: EvidenceRecord): void {
+    const { from, members, quorums } = configuration;
+    const { members: wanted, quorums: sizes } = this.#log;
+    const isWanted =
+      from === 0 &&
+      members.length === wanted.length &&
+      members.every((member) => wanted.includes(member.node)) &&
+      quorums.phase1 === sizes.phase1 &&
+      quorums.phase2 === sizes.phase2;
+    if (isWanted) return;
+    const told = configurationEvidence(
+      this.violations,
+      origin,
+      `${this.violations.label(node)} started with`,
+      configuration,
+    );
+    const who = formatList(wanted.map((each) => this.violations.label(each)));
+    const first = evidence(
+      origin,
+      `according to the preset, the members are ${who}, and a decision needs ${quorumAnswersText(sizes)}`,
+      { nodes: wanted },
+    );
+    this.violations.addViolation(
+      'membership',
+      'the cluster did not start with the members and quorum sizes that the preset asks for',
+      first,
+      told,
+    );
+  }
+
+  #reportOtherThanChosen(
+    known: SlotHistory,
+    chosen: Candidate,
+    digest: number,
+    node: NodeId,
+    origin: EvidenceRecord,
+  ): void {
+    const words = (each: number): string => batchOrDigestText(each, known.textDigest === each ? known.valueText : null);
+    const label = this.violations.label(node);
+    const text = `${label} applies ${words(digest)} in slot ${known.slot}, but ${words(chosen.digest)} was chosen`;
+    const second = evidence(origin, `${label} applied ${words(digest)} in slot ${known.slot}`, { slot: known.slot });
+    this.violations.addViolation('agreement', text, this.chosenValues.quorumEvidence(known, chosen), second);
+  }
+}

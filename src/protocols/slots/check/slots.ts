@@ -1,0 +1,325 @@
+/**
+ * Stores what the trace shows about each slot. Recent slots keep everything. Older slots keep only the value's digest
+ * and the history hash (a hash of the log up to that slot). That is enough to check a lagging replica. The oldest slots
+ * are forgotten, to bound memory.
+ */
+import { type Ballot, type NodeId, type Slot, compareBallots } from '../../../paxos/ballot.js';
+import { emptyHistoryHash } from '../../../paxos/encoding/digest.js';
+import {
+  type EvidenceRecord,
+  type Violations,
+  evidence,
+  compactEvidence,
+  batchOrDigestText,
+  slotProposalText,
+} from '../../../checker/verdict/violations.js';
+import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
+import { keepNewest } from '../../../paxos/update.js';
+import { formatList } from '../../../views/words/words.js';
+import type { Evidence } from '../../../checker/verdict/verdict.js';
+
+/** A value that was proposed in one ballot and slot, and the acceptors that accepted it. */
+export type Candidate = {
+  readonly ballot: Ballot;
+  readonly digest: number;
+  readonly origin: EvidenceRecord;
+  readonly voters: Acceptor[];
+  /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
+  lastVote: EvidenceRecord | null;
+  /** The length of `voters` at the time of `lastVote`. Violation messages name only these first voters. */
+  votesAtLastVote: number;
+  /** Whether we have checked this proposal against phase 1. Also true if the trace shows too little for the check. */
+  isProposalJudged: boolean;
+  /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
+  isConflictReported?: true;
+  /** Whether the ballot was also used for another value in this slot. Votes for that value are not in `voters`. */
+  hasSecondValue?: true;
+};
+
+export type SlotHistory = {
+  readonly slot: Slot;
+  readonly candidates: Candidate[];
+  /** The first proposal that a quorum accepted. */
+  chosen: Candidate | null;
+  /** The first replica that reported the slot as applied, with the digest of the value. */
+  firstAppliedBy: { readonly digest: number; readonly node: NodeId; readonly origin: EvidenceRecord } | null;
+  /** A hash of the log up to and including this slot; null if unknown. */
+  historyHash: number | null;
+  historyOrigin: EvidenceRecord | null;
+  /** The first value whose full text we saw in this slot, or null. `textDigest` is its digest. */
+  valueText: string | null;
+  textDigest: number;
+  otherValueTexts: Map<number, string> | null;
+};
+
+/** What we keep of an old slot after its proposals and votes are dropped. */
+type RetiredSlot = { readonly digest: number; readonly historyHash: number };
+
+/** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
+const liveSlotsMax = 4_096;
+/**
+ * The votes for an applied slot may reach the trace late. While votes are missing, we keep the `SlotHistory` until the
+ * log has grown by this many extra slots. Even at top throughput, that takes a few seconds.
+ */
+const unchosenSlotsMax = 64 * liveSlotsMax;
+const slotsPerChunk = 1_024;
+/** Maximum number of chunks that store the hashes of old slots. They hold about a million slots, in 9 MB. */
+const retiredChunksMax = 1_024;
+
+type RetiredSlots = {
+  readonly digests: Uint32Array;
+  readonly historyHashes: Uint32Array;
+  readonly isRetired: Uint8Array;
+};
+
+export class SlotLedger {
+  readonly #whole = new Map<number, SlotHistory>();
+  readonly #chunks = new Map<number, RetiredSlots>();
+  /** Slots below this one are forgotten. */
+  #floor = 0;
+
+  /** Returns the history of a slot, and creates it if necessary. Returns null if the slot was forgotten. */
+  historyOf(slot: Slot): SlotHistory | null {
+    const known = this.#whole.get(slot);
+    if (known !== undefined) return known;
+    if (slot < this.#floor) return null;
+    const history: SlotHistory = {
+      slot,
+      candidates: [],
+      chosen: null,
+      firstAppliedBy: null,
+      historyHash: null,
+      historyOrigin: null,
+      valueText: null,
+      textDigest: 0,
+      otherValueTexts: null,
+    };
+    this.#whole.set(slot, history);
+    return history;
+  }
+
+  findHistory(slot: number): SlotHistory | null {
+    return this.#whole.get(slot) ?? null;
+  }
+
+  liveHistories(): Iterable<SlotHistory> {
+    return this.#whole.values();
+  }
+
+  retiredSlot(slot: number): RetiredSlot | null {
+    const chunk = this.#chunks.get(Math.floor(slot / slotsPerChunk));
+    const at = slot % slotsPerChunk;
+    if (chunk === undefined || chunk.isRetired[at] !== 1) return null;
+    return { digest: chunk.digests[at] ?? 0, historyHash: chunk.historyHashes[at] ?? 0 };
+  }
+
+  /** Returns the hash of the log before `slot`; null if it is unknown. */
+  historyHashBelow(slot: number): number | null {
+    if (slot === 0) return emptyHistoryHash;
+    return this.#whole.get(slot - 1)?.historyHash ?? this.retiredSlot(slot - 1)?.historyHash ?? null;
+  }
+
+  /** Drops the histories of slots far below `highestApplied`. */
+  retireSlots(highestApplied: number): void {
+    const floor = highestApplied - liveSlotsMax;
+    // For speed, histories are dropped in batches of at least 1,024. Most calls return here.
+    if (floor < this.#floor + 1_024) return;
+    for (const [slot, { firstAppliedBy, historyHash, chosen }] of this.#whole) {
+      const isUnsettled = firstAppliedBy !== null && chosen === null;
+      if (slot >= (isUnsettled ? floor - unchosenSlotsMax : floor)) continue;
+      this.#whole.delete(slot);
+      if (firstAppliedBy !== null && historyHash !== null) this.#keep(slot, firstAppliedBy.digest, historyHash);
+    }
+    this.#floor = floor;
+  }
+
+  #keep(slot: number, digest: number, history: number): void {
+    const number = Math.floor(slot / slotsPerChunk);
+    let chunk = this.#chunks.get(number);
+    if (chunk === undefined) {
+      chunk = {
+        digests: new Uint32Array(slotsPerChunk),
+        historyHashes: new Uint32Array(slotsPerChunk),
+        isRetired: new Uint8Array(slotsPerChunk),
+      };
+      this.#chunks.set(number, chunk);
+      keepNewest(this.#chunks, retiredChunksMax);
+    }
+    const at = slot % slotsPerChunk;
+    chunk.digests[at] = digest;
+    chunk.historyHashes[at] = history;
+    chunk.isRetired[at] = 1;
+  }
+}
+
+/**
+ * Returns what was proposed in this slot at this ballot, or null. A plain loop is used for speed, since this function
+ * runs for every vote.
+ */
+export function candidateAt(history: SlotHistory, ballot: Ballot): Candidate | null {
+  for (const candidate of history.candidates) if (compareBallots(candidate.ballot, ballot) === 0) return candidate;
+  return null;
+}
+
+export function recordValueText(history: SlotHistory, digest: number, text: string): void {
+  if (history.valueText === null) {
+    history.valueText = text;
+    history.textDigest = digest;
+  } else if (history.textDigest !== digest) {
+    history.otherValueTexts ??= new Map();
+    history.otherValueTexts.set(digest, text);
+  }
+}
+
+/** Returns the text of a value; null if only its digest is known. */
+export function valueTextOf(history: SlotHistory, digest: number): string | null {
+  if (history.valueText !== null && history.textDigest === digest) return history.valueText;
+  return history.otherValueTexts?.get(digest) ?? null;
+}
+
+// Finds the chosen value of each slot: the value that a phase-2 quorum of the slot's configuration accepted in one
+// ballot. Checks three invariants in "Paxos Made Moderately Complex":
+//
+// - R1 (agreement): a slot has at most one chosen value.
+// - C1: a ballot has at most one value per slot.
+// - C2: once a value is chosen, all higher ballots have the same value in that slot.
+
+export class ChosenValues {
+  /**
+   * We know the configuration of every slot below this one. A membership change in slot s takes effect in slot s +
+   * `window`. So we know the configurations for `window` slots beyond the applied ones.
+   */
+  #configurationsKnownBelow = 0;
+
+  /** `onChosen` is called when a slot's value is chosen. `recountVotesFromSlot` may call it again for that slot. */
+  constructor(
+    private readonly violations: Violations,
+    private readonly slots: SlotLedger,
+    private readonly configurations: Configurations,
+    private readonly onChosen: (history: SlotHistory) => void,
+  ) {}
+
+  /** Records that we know which configuration applies to each slot below `slot`. */
+  markConfigurationsKnownBelow(slot: number): void {
+    if (slot > this.#configurationsKnownBelow) this.#configurationsKnownBelow = slot;
+  }
+
+  /**
+   * Returns the `Candidate` that collects the votes of this ballot in this slot, and creates it if necessary.
+   *
+   * A second value in the same ballot is a violation. We report it and return null, so that its votes are not counted.
+   */
+  getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate | null {
+    const known = candidateAt(history, ballot);
+    if (known === null) {
+      const votes = { voters: [], lastVote: null, votesAtLastVote: 0 };
+      const candidate: Candidate = {
+        ballot,
+        digest,
+        origin: compactEvidence(origin),
+        ...votes,
+        isProposalJudged: false,
+      };
+      history.candidates.push(candidate);
+      if (history.chosen !== null) this.#judgeHigherBallot(history, history.chosen, candidate);
+      return candidate;
+    }
+    if (known.digest === digest) return known;
+    known.hasSecondValue = true;
+    const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
+    const ballotText = this.violations.ballotText(ballot);
+    const text = `ballot ${ballotText} is used for two values in slot ${history.slot}: ${words}`;
+    const first = this.#proposalEvidence(history, known);
+    const second = this.#proposalEvidence(history, { ballot, digest, origin });
+    this.violations.addViolation('one-value-per-ballot', text, first, second);
+    return null;
+  }
+
+  recordVote(history: SlotHistory, candidate: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
+    const { voters } = candidate;
+    if (voters.includes(acceptor)) return;
+    voters.push(acceptor);
+    if (history.chosen === candidate) return;
+    candidate.lastVote = compactEvidence(origin);
+    candidate.votesAtLastVote = voters.length;
+    this.markChosenIfQuorum(history, candidate);
+  }
+
+  /** Marks the candidate as chosen if a quorum has accepted it. Returns whether it is now chosen. */
+  markChosenIfQuorum(history: SlotHistory, candidate: Candidate): boolean {
+    const { slot } = history;
+    if (slot >= this.#configurationsKnownBelow) return false;
+    const configuration = this.configurations.configurationAt(slot);
+    if (configuration === null || candidate.voters.length < configuration.quorums.phase2) return false;
+    if (countMemberVotes(configuration, candidate.voters) < configuration.quorums.phase2) return false;
+    const { chosen } = history;
+    if (chosen === null) {
+      history.chosen = candidate;
+      this.onChosen(history);
+      for (const other of history.candidates) this.#judgeHigherBallot(history, candidate, other);
+    } else if (chosen.digest !== candidate.digest && candidate.isConflictReported !== true) {
+      candidate.isConflictReported = true;
+      const words = `${this.#words(history, chosen.digest)} and ${this.#words(history, candidate.digest)}`;
+      const text = `two different values are chosen in slot ${slot}: ${words}`;
+      const [first, second] = [this.quorumEvidence(history, chosen), this.quorumEvidence(history, candidate)];
+      this.violations.addViolation('agreement', text, first, second);
+    }
+    return true;
+  }
+
+  /** Recounts the votes for each proposal, since votes may have arrived before the slot's configuration was known. */
+  recheckCandidates(history: SlotHistory): void {
+    for (const candidate of history.candidates)
+      if (history.chosen !== candidate) this.markChosenIfQuorum(history, candidate);
+  }
+
+  /** Recounts the votes from slot `from` on, since a configuration that was reported late may change the quorum. */
+  recountVotesFromSlot(from: Slot): void {
+    for (const history of this.slots.liveHistories()) {
+      if (history.slot < from) continue;
+      const { chosen } = history;
+      history.chosen = null;
+      if (chosen !== null) this.markChosenIfQuorum(history, chosen);
+      this.recheckCandidates(history);
+    }
+  }
+
+  quorumEvidence(history: SlotHistory, candidate: Candidate): Evidence {
+    const { ballot, digest, origin, voters, lastVote, votesAtLastVote } = candidate;
+    const nodes = voters.slice(0, votesAtLastVote).map(({ node }) => node);
+    const who = formatList(nodes.map((node) => this.violations.label(node)));
+    const what = `${this.#words(history, digest)} in ballot ${this.violations.ballotText(ballot)}`;
+    return evidence(
+      lastVote ?? origin,
+      voters.length === 0 ? `nobody had accepted ${what}` : `${who} had accepted ${what}`,
+      { slot: history.slot, nodes },
+    );
+  }
+
+  /** Checks that once a value is chosen, every higher ballot has the same value (invariant C2 above). */
+  #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
+    if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
+    const what = slotProposalText(
+      this.#words(history, other.digest),
+      history.slot,
+      this.violations.ballotText(other.ballot),
+    );
+    const lowerBallot = this.violations.ballotText(chosen.ballot);
+    const lower = `${this.#words(history, chosen.digest)} was chosen in the lower ballot ${lowerBallot}`;
+    const text = `a leader proposes ${what}, although ${lower}`;
+    const [first, second] = [this.quorumEvidence(history, chosen), this.#proposalEvidence(history, other)];
+    this.violations.addViolation('safe-at', text, first, second);
+  }
+
+  #proposalEvidence(
+    history: SlotHistory,
+    { ballot, digest, origin }: Pick<Candidate, 'ballot' | 'digest' | 'origin'>,
+  ): Evidence {
+    const what = `ballot ${this.violations.ballotText(ballot)} was used for ${this.#words(history, digest)}`;
+    return evidence(origin, `${what} in slot ${history.slot}`, { slot: history.slot });
+  }
+
+  #words(history: SlotHistory, digest: number): string {
+    return batchOrDigestText(digest, valueTextOf(history, digest));
+  }
+}

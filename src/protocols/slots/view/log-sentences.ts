@@ -1,0 +1,521 @@
+/** Sentences about leaders, proposals, decisions and members, shared by replicated logs and atomic broadcasts. */
+import { type BallotFormatter, isSameBallot, type NodeId } from '../../../paxos/ballot.js';
+import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
+import { type Effect, type Input, type SendEffect, unreachable } from '../../../paxos/effect.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
+import type { Pvalue } from '../../../paxos/message.js';
+import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
+import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, slotWords } from '../../../views/words/log-words.js';
+import { messageWords, ignoredReasonWords } from '../../../views/words/message-words.js';
+import {
+  memberChangeBlockedText,
+  memberChangeIncompleteText,
+  formatList,
+  formatNodes,
+  formatQuantity,
+  quorumSizesText,
+  quotedUnlessNumber,
+} from '../../../views/words/words.js';
+import type { LogTracker } from './log-tracker.js';
+import { findSentMessage } from '../../../views/trace/step.js';
+import { debug, info, type Sentence, type SentenceContext, warning, ownWork, quotedSend } from '../../../views/sentences/sentence.js';
+import { type DiskEvent, hasEvent } from '../../../views/trace/step-events.js';
+
+export type LogSentenceContext = {
+  readonly record: StepRecord;
+  readonly label: (node: NodeId) => string;
+  /** What the event log remembers about the replicated log. The tracker has already processed `record`. */
+  readonly logTracker: LogTracker;
+  readonly ballotText: BallotFormatter;
+  /**
+   * Formats an operation for display by shortening it. In an atomic broadcast, the operation is first decoded from
+   * bytes to text.
+   */
+  readonly operationText: (operation: string) => string;
+};
+
+/**
+ * Whether the input is a prepare message. Its sender has not won phase 1 yet, so the event log must not call the sender
+ * "the leader".
+ */
+export const isPrepareInput = (input: Input): boolean =>
+  input.type === 'message' && input.message.type === 'slot-prepare';
+
+/**
+ * Returns `text` at level info, or at level debug for a repeat. A call is a repeat if `detail` has not changed since
+ * the last call with this `key`. An example key is "node 3 waits", with the detail "for node 4".
+ */
+export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
+  logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
+
+const decidedValuesText = (lastSlot: number): string =>
+  lastSlot === 0 ? 'the decided value of slot 0' : `the decided values up to slot ${lastSlot}`;
+
+/** Describes the state that a node's disk contained at its start. The text is empty for an empty disk. */
+export function recoveredLogWords(recovered: readonly DiskEvent[], ballotText: BallotFormatter): string {
+  let promised: string | null = null;
+  let snapshot: string | null = null;
+  let [accepted, decided] = [-1, -1];
+  for (const event of recovered) {
+    if ('ballot' in event) promised = `its promise for ballot ${ballotText(event.ballot)}`;
+    if (event.type === 'accepted') accepted = Math.max(accepted, event.first + event.values.length - 1);
+    if (event.type === 'saved-decisions') decided = Math.max(decided, event.end - 1);
+    if (event.type === 'saved-snapshot') snapshot = `a snapshot of the slots below ${event.end}`;
+  }
+  const parts = [promised, snapshot].filter((part) => part !== null);
+  if (accepted >= 0) parts.push(accepted === 0 ? 'its vote in slot 0' : `its votes up to slot ${accepted}`);
+  if (decided >= 0) parts.push(decidedValuesText(decided));
+  if (parts.length === 0 && recovered.some(({ type }) => type === 'saved-members')) return 'the list of members';
+  return formatList(parts);
+}
+
+// Sentences about leaders.
+
+type LeadershipEffect = Extract<Effect, { type: 'scout' | 'adopted' | 'leader-changed' | 'preempted' | 'ignored' }>;
+
+export function leadershipSentence(effect: LeadershipEffect, context: LogSentenceContext): Sentence | null {
+  const { record, label, logTracker, ballotText } = context;
+  const { node, input } = record;
+  const timer = input.type === 'timer' ? input.timer.type : null;
+  switch (effect.type) {
+    case 'scout':
+      logTracker.forgetMention(`${node} read waits`);
+      return info(
+        `prepares ballot ${ballotText(effect.ballot)} (phase 1): it asks for promises that cover slot ` +
+          `${effect.from} and all later slots`,
+      );
+    case 'adopted': {
+      logTracker.forgetMention(`${node} pre-vote`);
+      logTracker.isFirstMention(`${node} leads`);
+      const [ballot, names] = [ballotText(effect.ballot), promisersText(effect.promises, label)];
+      // Tell a returning leader from a new one. A returning leader resumes its old ballot after a timeout. A new leader
+      // takes over when a promise arrives.
+      return info(
+        timer === 'election-timeout' || timer === 'pre-vote-timeout'
+          ? `leads again with its old ballot ${ballot}, without a new phase 1. The old promises came from ${names}`
+          : `leads with ballot ${ballot}, now that it has promises from ${names}. These promises cover slot ` +
+              `${effect.from} and all later slots, so each new command needs only phase 2`,
+      );
+    }
+    case 'leader-changed': {
+      logTracker.forgetMention(`${node} pre-vote`);
+      if (effect.ballot === null) {
+        logTracker.forgetMention(`${node} follows`);
+        if (logTracker.forgetMention(`${node} leads`)) return info('steps down as leader');
+        if (timer === 'scout-resend') return info('gives up its attempt to become leader, for lack of promises');
+        // If this timeout also starts a pre-vote, write nothing: the pre-vote's sentence mentions the silent leader.
+        if (timer === 'election-timeout' && findSentMessage(record, 'pre-vote') !== null) return null;
+        return info('no longer follows a leader');
+      }
+      const leader = nodeOfMemberId(effect.ballot.node);
+      const ballot = ballotText(effect.ballot);
+      if (leader !== node) logTracker.forgetMention(`${node} leads`);
+      if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
+      return info(
+        isPrepareInput(input)
+          ? `supports ${label(leader)}'s attempt to become leader (ballot ${ballot})`
+          : `follows the leader ${label(leader)} (ballot ${ballot})`,
+      );
+    }
+    case 'preempted':
+      if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
+      return info(
+        `gives up its ballot ${ballotText(effect.ballot)}, which is pre-empted by the higher ballot ` +
+          `${ballotText(effect.by)}`,
+      );
+    case 'ignored':
+      return warning(
+        effect.from === node
+          ? `reports a problem: ${ignoredReasonWords(effect.reason, ballotText)}`
+          : `ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`,
+      );
+  }
+}
+
+const promisersText = (promises: readonly NodeId[], label: (node: NodeId) => string): string =>
+  formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
+
+// Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
+
+const partText = ({ part, parts }: { readonly part: number; readonly parts: number }): string =>
+  parts === 1 ? '' : ` (part ${part + 1} of ${parts})`;
+
+function votesText(pvalues: readonly Pvalue[]): string {
+  const slots = formatSlots(pvalues.map(({ slot }) => slot));
+  return pvalues.length === 0 ? 'no votes' : `its ${pvalues.length === 1 ? 'vote' : 'votes'} in ${slots}`;
+}
+
+export function sendSentence({ to, group, message }: SendEffect, context: LogSentenceContext): Sentence {
+  const { record, label, logTracker, ballotText } = context;
+  const { node, input } = record;
+  const receivers = group === undefined ? formatNodes(to, label) : `the ${group}`;
+  const resent = quotedSend(`sends ${messageWords(message, ballotText)} to ${receivers}`);
+  const once = (key: string, detail: string, text: string): Sentence =>
+    logTracker.isFirstMention(`${node} ${key}`, detail) ? info(text) : resent;
+  switch (message.type) {
+    case 'slot-promise': {
+      const { pvalues, part, parts, from, compactedBelow } = message;
+      const ballot = ballotText(message.ballot);
+      const again = debug(
+        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votesText(pvalues)}`,
+      );
+      if (part > 0 || !logTracker.isFirstMention(`${node} promises`, ballot)) return again;
+      const sent = record.effects.flatMap((effect) =>
+        effect.type === 'send' && effect.message.type === 'slot-promise' ? [effect.message.pvalues] : [],
+      );
+      const range = pvalues.length === 0 && from > 0 ? ` in slot ${from} or later` : '';
+      const what = `${nodeOfMemberId(message.ballot.node) === node ? 'its own ' : ''}ballot ${ballot}`;
+      const more = sent.length < parts ? ', and later parts report more votes' : '';
+      const split = parts === 1 ? '' : `. The promise is sent in ${parts} parts${more}`;
+      const deleted =
+        compactedBelow > from
+          ? `. ${label(node)} also reports that it has deleted the slots below ${compactedBelow}, which are decided`
+          : '';
+      return info(`promises ${what}, and reports ${votesText(sent.flat())}${range}${deleted}${split}`);
+    }
+    case 'slot-rejected': {
+      const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
+      const text = `rejects ballot ${lower}, because it has promised the higher ballot ${higher}`;
+      return once('rejects', `${lower} ${higher}`, text);
+    }
+    case 'client-request':
+    case 'read':
+    case 'submit': {
+      if (input.type !== 'message') return resent;
+      const sender = label(input.from);
+      if (input.message.type === 'redirect') {
+        return once(
+          'asks',
+          `${receivers} ${sender}`,
+          `sends its request to ${receivers}, because ${sender} says that ${receivers} is the leader`,
+        );
+      }
+      if (input.message.type !== message.type) return resent;
+      const leader = message.type === 'submit' ? 'the leader' : receivers;
+      return once(
+        'forwards',
+        sender,
+        `gets requests from ${sender}, and forwards them to ${leader} in case ${sender} cannot reach ${leader}`,
+      );
+    }
+    case 'catch-up':
+      return once(
+        'catches up',
+        String(message.from),
+        `asks ${group === undefined ? receivers : `all ${group}`} for missed decisions, ` +
+          `starting at slot ${message.from}`,
+      );
+    case 'snapshot-request':
+      return once(
+        'fetches',
+        String(message.slot),
+        `is far behind, so it asks ${receivers} for a snapshot of the slots below ${message.slot}`,
+      );
+    case 'snapshot':
+      return debug(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
+    case 'join-reply': {
+      const added = message.configurations.at(-1)?.members.map((member) => member.node) ?? [];
+      const joiners = to.filter((each) => !logTracker.settings.members.includes(each) && !added.includes(each));
+      const text =
+        joiners.length === 0
+          ? `tells ${receivers} which replicas are members of the cluster`
+          : `lets ${formatNodes(joiners, label)} copy the log. A new replica can vote only after the command ` +
+            '"members add"';
+      return once('welcomes', receivers, text);
+    }
+    case 'acceptor-probe': {
+      const { configuration, isActive } = message;
+      // Both proposers and learners send this probe, but only proposers ("p0", "p1", ...) look for a leader.
+      const leader = label(node).startsWith('p') ? ', and whether there is already a leader' : '';
+      if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
+      const names = formatNodes(
+        configuration.members.map((member) => member.node),
+        label,
+      );
+      // The configuration also contains each acceptor's disk id, so that nodes can later detect a lost disk. The
+      // sentence leaves these ids out.
+      const asks =
+        configuration.number === 0
+          ? `starts a new cluster, and asks ${names} to save the list of members`
+          : `asks ${names} to save a new list of acceptors`;
+      const text = isActive ? `announces that the acceptors are ${names}` : asks;
+      return once('configures', `${configuration.number} ${isActive}`, text);
+    }
+    case 'slot-accepted':
+    case 'broadcast-accepted': {
+      // A vote that writes nothing to disk repeats an earlier one.
+      if (!hasEvent(record, 'accepted')) return resent;
+      const slots = slotWords(message.first, 'count' in message ? message.count : message.digests.length);
+      return ownWork(`accepts ${slots} in ballot ${ballotText(message.ballot)}, and tells ${receivers}`);
+    }
+    default:
+      return resent;
+  }
+}
+
+// Sentences about proposals. Ordinary proposals are logged at level debug, since their decision gets its own line.
+
+type ProposeEffect = Extract<Effect, { type: 'propose' }>;
+
+const noOps = ({ length }: readonly unknown[]): string => (length === 1 ? 'a no-op' : 'no-ops');
+
+export function proposalSentences(context: LogSentenceContext): readonly Sentence[] {
+  const { record, logTracker, ballotText } = context;
+  const proposals = record.effects.filter((effect) => effect.type === 'propose');
+  const [first] = proposals;
+  if (first === undefined) return [];
+  const ballot = ballotText(first.proposal.ballot);
+  const adopted = proposals.filter(({ adoptedFrom }) => adoptedFrom !== null);
+  const fresh = proposals.filter(({ adoptedFrom }) => adoptedFrom === null);
+  const empty = fresh.filter(({ proposal }) => proposal.value === noOp);
+  const holes = empty.filter(({ decree }) => !logTracker.isBeforeChange(record.node, decree));
+  const fillers = empty.filter((proposal) => !holes.includes(proposal));
+  const own = fresh.filter((proposal) => !empty.includes(proposal));
+  const slots = (list: readonly ProposeEffect[]): string => formatSlots(list.map(({ decree }) => decree));
+  const sentences: Sentence[] = [];
+  if (adopted.length > 0) {
+    const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
+    const [values, them] = adopted.length === 1 ? ['value', 'it'] : ['values', 'them'];
+    const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
+    sentences.push(
+      info(
+        `sees that the promises report earlier votes in ${slots(adopted)} (${earlier}). ` +
+          `The reported ${values} may already be chosen, so ${context.label(record.node)} must propose ${them} again`,
+      ),
+    );
+  }
+  if (holes.length > 0) {
+    const where = holes.length === 1 ? 'that slot' : 'those slots';
+    const whySafe = logTracker.lacksRule ? '' : `. This is safe, because phase 1 found no vote in ${where}`;
+    const fills = `fills ${slots(holes)} with ${noOps(holes)}`;
+    sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
+  }
+  if (fillers.length > 0) {
+    const why = logTracker.lacksRule
+      ? ''
+      : '. The new members start at a later slot, and the log must reach that slot first';
+    sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
+  }
+  for (const { decree, proposal } of own) {
+    sentences.push(debug(`proposes ${slotValueText(proposal.value, context)} for slot ${decree} in ballot ${ballot}`));
+  }
+  return sentences;
+}
+
+// Sentences about decisions. They name the decided values and the acceptors that voted for them.
+
+type DecideEffect = Extract<Effect, { type: 'decide' }>;
+
+/** Maximum number of decided values shown in one line of the event log. */
+const shownValuesMax = 2;
+
+export function decisionSentences(
+  context: LogSentenceContext,
+  isNews: (effect: DecideEffect) => boolean,
+): readonly Sentence[] {
+  const decided = context.record.effects.filter((effect) => effect.type === 'decide');
+  const news = decided.filter(isNews);
+  const known = decided.filter((effect) => !news.includes(effect));
+  const sentences = groupByBallot(news).map((group) => info(decidedSlotsText(group, context)));
+  if (known.length === 0) return sentences;
+  const slots = formatSlots(known.map(({ decree }) => decree));
+  return [...sentences, ownWork(`learns that ${slots} ${known.length === 1 ? 'is' : 'are'} decided`)];
+}
+
+function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly DecideEffect[])[] {
+  const groups: DecideEffect[][] = [];
+  for (const each of decided) {
+    const group = groups.find(
+      ([first]) => first !== undefined && isSameBallot(first.proposal.ballot, each.proposal.ballot),
+    );
+    if (group === undefined) groups.push([each]);
+    else group.push(each);
+  }
+  return groups;
+}
+
+/** Example: 'learns that slot 7 is decided: "get x" (from c3). The votes in ballot 3.r1 came from r0 and r1'. */
+function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
+  const [first] = group;
+  if (first === undefined) return '';
+  const { record, label, logTracker } = context;
+  const { ballot } = first.proposal;
+  const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
+  const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
+  const [where, values] = [`ballot ${context.ballotText(ballot)}`, valuesText(group, context)];
+  if (voters.size === 0) return `learns that ${slots} in ${where}: ${values}`;
+  return `learns that ${slots}: ${values}. The votes in ${where} came from ${formatNodes(voters, label)}`;
+}
+
+function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
+  const commands = group.filter(({ proposal }) => proposal.value !== noOp);
+  const empty = group.filter(({ proposal }) => proposal.value === noOp).map(({ decree }) => decree);
+  if (commands.length === 0) return noOps(empty);
+  const shown = commands
+    .slice(0, shownValuesMax)
+    .map(({ proposal, decree }) => slotValueText(proposal.value, context, decree));
+  const hidden = commands.length - shown.length;
+  const rest = empty.length === 0 ? '' : `, with ${noOps(empty)} in ${formatSlots(empty)}`;
+  return `${shown.join(' | ')}${hidden > 0 ? ` | and ${hidden} more` : ''}${rest}`;
+}
+
+/**
+ * Describes a slot's operations, as in '"get x" (from c3)'. For a decided slot, pass its number as `decidedSlot`:
+ * duplicates are then marked, as in '"get x" (already decided in slot 4)'.
+ */
+function slotValueText(
+  value: string,
+  { label, logTracker, operationText }: LogSentenceContext,
+  decidedSlot: number | null = null,
+): string {
+  const count = value === noOp ? 0 : (commandsOf(value)?.length ?? 0);
+  const batch = formatBatch(value, ({ session, sequence, operation }) => {
+    const client = logTracker.clientOf(session);
+    const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
+    const text = quotedUnlessNumber(operationText(operation));
+    if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
+    const once = logTracker.lacksRule ? '' : ', not executed again';
+    return `${text} (already decided in slot ${earlier}${once})`;
+  });
+  return count > 1 ? `a batch with ${batch}` : batch;
+}
+
+// Sentences about members and snapshots.
+
+/** Describes a new configuration. Every replica reports it, so all reports but the first are debug lines. */
+export function membersSentence(
+  { number, from, members, quorums }: MemberConfiguration,
+  { label, logTracker }: Pick<LogSentenceContext, 'label' | 'logTracker'>,
+): Sentence {
+  const names = formatNodes(
+    members.map(({ node }) => node),
+    label,
+  );
+  const who =
+    members.length === 1 ? `the only member is ${names}` : `the members are ${names} (${quorumSizesText(quorums)})`;
+  const text = number === 0 ? `knows that ${who}` : `learns of a membership change. From slot ${from} on, ${who}`;
+  return infoOnce(logTracker, text, `configuration ${number}`);
+}
+
+export function blockedSentence(
+  { nodes, leaving, change }: Extract<Effect, { type: 'blocked' }>,
+  context: LogSentenceContext,
+): Sentence {
+  const { record, label, logTracker } = context;
+  const labels = nodes.map(label);
+  if (change !== undefined) {
+    const operation = context.operationText(change);
+    return info(
+      labels.length === 0
+        ? `retries "${operation}", because it can now reach a quorum of the new members`
+        : memberChangeBlockedText(operation, labels),
+    );
+  }
+  if (leaving !== undefined) {
+    const done = 'completes the membership change: a quorum of the new members has the whole log';
+    return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
+  }
+  if (labels.length === 0) return debug('needs no more answers from other replicas to start the cluster');
+  const { node, input } = record;
+  if (input.type === 'message' && input.message.type !== 'bootstrap-empty')
+    return info(`learns from ${label(input.from)} that the cluster already exists, and does not start a new one`);
+  const hasLostDisk = input.type === 'boot' && !input.canVote && !logTracker.bugs.includes('founds-twice');
+  const text =
+    logTracker.settings.members[0] === node && !hasLostDisk
+      ? `cannot start the cluster until it hears from ${formatNodes(nodes, label)}`
+      : 'cannot join the cluster until another replica sends the list of members';
+  return infoOnce(logTracker, text, `${node} waits`, text);
+}
+
+type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
+
+export function snapshotSentence(effect: SnapshotEffect, { record, logTracker }: LogSentenceContext): Sentence {
+  if (effect.type === 'compacted') {
+    const text = `deletes all slots below ${effect.decree} from its log to save space; a snapshot replaces those slots`;
+    return infoOnce(logTracker, text, `${record.node} compacts`);
+  }
+  return info(snapshotText({ ...effect, slot: effect.decree }));
+}
+
+const snapshotText = ({
+  slot,
+  history,
+  installed,
+}: {
+  readonly slot: number;
+  readonly history: number;
+  readonly installed: boolean;
+}): string =>
+  `${installed ? 'loads' : 'creates'} a snapshot of all slots below ${slot} ` +
+  `(checksum of these slots: ${formatDigest(history)})`;
+
+// Sentences for traces that record only protocol events and counters, instead of every step of a node.
+
+/**
+ * Describes protocol events. Events about proposing, accepting or applying a slot get level debug. They are frequent,
+ * and the trace omits their values.
+ */
+export function protocolEventSentences(
+  record: ProtocolEventsRecord,
+  context: SentenceContext,
+  logTracker: LogTracker,
+): readonly Sentence[] {
+  const sentences: Sentence[] = [];
+  const applied: number[] = [];
+  for (const event of record.facts) {
+    if (event.type === 'applied') applied.push(event.slot);
+    else sentences.push(protocolEventSentence(event, context, logTracker));
+  }
+  if (applied.length > 0) sentences.push(appliedSlotsSentence(applied));
+  return sentences;
+}
+
+export const appliedSlotsSentence = (slots: readonly number[]): Sentence => ownWork(`executes ${formatSlots(slots)}`);
+
+function protocolEventSentence(
+  event: Exclude<ProtocolEvent, { type: 'applied' }>,
+  { label, ballotText }: SentenceContext,
+  logTracker: LogTracker,
+): Sentence {
+  switch (event.type) {
+    case 'booted': {
+      const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
+      const slots = event.applied === 0 ? 'no decisions' : decidedValuesText(event.applied - 1);
+      return info(`starts; its disk contains ${held} and ${slots}`);
+    }
+    case 'promised':
+      return info(`promises ${ballotText(event.ballot)}`);
+    case 'adopted':
+      return info(
+        `leads with ballot ${ballotText(event.ballot)}, and has promises from ${promisersText(event.promises, label)}`,
+      );
+    case 'proposed':
+    case 'accepted': {
+      const slots = formatSlots(event.digests.map((_, index) => event.first + index));
+      return ownWork(
+        `${event.type === 'proposed' ? 'proposes' : 'accepts'} ${slots} in ballot ${ballotText(event.ballot)}`,
+      );
+    }
+    case 'snapshot':
+      return info(snapshotText(event));
+    case 'configured':
+      return membersSentence(event.configuration, { label, logTracker });
+    default:
+      return unreachable(event);
+  }
+}
+
+/** Describes the node's activity since its start: steps taken, messages sent and received, operations answered. */
+export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
+  const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
+  const work =
+    `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
+    `sent ${formatQuantity(sent, 'message')} and saved to disk ${formatQuantity(syncs, 'time')}`;
+  const harm =
+    lost + refused === 0
+      ? ''
+      : `. Injected faults dropped ${formatQuantity(lost, 'message')}. ` +
+        `The node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+  const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
+  return debug(`has so far ${work}${harm}${operations}`);
+}

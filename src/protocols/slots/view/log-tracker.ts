@@ -1,0 +1,169 @@
+/**
+ * Tracks the votes in a replicated log, so that the event log can say why something happened, such as which votes
+ * decided a slot. Also remembers what the event log has already said, to avoid repetition.
+ */
+import { type Ballot, compareBallots, type NodeId, type Slot } from '../../../paxos/ballot.js';
+import type { BugName } from '../../../paxos/bugs.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { StepRecord } from '../../../schema/trace.js';
+import { ClientSessions } from '../../../views/trace/slots.js';
+import { keepNewest } from '../../../paxos/update.js';
+import { forkInto } from '../../../views/trace/fork.js';
+
+/** The votes that a leader has counted for its ballot. */
+type LeaderVotes = {
+  readonly ballot: Ballot;
+  readonly votersBySlot: Map<Slot, readonly NodeId[]>;
+  /** The most recently decided slots. Votes that still arrive for them are not counted. */
+  readonly decidedSlots: Set<Slot>;
+};
+
+/** An operation that the user typed and that has no answer yet. */
+type UserOperation = { readonly operation: string; readonly atMs: number };
+
+/**
+ * Maximum number of slots whose votes are tracked. Beyond this limit, the oldest slots are dropped. A leader limits its
+ * slots in flight, so only a trace with missing records can reach this maximum.
+ */
+const slotsWithVotesMax = 20_000;
+const decidedSlotsMax = 1_000;
+const loggedSentencesMax = 5_000;
+const userOperationsMax = 1_000;
+
+export class LogTracker {
+  private sessions = new ClientSessions();
+  private readonly votes = new Map<NodeId, LeaderVotes>();
+  private readonly userOperations = new Map<string, UserOperation>();
+  private readonly mentions = new Map<string, string>();
+  /** For each command, the first slot in which the event log reported it as decided. */
+  private readonly slotsOfCommands = new Map<string, number>();
+  /** Each node's latest known membership change. The value is the slot at which the change takes effect. */
+  private readonly changeSlots = new Map<NodeId, number>();
+
+  constructor(
+    readonly settings: LogSettings,
+    readonly bugs: readonly BugName[],
+  ) {}
+
+  /**
+   * Whether the cluster runs a deliberately broken Paxos that omits one rule. If so, the event log leaves out
+   * justifications such as "a quorum has confirmed ...", which might be false.
+   */
+  get lacksRule(): boolean {
+    return this.bugs.length > 0;
+  }
+
+  fork(): LogTracker {
+    const fork = forkInto(new LogTracker(this.settings, this.bugs), this);
+    for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
+      fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
+    return fork;
+  }
+
+  /** Processes a step. Call it before the sentences about the step are made. */
+  fold(record: StepRecord): void {
+    const { node, input, effects, atMs } = record;
+    this.sessions.fold(record);
+    if (input.type === 'boot') this.#forget(node);
+    if (input.type === 'message' && input.message.type === 'slot-accepted') {
+      const { ballot, first, count } = input.message;
+      for (let slot = first; slot < first + count; slot++) this.#vote(node, ballot, slot as Slot, input.from);
+    }
+    if (input.type === 'message' && input.message.type === 'broadcast-accepted') {
+      const { ballot, first, digests } = input.message;
+      for (const index of digests.keys()) this.#vote(node, ballot, (first + index) as Slot, input.from);
+    }
+    for (const effect of effects) {
+      if (effect.type === 'configured') this.changeSlots.set(node, effect.configuration.from);
+      if (effect.type !== 'invoke' || input.type !== 'propose') continue;
+      this.userOperations.set(`${node} ${effect.sequence}`, { operation: effect.operation, atMs });
+      keepNewest(this.userOperations, userOperationsMax);
+    }
+  }
+
+  /**
+   * Removes the votes for decided slots. Call this after the event log has described the step, since the description
+   * names the voters.
+   */
+  forgetCompletedWork({ node, effects }: StepRecord): void {
+    for (const effect of effects) {
+      if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
+      if (effect.type === 'respond') this.userOperations.delete(`${node} ${effect.sequence}`);
+    }
+  }
+
+  clientOf(session: number): NodeId | null {
+    return this.sessions.clientOf(session);
+  }
+
+  /** Returns the nodes whose votes for the slot in this ballot have reached `node`. */
+  votersFor(node: NodeId, ballot: Ballot, slot: Slot): readonly NodeId[] {
+    const votes = this.votes.get(node);
+    if (votes === undefined || compareBallots(votes.ballot, ballot) !== 0) return [];
+    return votes.votersBySlot.get(slot) ?? [];
+  }
+
+  userOperation(node: NodeId, sequence: number): UserOperation | null {
+    return this.userOperations.get(`${node} ${sequence}`) ?? null;
+  }
+
+  /** Detects duplicate commands. Returns an earlier slot in which this command was already decided, or null. */
+  earlierSlotOf(session: number, sequence: number, slot: number): number | null {
+    const key = `${session} ${sequence}`;
+    const known = this.slotsOfCommands.get(key);
+    if (known === undefined) this.slotsOfCommands.set(key, slot);
+    keepNewest(this.slotsOfCommands, loggedSentencesMax);
+    return known !== undefined && known < slot ? known : null;
+  }
+
+  /** Whether `node` knows a membership change that takes effect after `slot`. */
+  isBeforeChange(node: NodeId, slot: Slot): boolean {
+    return slot < (this.changeSlots.get(node) ?? 0);
+  }
+
+  /** Helps the event log to avoid repetition. Returns false if the last call with this `key` had the same `text`. */
+  isFirstMention(key: string, text = ''): boolean {
+    if (this.mentions.get(key) === text) return false;
+    this.mentions.delete(key);
+    this.mentions.set(key, text);
+    keepNewest(this.mentions, loggedSentencesMax);
+    return true;
+  }
+
+  /** Forgets `key`, so that `isFirstMention` returns true for it again. Returns whether `key` was known. */
+  forgetMention(key: string): boolean {
+    return this.mentions.delete(key);
+  }
+
+  #forget(node: NodeId): void {
+    this.votes.delete(node);
+    for (const key of this.userOperations.keys()) if (key.startsWith(`${node} `)) this.userOperations.delete(key);
+    for (const key of this.mentions.keys()) if (key.startsWith(`${node} `)) this.mentions.delete(key);
+  }
+
+  #stopCountingVotes(node: NodeId, slot: Slot): void {
+    const votes = this.votes.get(node);
+    if (votes === undefined) return;
+    votes.votersBySlot.delete(slot);
+    votes.decidedSlots.add(slot);
+    keepNewest(votes.decidedSlots, decidedSlotsMax);
+  }
+
+  #vote(node: NodeId, ballot: Ballot, slot: Slot, from: NodeId): void {
+    let votes = this.votes.get(node);
+    const order = votes === undefined ? 1 : compareBallots(ballot, votes.ballot);
+    if (order < 0) return;
+    if (votes === undefined || order > 0) {
+      votes = { ballot, votersBySlot: new Map(), decidedSlots: new Set() };
+      this.votes.set(node, votes);
+    }
+    if (votes.decidedSlots.has(slot)) return;
+    const known = votes.votersBySlot.get(slot) ?? [];
+    if (!known.includes(from))
+      votes.votersBySlot.set(
+        slot,
+        [...known, from].sort((a, b) => a - b),
+      );
+    keepNewest(votes.votersBySlot, slotsWithVotesMax);
+  }
+}

@@ -1,0 +1,290 @@
+/** Updates the rows of replicas and clients from the steps and protocol events of a replicated log. */
+import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot, higherBallot } from '../../../paxos/ballot.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
+import type { Message } from '../../../paxos/message.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { Workload } from '../../../paxos/settings/workload.js';
+import type { ClientPlan } from '../../../schema/preset.js';
+import type { ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
+import { sentCopiesCount } from '../../../views/cluster/node-steps.js';
+import {
+  emptyClientView,
+  emptyReplicaView,
+  higherSlot,
+  type LogClusterView,
+  type MutableNode,
+} from '../../../views/trace/node-view.js';
+import { update } from '../../../paxos/update.js';
+import { readDisk, readEffect, readFact, type ReportedEvent } from '../../../views/trace/step-events.js';
+
+/** Adds the replica or client fields to a new node view. */
+export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
+  node.hasAssignedRole = true; // In a replicated log, a node has its role from the start; no message assigns it.
+  if (!node.roles.includes('client')) node.replica = emptyReplicaView;
+  else node.client = { ...emptyClientView, workload: log.plannedWorkloadOf(node.node) };
+  return node;
+}
+
+/**
+ * Sets the node's message and operation counters from `counts`, which has the totals of the current incarnation. Nodes
+ * report such totals when the trace does not record every step.
+ */
+export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
+  const {
+    incarnation,
+    received: receivedMessages,
+    sent: sentMessages,
+    lost: lostMessages,
+    refused: refusedDatagrams,
+    invoked: invokedOperations,
+    answered: answeredOperations,
+  } = counts;
+  const { workload = log?.plannedWorkloadOf(node.node) ?? null } = counts;
+  update(node, { incarnation, receivedMessages, sentMessages, lostMessages, refusedDatagrams });
+  if (node.client !== null) node.client = { ...node.client, invokedOperations, answeredOperations, workload };
+}
+
+type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typeof emptyReplicaView)[field] };
+type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
+
+/**
+ * Number of membership configurations to keep. The limit must leave room for the current configuration and all pending
+ * ones. A decided configuration stays pending for `window` slots.
+ */
+const configurationsMax = 16;
+
+export class LogClusterFold implements LogClusterView {
+  ballot: Ballot | null = null;
+  lastDecidedSlot: Slot | null = null;
+  configurations: readonly MemberConfiguration[] = [];
+  /** The current leader. If several nodes consider themselves leader, the highest ballot wins. */
+  leader: NodeId | null = null;
+
+  constructor(
+    readonly settings: LogSettings,
+    private readonly plans: readonly ClientPlan[],
+  ) {}
+
+  /** Returns the workload that the preset gives to the client. */
+  plannedWorkloadOf(client: NodeId): Workload | null {
+    return this.plans.find(({ node }) => node === client)?.workload ?? null;
+  }
+
+  fork(): LogClusterFold {
+    return Object.assign(new LogClusterFold(this.settings, this.plans), this);
+  }
+
+  /** Applies a step to the node's row. Returns the leader after the step. */
+  foldStep(node: MutableNode, { input, effects }: StepRecord): NodeId | null {
+    if (input.type === 'boot') node.incarnation = input.incarnation;
+    for (const effect of effects) if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    if (node.client !== null) {
+      const before =
+        input.type === 'boot' ? { ...emptyClientView, workload: this.plannedWorkloadOf(node.node) } : node.client;
+      node.client = clientAfterStep(before, { input, effects });
+      return this.leader;
+    }
+    if (node.replica === null) return this.leader;
+    if (input.type === 'boot') this.#boot(node, input.disk ?? null, readDisk(input.recovered));
+    // Copy `node.replica` before changing it, since older copies of the node point to the same object. `Object.assign`
+    // is much faster than a spread.
+    const replica: MutableReplica = Object.assign({}, node.replica);
+    node.replica = replica;
+    for (const effect of effects) this.#foldEvent(node, replica, readEffect(effect));
+    this.#updateCatchUp(replica);
+    return this.leader;
+  }
+
+  foldProtocolEvents(node: MutableNode, { facts, incarnation }: ProtocolEventsRecord): NodeId | null {
+    node.incarnation = incarnation;
+    if (node.replica === null) return this.leader;
+    for (const fact of facts) {
+      if (fact.type === 'booted') this.#boot(node, fact.disk, []);
+      const replica: MutableReplica = { ...node.replica };
+      node.replica = replica;
+      this.#foldEvent(node, replica, readFact(fact));
+      this.#updateCatchUp(replica);
+    }
+    return this.leader;
+  }
+
+  /** Clears the node's volatile state when its process exits. */
+  foldExit(node: MutableNode): void {
+    if (this.leader === node.node) this.leader = null;
+    if (node.replica !== null)
+      node.replica = { ...node.replica, state: 'idle', isCatchingUp: false, nodesBlockingStart: [] };
+  }
+
+  #boot(node: MutableNode, diskId: string | null, recovered: readonly ReportedEvent[]): void {
+    if (this.leader === node.node) this.leader = null;
+    node.ballot = null;
+    node.promisedBallot = null;
+    const replica: MutableReplica = { ...emptyReplicaView, diskId };
+    node.replica = replica;
+    for (const event of recovered) {
+      this.#foldEvent(node, replica, event);
+      if (event.type === 'saved-snapshot' && event.end > 0)
+        replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slotBefore(event.end));
+    }
+  }
+
+  /**
+   * Updates a replica's row in the node table from one event. 'propose' needs no case, since a slot counts only once it
+   * is accepted or decided.
+   */
+  #foldEvent(node: MutableNode, replica: MutableReplica, event: ReportedEvent): void {
+    switch (event.type) {
+      case 'booted':
+        node.promisedBallot = event.promised;
+        replica.lastAppliedSlot = event.applied > 0 ? slotBefore(event.applied) : null;
+        break;
+      case 'scout':
+        replica.state = 'scouting';
+        node.ballot = event.ballot;
+        break;
+      case 'promised':
+        this.#promise(node, replica, event.ballot);
+        break;
+      case 'became-leader':
+        if (event.ballot !== null) this.#becomeLeader(node, replica, event.ballot);
+        break;
+      case 'preempted':
+        this.#preempt(node, replica, event.ballot);
+        break;
+      case 'leader-changed':
+        // A null ballot means that this node steps down as leader, because it has lost contact with a quorum.
+        if (event.ballot === null) this.#stepDown(node, replica);
+        else if (nodeOfMemberId(event.ballot.node) !== node.node) replica.state = 'following';
+        node.ballot = event.ballot ?? node.ballot;
+        replica.nodesBlockingStart = [];
+        break;
+      case 'accepted': {
+        const { length } = 'values' in event ? event.values : event.digests;
+        this.#promise(node, replica, event.ballot);
+        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(event.first, length));
+        break;
+      }
+      case 'learned':
+        this.#decide(replica, event.decree);
+        break;
+      case 'saved-decisions':
+        if (event.end > 0) this.#decide(replica, slotBefore(event.end));
+        break;
+      case 'applied':
+        this.#apply(replica, event.decree, event.history);
+        break;
+      case 'snapshot':
+        this.#install(replica, event.decree, event.history, event.installed);
+        break;
+      case 'saved-snapshot':
+        replica.snapshotSlot = higherSlot(replica.snapshotSlot, event.end);
+        if (event.end > 0) this.#decide(replica, slotBefore(event.end));
+        break;
+      case 'checkpoint':
+        for (const each of readDisk(event.records)) this.#foldEvent(node, replica, each);
+        break;
+      case 'configured':
+        this.#configure(replica, event.configuration);
+        replica.nodesBlockingStart = [];
+        break;
+      case 'saved-members':
+        for (const configuration of event.configurations) this.#configure(replica, configuration);
+        break;
+      case 'blocked':
+        // Remember which nodes the replica waits for at startup. Skip 'blocked' events with `leaving` or `change`,
+        // which are about a membership change.
+        if (event.leaving === undefined && event.change === undefined) replica.nodesBlockingStart = event.nodes;
+        break;
+      case 'send':
+        this.#foldSend(replica, event.message);
+        break;
+    }
+  }
+
+  /** Infers a replica's state from a message that it sends. For example, 'catch-up' means that it is behind. */
+  #foldSend(replica: MutableReplica, message: Message): void {
+    if (message.type === 'catch-up' || message.type === 'snapshot-request') replica.isCatchingUp = true;
+    if (message.type === 'acceptor-status')
+      update(replica, { decidedBelow: message.decidedBelow, endSlot: message.endSlot });
+  }
+
+  /** Sets the promised ballot. A leader steps down when it promises a ballot higher than its own. */
+  #promise(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    node.promisedBallot = higherBallot(node.promisedBallot, ballot);
+    if (replica.state !== 'leading' || node.ballot === null || compareBallots(ballot, node.ballot) <= 0) return;
+    this.#preempt(node, replica, node.ballot);
+  }
+
+  #becomeLeader(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    replica.state = 'leading';
+    replica.nodesBlockingStart = [];
+    node.ballot = ballot;
+    if (this.ballot !== null && compareBallots(ballot, this.ballot) < 0) return;
+    this.ballot = ballot;
+    this.leader = node.node;
+  }
+
+  #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    // Ignore a stale rejection: the node has since moved to a higher ballot.
+    if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
+    this.#stepDown(node, replica);
+  }
+
+  #stepDown(node: MutableNode, replica: MutableReplica): void {
+    replica.state = 'idle';
+    if (this.leader === node.node) this.leader = null;
+  }
+
+  #decide(replica: MutableReplica, slot: Slot): void {
+    replica.lastDecidedSlot = higherSlot(replica.lastDecidedSlot, slot);
+    this.lastDecidedSlot = higherSlot(this.lastDecidedSlot, slot);
+  }
+
+  #apply(replica: MutableReplica, slot: Slot, history: number): void {
+    replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slot);
+    replica.historyDigest = history;
+    this.#decide(replica, slot);
+  }
+
+  #install(replica: MutableReplica, slot: Slot, history: number, isInstalled: boolean): void {
+    replica.snapshotSlot = higherSlot(replica.snapshotSlot, slot);
+    if (isInstalled && slot > 0) this.#apply(replica, slotBefore(slot), history);
+  }
+
+  #configure(replica: MutableReplica, configuration: MemberConfiguration): void {
+    replica.configurationNumber = Math.max(replica.configurationNumber ?? 0, configuration.number);
+    if (this.configurations.some(({ number }) => number === configuration.number)) return;
+    const all = [...this.configurations, configuration].sort((a, b) => a.number - b.number);
+    this.configurations = all.slice(-configurationsMax);
+  }
+
+  #updateCatchUp(replica: MutableReplica): void {
+    if (
+      replica.isCatchingUp &&
+      (this.lastDecidedSlot === null || (replica.lastAppliedSlot ?? -1) >= this.lastDecidedSlot)
+    ) {
+      replica.isCatchingUp = false;
+    }
+  }
+}
+
+const lastSlotOf = (first: Slot, count: number): Slot => decreeNumber(first + Math.max(0, count - 1));
+const slotBefore = (slot: Slot): Slot => decreeNumber(slot - 1);
+
+function clientAfterStep(
+  before: MutableClient,
+  { input, effects }: Pick<StepRecord, 'input' | 'effects'>,
+): MutableClient {
+  const after: MutableClient = { ...before };
+  if (input.type === 'load') after.workload = input.workload;
+  for (const effect of effects) {
+    if (effect.type === 'invoke') {
+      after.invokedOperations++;
+      after.lastOperation = effect.operation;
+    } else if (effect.type === 'respond') {
+      after.answeredOperations++;
+      after.lastResult = effect.result;
+    }
+  }
+  return after;
+}

@@ -1,0 +1,131 @@
+/**
+ * paxos-tui client: sends requests to replicas that the user started by hand. Reads the requests from a terminal or a
+ * pipe.
+ */
+import { WorkerFailure } from '../../node/process/exit-codes.js';
+import { loadClusterWithKey } from '../standalone.js';
+import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
+import type { Installation } from '../../cli/basics/installation.js';
+import type { RunOptions } from '../../cli/basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { StringDecoder } from 'node:string_decoder';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
+import { printable } from '../../views/words/printable.js';
+import { isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
+import { clientExitCodes } from '../../cli/basics/exit-codes.js';
+import { reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
+
+export async function runClient(options: RunOptions & ClientOptions, installation: Installation): Promise<number> {
+  const { config } = options;
+  if (config === undefined)
+    return exitWithUsageError('missing --config: give the file that lists the replicas, such as config.txt');
+  const wishes = { toleratedFailures: options.f ?? null, app: options.app ?? null, skipSlot: null };
+  const loaded = await loadClusterWithKey(config, wishes, options.key);
+  if (!loaded.ok) return exitWithUsageError(loaded.reason);
+  const hasTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env.TERM !== 'dumb';
+  const open = (listener: ClientListener): Promise<StandaloneClient> =>
+    openClient(options, loaded.cluster, hasTerminal, listener);
+  try {
+    if (!hasTerminal) return await runPipedClient(open);
+    const { runInteractiveClient } = await import('./client-terminal.js');
+    return await runInteractiveClient(open, options, installation);
+  } catch (error) {
+    if (!(error instanceof WorkerFailure)) throw error;
+    return exitWithUsageError(error.message);
+  }
+}
+
+type OperationOutcome = { readonly type: 'answered' | 'refused'; readonly text: string };
+
+/**
+ * Reads operations from a pipe, one per line, until the input ends. Waits for each answer before sending the next
+ * operation. Resolves to the exit code.
+ */
+async function runPipedClient(open: (listener: ClientListener) => Promise<StandaloneClient>): Promise<number> {
+  let onOutcome: (outcome: OperationOutcome) => void = () => {};
+  const client = await open({
+    onAnswered: ({ result }) => onOutcome({ type: 'answered', text: result }),
+    onRefused: (reason) => onOutcome({ type: 'refused', text: reason }),
+    onFailover: (from, to) => printNotice(`replica ${from} does not answer; trying replica ${to} instead`),
+    onBackgroundAnswer: () => {},
+    onDatagramRefused: (record) => printNotice(refusedDatagramText(record)),
+  });
+  const interruption = watchForInterruption();
+  const lines = readLines(process.stdin);
+  let lineNumber = 0;
+  let code: number | null = null;
+  while (code === null) {
+    const next = await Promise.race([lines.next(), interruption.firstSignal]);
+    if (typeof next === 'string') code = reportInterruption(next);
+    else if (next.done === true || isShutdownCommand(next.value, client.app)) code = clientExitCodes.answered;
+    else {
+      lineNumber++;
+      if (next.value.trim() === '') continue;
+      if (next.value.length > lineLengthMax) {
+        printNotice(
+          `line ${lineNumber}: expected an operation of at most ${operationLengthMax} characters, found a longer line`,
+        );
+        code = clientExitCodes.badInput;
+        break;
+      }
+      const outcome = new Promise<OperationOutcome>((resolve) => {
+        onOutcome = resolve;
+      });
+      client.submitLine(next.value);
+      code = await waitForOutcome(client, outcome, interruption.firstSignal, lineNumber);
+    }
+  }
+  await client.close();
+  return code;
+}
+
+/**
+ * Maximum length of an input line: twice the limit for an operation. The margin lets us read a slightly too long
+ * operation in full, and state its exact length in the error.
+ */
+const lineLengthMax = 2 * operationLengthMax;
+
+/** Yields the lines of the input. If a line is far too long, yields only its beginning, and then no further lines. */
+async function* readLines(input: AsyncIterable<Buffer>): AsyncGenerator<string, undefined> {
+  const decoder = new StringDecoder('utf8');
+  let rest = '';
+  for await (const bytes of input) {
+    // A final "\r" does not end a line yet, since the next chunk may begin with the "\n" of a "\r\n".
+    const lines = (rest + decoder.write(bytes)).split(/\r\n|\n|\r(?!$)/);
+    rest = lines.pop() ?? '';
+    yield* lines;
+    if (rest.length > lineLengthMax) break;
+  }
+  if (rest !== '') yield rest.replace(/\r$/, '');
+  return undefined;
+}
+
+/** Waits for the result of one input line. Returns the exit code, or null if the next line may be sent. */
+async function waitForOutcome(
+  client: StandaloneClient,
+  outcome: Promise<OperationOutcome>,
+  interrupted: ReturnType<typeof watchForInterruption>['firstSignal'],
+  lineNumber: number,
+): Promise<number | null> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<'late'>((resolve) => {
+    if (client.timeoutMs !== null) timer = setTimeout(() => resolve('late'), client.timeoutMs);
+  });
+  const first = await Promise.race([outcome, interrupted, late]);
+  clearTimeout(timer);
+  if (first === 'late') {
+    const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
+    printNotice(
+      `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
+        `check that a majority of the replicas are running, and that they use --app ${client.app}`,
+    );
+    return clientExitCodes.notInTime;
+  }
+  if (typeof first === 'string') return reportInterruption(first);
+  if (first.type === 'refused') {
+    printNotice(`line ${lineNumber}: ${first.text}`);
+    return clientExitCodes.badInput;
+  }
+  process.stdout.write(`${first.text.split('\t').map(printable).join('\t')}\n`);
+  return null;
+}

@@ -1,0 +1,40 @@
+/** Loads a user's own module: a state machine or a protocol that is named on the command line. */
+import { createRequire } from 'node:module';
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
+import { errorMessageOf, placeOfError } from '../paxos/user-error.js';
+
+/**
+ * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if
+ * the module cannot be loaded.
+ */
+export function loadUserModule(file: string): unknown {
+  const path = resolve(file);
+  if (!existsSync(path)) throw new Error('there is no such file');
+  if (/\.[cm]?ts$/.test(path) && !('typescript' in process.features && process.features.typescript))
+    throw new Error(
+      `Node.js ${process.versions.node} cannot run TypeScript. Use Node.js 22.18 or later, or compile to JavaScript`,
+    );
+  try {
+    const exported: unknown = createRequire(path)(path);
+    return (exported as { readonly default?: unknown }).default ?? exported;
+  } catch (error) {
+    const [reason = ''] = errorMessageOf(error).split('\n');
+    const place = placeOfError(error);
+    throw new Error(place?.startsWith(`${basename(path)}:`) === true ? `${reason} (at ${place})` : reason, {
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Loads a user's state machine from the file, and registers it under the app name `custom`. Throws an error with a
+ * one-sentence message on failure.
+ */
+export function loadStateMachine(file: string): void {
+  const stateMachine = loadUserModule(file);
+  const problem = stateMachineProblem(stateMachine);
+  if (problem !== null) throw new Error(problem);
+  registerCustomApp({ stateMachine: stateMachine as UserStateMachine, file: resolve(file) });
+}

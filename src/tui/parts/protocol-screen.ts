@@ -1,0 +1,140 @@
+/** The interface that each protocol implements to supply its own tables, texts and inputs to the dashboard. */
+import type { Decree, NodeId } from '../../paxos/ballot.js';
+import { bytesOfText } from '../../protocols/broadcast/core/value-bytes.js';
+import type { DecisionUnit } from '../../paxos/configuration.js';
+import { typedRequestId } from '../../schema/session.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
+import type { FaultExample } from '../state/faults-in-force.js';
+import type { Segment } from './rows.js';
+import type { PageRow, ParsedCommand, ScreenCommand, State } from '../state/state.js';
+import type { Picture } from '../picture/model.js';
+import type { Column } from './column.js';
+import type { Glyphs } from '../terminal/look.js';
+
+export type ProtocolScreen = {
+  /** What this protocol calls one instance of consensus: "decree" or "slot". */
+  readonly decisionUnit: DecisionUnit;
+  /**
+   * Whether the nodes are hosted programs: external programs whose internal steps and sockets paxos-tui cannot observe.
+   */
+  readonly isHosted: boolean;
+  /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
+  openDecree(facts: RunFacts): Decree | null;
+
+  /** The cards, cells and labels of the Cluster view, at the moment `facts.elapsedMs`. */
+  picture(facts: RunFacts): Picture;
+
+  /** The columns of the node table for a screen of this width. Rows of clients use `clientColumns` instead. */
+  columns(width: number): readonly Column[];
+  clientColumns(width: number): readonly Column[];
+  /** The node's state, for the small cell that replaces the node's row in a crowded table. */
+  stateText(node: NodeView, facts: RunFacts): string;
+  /** The node's progress, for the small cell that replaces the node's row in a crowded table. */
+  cellText(node: NodeView, facts: RunFacts): string;
+  nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
+  /** The warning shown before the user wipes this node's disk. */
+  wipeWarning(node: NodeView): string;
+
+  /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
+  outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
+  /** Preferred height of the statistics, which appear between the node table and the panes. */
+  readonly statisticsRowsWanted: number;
+  statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[];
+  /** Widths of two columns in the list of messages: for the label of a node, and for a ballot. */
+  readonly messageColumnWidths: { readonly label: number; readonly ballot: number };
+  /** Names the types of messages that are hidden by default; null if there are none. */
+  readonly routineMessagesText: string | null;
+
+  /** The prompt of the input line that the `p` key opens. The next two methods give its hint and parse its text. */
+  inputPrompt(facts: RunFacts): string;
+  inputHint(text: string, state: State, facts: RunFacts): string;
+  parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
+  parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
+  /** The protocol's own commands for the `:` command line. */
+  extraCommandVerbs(facts: RunFacts): readonly string[];
+  /** The words that Tab offers after `words`. */
+  nextWordCompletions(words: readonly string[], facts: RunFacts): readonly string[];
+
+  /** For each feature, the reason why this protocol lacks it; null if the protocol has the feature. */
+  readonly unavailableReasons: {
+    readonly whyNoSlots: string | null;
+    readonly whyNoLoad: string | null;
+    readonly whyNoNextDecree: string | null;
+    readonly whyNoMembershipChange: string | null;
+    readonly whyNoPaceChange: string | null;
+    readonly whyNoCertificate: string | null;
+  };
+
+  /** Example faults that involve this node and its neighbours. The faults panel offers them. */
+  faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample;
+  /** The protocol's part of the slot view: column titles, and which nodes accept or execute slots. */
+  readonly slotPane: {
+    readonly commandTitle: string;
+    readonly commandNouns: readonly [one: string, several: string];
+    readonly votersTitle: string;
+    readonly executedTitles: readonly [whole: string, short: string];
+    isVoter(node: NodeView): boolean;
+    isExecutor(node: NodeView): boolean;
+    /** Converts a stored operation back to the text that the user typed. */
+    operationText(operation: string): string;
+  };
+};
+
+export type NodePageRows = {
+  /** The role and the storage of the node. */
+  readonly roleRows: readonly PageRow[];
+  /** The state of the node: what it knows, and what it has promised and done. */
+  readonly stateRows: readonly PageRow[];
+  /** Explains how the messages of the node are counted, if that is not obvious. */
+  readonly messageCountNote?: string;
+};
+
+export const lostVoteWarning = 'The node will forget everything, including any promises, so it will not vote.';
+
+// Commands that several protocols share.
+
+/** Submits an operation to a replicated log, through `client`, or through any client if `client` is null. */
+export const submitOperation = (facts: RunFacts, operation: string, client: NodeId | null): ScreenCommand => ({
+  type: 'request',
+  request: { type: 'propose', value: operation, proposer: null, client, requestId: typedRequestId },
+  doneText: submittedText(facts, `"${operation}"`, client),
+});
+
+/**
+ * Submits a line to an atomic broadcast, through `client`, or through any client if `client` is null. A session of our
+ * own nodes converts the text to bytes itself. A session of students' programs takes bytes.
+ */
+export const submitValue = (facts: RunFacts, line: string, client: NodeId | null): ScreenCommand => ({
+  type: 'request',
+  request: {
+    type: 'propose',
+    value: facts.cluster.protocol === 'course' ? bytesOfText(line) : line,
+    proposer: null,
+    client,
+    requestId: typedRequestId,
+  },
+  doneText: submittedText(facts, line, client),
+});
+
+function submittedText(facts: RunFacts, what: string, client: NodeId | null): string {
+  const submitted = `Submitted ${what}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`;
+  // Below the trace level `steps`, the trace does not say what becomes of one command.
+  const isFollowed = (facts.cluster.preset?.trace ?? 'steps') === 'steps';
+  return isFollowed ? submitted : `${submitted} To follow it to its slot, start the run with --set trace=steps.`;
+}
+
+/** The selected node if it is a running client, else null. */
+export function selectedRunningClient(state: State, facts: RunFacts): NodeId | null {
+  const client = nodeOf(facts, state.selected);
+  return client?.client != null && client.processState === 'up' ? client.node : null;
+}
+
+/**
+ * If the selected node is a client, returns a note such as " (through the selected client, c3)". Otherwise returns an
+ * empty string.
+ */
+export function selectedClientText(state: State, facts: RunFacts): string {
+  const client = nodeOf(facts, state.selected);
+  return client?.client == null ? '' : ` (through the selected client, ${nodeLabelIn(facts, client.node)})`;
+}

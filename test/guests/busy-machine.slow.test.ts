@@ -1,0 +1,106 @@
+/**
+ * A hosted run on a machine that other programs keep busy. The load is simulated, so the result does not depend on the
+ * machine that runs the test.
+ */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { readCourseFolder } from '../../src/guests/course/folder.js';
+import { harnessClusterPlan } from '../../src/guests/course/plan.js';
+import { hostCoursePrograms } from '../../src/guests/course/session.js';
+import type { HostedCluster } from '../../src/guests/session/hosted-cluster.js';
+import { hostPrograms } from '../../src/guests/session/hosted-session.js';
+import type { ProcessorTimes } from '../../src/guests/programs/machine-load.js';
+
+const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+
+/** Simulates two processors. Other software uses `share` of their time, and the rest is idle. */
+function processors(share: number): () => ProcessorTimes {
+  return () => {
+    const totalMs = 2 * performance.now();
+    return { totalMs, idleMs: totalMs * (1 - share), ownProcessesMs: 0 };
+  };
+}
+
+/** Returns the notes of a run whose program refuses all requests for 2 s, although the time limit is 1.1 s. */
+async function notesOf(share: number): Promise<readonly string[]> {
+  const cluster = await hostPrograms(
+    {
+      bin: 'misfit',
+      command: path('fixtures/misfit.mjs'),
+      commandArguments: ['warms-up'],
+      remarks: [],
+      folder: null,
+      workload: 'echo',
+      nodes: 1,
+      clients: 1,
+      requestsPerSecond: 50,
+      timeLimitMs: 1_100,
+      rules: [],
+      nemesis: [],
+      nemesisIntervalMs: 1_000,
+      topology: 'grid',
+      seed: 1,
+    },
+    { guardPath: path('../../dist/guard.sh'), programVersion: 'test', readProcessorTimes: processors(share) },
+  );
+  return notesUntilFinished(cluster);
+}
+
+async function notesUntilFinished(cluster: HostedCluster): Promise<readonly string[]> {
+  const notes: string[] = [];
+  cluster.subscribe((records) => {
+    for (const record of records) if (record.kind === 'note') notes.push(record.text);
+  });
+  try {
+    expect(await cluster.ready).toEqual({ ok: true });
+    await cluster.finishedAtMs;
+  } finally {
+    await cluster.close();
+  }
+  return notes;
+}
+
+/** Runs course programs whose learners print nothing, and returns the notes in the report. */
+async function courseNotesOf(share: number): Promise<readonly string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-busy-'));
+  try {
+    cpSync(path('fixtures/course'), folder, { recursive: true });
+    writeFileSync(join(folder, 'way'), 'hoards');
+    const read = readCourseFolder(folder, null);
+    if (!read.ok) expect.fail(read.reason);
+    const cluster = await hostCoursePrograms(
+      {
+        ...read,
+        ...harnessClusterPlan,
+        proposers: 1,
+        learners: 1,
+        values: [['7']],
+        clientStartDelayMs: 0,
+        timeLimitMs: 1_100,
+        seed: 1,
+      },
+      {
+        guardPath: path('../../dist/guard.sh'),
+        relayPath: path('../../dist/relay.cjs'),
+        programVersion: 'test',
+        readProcessorTimes: processors(share),
+      },
+    );
+    return await notesUntilFinished(cluster);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+test('a run without a result is extended only if other software keeps the machine busy', async () => {
+  const further = expect.stringMatching(
+    /the test has not finished in time, perhaps .* down: extending the run by 1.1 s/,
+  );
+  expect(await notesOf(0.9)).toContainEqual(further);
+  expect(await notesOf(0.1)).not.toContainEqual(further);
+  expect(await courseNotesOf(0.9)).toContainEqual(further);
+  expect(await courseNotesOf(0.1)).not.toContainEqual(further);
+});

@@ -1,0 +1,280 @@
+/** The linearizability check of `lin-kv`: example histories, counterexamples, and comparisons with brute force. */
+import { describe, expect, test } from 'vitest';
+import { seededRandom } from '../../../src/faults/random.js';
+import type { NodeId } from '../../../src/paxos/ballot.js';
+import type { HostedOperation } from '../../../src/guests/check/operation.js';
+import type { MessageBody } from '../../../src/schema/hosted-settings.js';
+import { checkLinearizable } from '../../../src/guests/check/register-order.js';
+import {
+  type Access,
+  accessOf,
+  judgeRegister,
+  relevantAccesses,
+  shortestCounterexample,
+  counterexampleSummary,
+} from '../../../src/guests/check/register-checker.js';
+
+/** The long test run multiplies the number of random histories by this factor. */
+const times = process.env.PAXOS_TUI_LONG === undefined ? 1 : 20;
+
+const label = (node: NodeId): string => `c${node}`;
+
+/**
+ * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
+ * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
+ * is one that fails. "1m4>5" fails because the key is missing, "1e4" is a write that gets error 13, and "1n-" reads
+ * null. An operation without an end position was never answered.
+ */
+function historyOf(text: string): readonly Access[] {
+  return text.split(' ').flatMap((word) => {
+    const [, client, verb, value = '', , to, from, until] =
+      /^(\d)([wrcxmen])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
+    const place = Number(from);
+    const requests: { readonly [verb: string]: MessageBody } = {
+      w: { type: 'write', value: Number(value) },
+      r: { type: 'read' },
+      c: { type: 'cas', from: Number(value), to: Number(to) },
+    };
+    const answers: { readonly [verb: string]: MessageBody } = {
+      w: { type: 'write_ok' },
+      r: value === '-' ? { type: 'error', code: 20 } : { type: 'read_ok', value: Number(value) },
+      c: { type: 'cas_ok' },
+      x: { type: 'error', code: 22 },
+      m: { type: 'error', code: 20 },
+      e: { type: 'error', code: 13 },
+      n: { type: 'read_ok', value: null },
+    };
+    const origin = { node: Number(client) as NodeId, incarnation: 1, sequence: place, atMs: place };
+    const operation: HostedOperation = {
+      client: Number(client) as NodeId,
+      node: 0 as NodeId,
+      request: requests[{ x: 'c', m: 'c', e: 'w', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
+      isFinal: false,
+      callOrigin: origin,
+      callIndex: place,
+      completion: until === '' ? null : { origin, index: Number(until), answer: answers[verb ?? ''] ?? {} },
+    };
+    return accessOf(operation) ?? [];
+  });
+}
+
+describe('linearizable histories', () => {
+  test.each([
+    ['a write, and then a read of its value', '1w4@1-2 2r4@3-4'],
+    ['reads concurrent with a write see the old or the new value', '1w4@1-5 2r-@2-3 3r4@4-6'],
+    ['a write that was never answered, and read later', '1w4@1- 2r-@2-3 2r4@4-5'],
+    ['a write that was never answered, and never seen', '1w3@1-2 1w4@3- 2r3@5-6 2r3@7-8'],
+    ['a missing key is read as null', '1n-@1-2 1w4@3-4 2r4@5-6'],
+    ['a compare-and-set finds no key before the first write', '1m4>5@1-2 1w4@3-4'],
+    ['a compare-and-set', '1w4@1-2 2c4>5@3-4 3r5@5-6'],
+    ['a compare-and-set that failed because a concurrent one came first', '1w4@1-2 2c4>5@3-6 3x4>6@4-7'],
+  ])('%s', (_name, text) => {
+    expect(judgeRegister(historyOf(text))).toBe('fits');
+  });
+});
+
+describe('other histories are reported with their shortest counterexample', () => {
+  test.each([
+    [
+      'a stale read',
+      '1w3@1-2 2r3@3-4 1w4@5-6 3r4@7-8 2r3@9-10',
+      'c2 read the value 3 from key k. That result is out of date: c1 had already finished writing the newer value 4',
+      3,
+    ],
+    [
+      'a read finds no value after a write',
+      '1w3@1-2 3r3@3-4 2r-@5-6',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
+      2,
+    ],
+    [
+      'null is read after a write',
+      '1w3@1-2 2n-@5-6',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
+      2,
+    ],
+    [
+      'a compare-and-set finds no key after a write',
+      '1w3@1-2 2m4>5@5-6',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
+      2,
+    ],
+    [
+      'a write that ended with error 13 is not called finished',
+      '1w1@1-2 1e2@3-6 2r2@4-5 3r1@7-8',
+      'c3 read the value 1 from key k. That result is out of date: c2 had already read the newer value 2',
+      4,
+    ],
+    [
+      'a read of a value that was never written',
+      '1w3@1-2 2r7@3-4',
+      'c2 read the value 7 from key k, but nobody had written the value 7 in this run',
+      1,
+    ],
+    [
+      'a read of the new value, and then one of the old value',
+      '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7',
+      'c3 read the value 3 from key k. That result is out of date: c2 had already read the newer value 4',
+      4,
+    ],
+    [
+      'a read contradicts a failed compare-and-set, after many earlier writes',
+      '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
+      'key k changed to the value 4, but no write explains the change. ' +
+        "First c3's compare-and-set did not find that value. Later c3 did find it",
+      4,
+    ],
+    [
+      'two compare-and-sets succeed from the same value',
+      '1w1@1-2 1c1>2@3-4 2c1>3@5-6',
+      'c2 found the value 1 at key k and changed it to 3. That result is out of date: ' +
+        'c1 had already finished writing the newer value 2',
+      3,
+    ],
+    [
+      'a compare-and-set fails although the value matches',
+      '1w1@1-2 2x1>3@3-4',
+      "c2's compare-and-set reported that key k did not hold the value 1. That result is wrong: " +
+        'c1 had already finished writing the value 1',
+      2,
+    ],
+  ])('%s', (_name, text, headline, length) => {
+    const history = historyOf(text);
+    const finding = judgeRegister(history);
+    if (typeof finding !== 'object') throw new Error(`found ${finding}`);
+    const proof = shortestCounterexample(history, finding.until);
+    expect(counterexampleSummary('k', proof, label)).toBe(headline);
+    expect(proof).toHaveLength(length);
+    expect(judgeRegister(proof)).toBeTypeOf('object');
+  });
+});
+
+test('judgeRegister() agrees with trying all orders, on small random histories', () => {
+  const random = seededRandom(7);
+  const counts = { fits: 0, not: 0 };
+  for (let round = 0; round < 2_000 * times; round++) {
+    const history = drawHistory(() => random.next());
+    const isFitting = hasOrder(history, '');
+    expect(judgeRegister(history) === 'fits', JSON.stringify(history)).toBe(isFitting);
+    counts[isFitting ? 'fits' : 'not']++;
+  }
+  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(200 * times);
+});
+
+test('checkLinearizable() agrees with trying all orders, on histories with unique values and pending writes', () => {
+  const random = seededRandom(8);
+  const counts = { fits: 0, not: 0 };
+  for (let round = 0; round < 8_000 * times; round++) {
+    const history = drawDistinct((most) => random.between(0, most));
+    const isFitting = hasOrder(history, '');
+    const found = checkLinearizable(history);
+    expect(found, JSON.stringify(history)).toBe(isFitting);
+    counts[isFitting ? 'fits' : 'not']++;
+  }
+  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(800 * times);
+});
+
+test('pruning a history with relevantAccesses() does not change the verdict on later operations', () => {
+  const random = seededRandom(9);
+  const counts = { fits: 0, not: 0, shorter: 0 };
+  for (let round = 0; round < 3_000 * times; round++) {
+    const history = drawLong((most) => random.between(0, most));
+    const now = 400 + random.between(0, 2_000);
+    const endOf = ({ operation }: Access): number => operation.completion?.index ?? Number.POSITIVE_INFINITY;
+    const isPending = (each: Access): boolean => endOf(each) > now && endOf(each) !== Number.POSITIVE_INFINITY;
+    const known = history.filter((each) => each.operation.callIndex <= now && !isPending(each));
+    if (judgeRegister(known) !== 'fits') continue;
+    const later = history.filter((each) => !known.includes(each));
+    const relevant = relevantAccesses(known, Math.min(...later.map(({ operation }) => operation.callIndex)));
+    if (relevant.length < known.length) counts.shorter++;
+    const isFitting = judgeRegister(history) === 'fits';
+    expect(judgeRegister([...relevant, ...later]) === 'fits', JSON.stringify(history)).toBe(isFitting);
+    counts[isFitting ? 'fits' : 'not']++;
+  }
+  expect(Math.min(counts.fits, counts.not, counts.shorter)).toBeGreaterThan(150 * times);
+});
+
+test('relevantAccesses() keeps only two operations of a long sequential history', () => {
+  const words = Array.from(
+    { length: 2_000 },
+    (_, at) => `1${at % 2 === 0 ? 'w' : 'r'}${at - (at % 2) + 1}@${at * 2}-${at * 2 + 1}`,
+  );
+  const history = historyOf(words.join(' '));
+  expect(relevantAccesses(history, Number.POSITIVE_INFINITY)).toHaveLength(2);
+});
+
+/** Generates 14 random operations with little concurrency. Most of their answers are correct for a register. */
+function drawLong(draw: (most: number) => number): readonly Access[] {
+  let [values, held] = [0, 0];
+  const words = Array.from({ length: 14 }, (_, at) => {
+    const from = (at * 10 + draw(8)) * 20 + at;
+    const until = draw(11) === 0 ? '' : String(from + (1 + draw(14)) * 20);
+    const seen = draw(9) === 0 ? draw(values) : held;
+    const look = seen === 0 ? 'r-' : `r${seen}`;
+    const kind = draw(5);
+    if (kind > 2) return `1${kind === 3 && values > 0 ? `x${1 + draw(values - 1)}>9${at}` : look}@${from}-${until}`;
+    values++;
+    const what = kind === 2 && held > 0 ? `c${held}>${values}` : `w${values}`;
+    held = values;
+    return `1${what}@${from}-${until}`;
+  });
+  return historyOf(words.join(' '));
+}
+
+test('judgeRegister() decides a history with 40 concurrent writes, half of which were never answered', () => {
+  const words = Array.from(
+    { length: 40 },
+    (_, at) => `${at % 10}w${at + 2}@${at + 10}-${at % 2 === 0 ? '' : at + 100}`,
+  );
+  const around = ['1w1@1-2', ...words, '2x1>99@60-61', '3r5@200-201'];
+  expect(judgeRegister(historyOf(around.join(' ')))).toBe('fits');
+  expect(judgeRegister(historyOf([...around, '4r6@202-203', '5r5@204-205'].join(' ')))).toEqual({ until: 205 });
+});
+
+/** Up to seven operations; each value is written once. */
+function drawDistinct(draw: (most: number) => number): readonly Access[] {
+  const words: string[] = [];
+  let values = 0;
+  for (let client = 1; client <= 3 + draw(4); client++) {
+    const from = draw(14);
+    const until = draw(3) === 0 ? '' : String((from + 1 + draw(8)) * 10 + client);
+    const old = 1 + draw(Math.max(values, 1) - (values > 0 ? 1 : 0));
+    const kind = draw(7);
+    const isWriting = kind < 4 || values === 0;
+    if (isWriting) values++;
+    const what = isWriting ? (kind < 2 && values > 1 ? `c${old}>${values}` : `w${values}`) : null;
+    const look = kind === 4 ? (draw(3) === 0 ? 'r-' : `r${old}`) : `x${old}>9${client}`;
+    words.push(`${client}${what ?? look}@${from * 10 + client}-${until}`);
+  }
+  return historyOf(words.join(' '));
+}
+
+/** Draws up to five operations on the values 1 and 2, with random answers. */
+function drawHistory(next: () => number): readonly Access[] {
+  const words: string[] = [];
+  for (let client = 1; client <= 2 + (next() % 4); client++) {
+    const from = next() % 12;
+    const until = next() % 5 === 0 ? '' : String(from + 1 + (next() % 6));
+    const [one, other] = [1 + (next() % 2), 1 + (next() % 2)];
+    const kinds = [`w${one}`, next() % 3 === 0 ? 'r-' : `r${one}`, `c${one}>${other}`, `x${one}>${other}`];
+    // The client number is added to each position, so that no two events have the same position.
+    const place = (at: string): string => (at === '' ? '' : String(Number(at) * 10 + client));
+    words.push(`${client}${kinds[next() % 4]}@${place(String(from))}-${place(until)}`);
+  }
+  return historyOf(words.join(' '));
+}
+
+/** Brute force: tries every order that respects real time. */
+function hasOrder(left: readonly Access[], value: string): boolean {
+  const endOf = ({ operation }: Access): number => operation.completion?.index ?? Number.POSITIVE_INFINITY;
+  if (left.every((access) => endOf(access) === Number.POSITIVE_INFINITY)) return true;
+  const firstEnd = Math.min(...left.map(endOf));
+  return left.some((access) => {
+    if (access.operation.callIndex > firstEnd) return false;
+    const { observedValue, failedCasExpected, writtenValue } = access;
+    const isSeen =
+      failedCasExpected === null ? observedValue === null || observedValue === value : failedCasExpected !== value;
+    const others = left.filter((each) => each !== access);
+    return isSeen && hasOrder(others, writtenValue ?? value);
+  });
+}

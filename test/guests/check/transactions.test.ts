@@ -1,0 +1,233 @@
+/** Compares the checker for transactions with a slow one that tries all orders, on small random histories. */
+import { describe, expect, test } from 'vitest';
+import { Violations } from '../../../src/checker/verdict/violations.js';
+import type { HostedOperation } from '../../../src/guests/check/operation.js';
+import { checkedProperties } from '../../../src/checker/verdict/verdict.js';
+import { TransactionChecker } from '../../../src/guests/check/transactions.js';
+import { type Random, seededRandom } from '../../../src/faults/random.js';
+import type { NodeId } from '../../../src/paxos/ballot.js';
+import { type ConsistencyModel, consistencyModels } from '../../../src/schema/hosted-settings.js';
+
+type Step = readonly [kind: 'r' | 'append' | 'w', key: number, value: number | null | readonly number[]];
+type Transaction = {
+  readonly steps: readonly Step[];
+  readonly outcome: 'done' | 'failed' | 'open';
+  readonly calledAt: number;
+  readonly answeredAt: number;
+};
+
+function violationsOf(history: readonly Transaction[], consistencyModel: ConsistencyModel, hasLists: boolean) {
+  const [clients, nodes] = [history.map((_, place) => (place + 1) as NodeId), [0 as NodeId]];
+  const names = ['n0', ...clients.map((client) => `c${client}`)];
+  const workload = hasLists ? 'txn-list-append' : 'txn-rw-register';
+  const guests = { workload, nodes, services: [], consistencyModel } as const;
+  const violations = new Violations({ proposers: [], acceptors: [], learners: [], clients, names, guests });
+  violations.setCheckedProperties(checkedProperties(guests));
+  const checker = new TransactionChecker(violations, guests, hasLists);
+  const operations = history.map(({ steps, calledAt }, place): HostedOperation => {
+    const txn = steps.map(([kind, key, value]) => [kind, key, kind === 'r' ? null : value]);
+    const callOrigin = { node: clients[place] ?? null, incarnation: 1, sequence: 0, atMs: calledAt };
+    const [client, node] = [clients[place] as NodeId, 0 as NodeId];
+    return {
+      client,
+      node,
+      request: { type: 'txn', txn },
+      isFinal: false,
+      callOrigin,
+      callIndex: calledAt,
+      completion: null,
+    };
+  });
+  const events = history.flatMap(({ steps, outcome, calledAt, answeredAt }, place) => {
+    const operation = operations[place] as HostedOperation;
+    const answer = outcome === 'done' ? { type: 'txn_ok', txn: steps } : { type: 'error', code: 30 };
+    const complete = (): void => {
+      operation.completion = { origin: { ...operation.callOrigin, atMs: answeredAt }, index: answeredAt, answer };
+      checker.recordAnswer(operation);
+    };
+    const call = { at: calledAt, act: () => checker.recordCall(operation) };
+    return outcome === 'open' ? [call] : [call, { at: answeredAt, act: complete }];
+  });
+  for (const { act } of events.sort((a, b) => a.at - b.at)) act();
+  checker.finish();
+  return violations.violations;
+}
+
+/** Returns whether some order of the transactions explains the history. Unanswered ones may be left out. */
+function isPossible(history: readonly Transaction[], model: ConsistencyModel, hasLists: boolean): boolean {
+  const done = history.filter(({ outcome }) => outcome === 'done');
+  const open = model === 'read-uncommitted' ? [] : history.filter(({ outcome }) => outcome === 'open');
+  return subsetsOf(open).some((some) =>
+    ordersOf([...done, ...some]).some((order) => explains[model](order, statesAfter(order, hasLists), hasLists)),
+  );
+}
+
+type State = ReadonlyMap<number, readonly number[]>;
+
+/** The state before all transactions, and after each. */
+function statesAfter(order: readonly Transaction[], hasLists: boolean): readonly State[] {
+  const states: State[] = [new Map()];
+  for (const { steps } of order) states.push(run(steps, states.at(-1) as State, hasLists));
+  return states;
+}
+
+function run(steps: readonly Step[], before: State, hasLists: boolean): State {
+  const state = new Map(before);
+  for (const [kind, key, value] of steps)
+    if (kind !== 'r') state.set(key, [...(hasLists ? (state.get(key) ?? []) : []), value as number]);
+  return state;
+}
+
+const seenBy = (value: Step[2]): readonly number[] =>
+  value === null ? [] : typeof value === 'number' ? [value] : value;
+const isEqual = (one: readonly number[], other: readonly number[]): boolean => one.join() === other.join();
+const writesOf = ({ steps }: Transaction, key: number): readonly number[] =>
+  steps.flatMap(([kind, each, value]) => (kind !== 'r' && each === key ? [value as number] : []));
+
+/** Whether this state, plus the transaction's own earlier writes, explains all of the transaction's reads. */
+const readsFrom = ({ steps, outcome }: Transaction, state: State, hasLists: boolean): boolean =>
+  outcome === 'open' ||
+  steps.every(
+    ([kind, key, value], place) =>
+      kind !== 'r' || isEqual(seenBy(value), run(steps.slice(0, place), state, hasLists).get(key) ?? []),
+  );
+
+type Explanation = (order: readonly Transaction[], states: readonly State[], hasLists: boolean) => boolean;
+
+const explains: { readonly [Model in ConsistencyModel]: Explanation } = {
+  'read-uncommitted': (order, states, hasLists) =>
+    !hasLists ||
+    order.every(({ steps }) =>
+      steps.every(([kind, key, value]) => {
+        const all = states.at(-1)?.get(key) ?? [];
+        const committed = seenBy(value).filter((element) => all.includes(element));
+        return kind !== 'r' || isEqual(committed, all.slice(0, committed.length));
+      }),
+    ),
+  'read-committed': (order, states, hasLists) =>
+    order.every((transaction, position) => {
+      const earlier = states.slice(0, position + 1);
+      return transaction.steps.every(([kind, key, value]) => {
+        if (kind !== 'r' || transaction.outcome === 'open') return true;
+        const seen = seenBy(value);
+        if (earlier.some((state) => isEqual(seen, state.get(key) ?? []))) return true;
+        const own = writesOf(transaction, key);
+        const before = hasLists ? (earlier.at(-1)?.get(key) ?? []) : [];
+        return own.some((each, place) => isEqual(seen, hasLists ? [...before, ...own.slice(0, place + 1)] : [each]));
+      });
+    }),
+  'snapshot-isolation': (order, states, hasLists) =>
+    order.every((transaction, position) =>
+      states.slice(0, position + 1).some((state, snapshot) => {
+        const written = new Set(transaction.steps.flatMap(([kind, key]) => (kind === 'r' ? [] : [key])));
+        const others = order.slice(snapshot, position);
+        const isOverwritten = others.some((other) => [...written].some((key) => writesOf(other, key).length > 0));
+        return !isOverwritten && readsFrom(transaction, state, hasLists);
+      }),
+    ),
+  serializable: (order, states, hasLists) =>
+    order.every((transaction, position) => readsFrom(transaction, states[position] as State, hasLists)),
+  'strict-serializable': (order, states, hasLists) =>
+    order.every((one, place) => order.slice(place).every((other) => other.answeredAt >= one.calledAt)) &&
+    explains.serializable(order, states, hasLists),
+};
+
+const subsetsOf = <Item>([first, ...others]: readonly Item[]): readonly (readonly Item[])[] =>
+  first === undefined ? [[]] : subsetsOf(others).flatMap((set) => [set, [first, ...set]]);
+
+const ordersOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
+  items.length === 0
+    ? [[]]
+    : items.flatMap((item) => ordersOf(items.filter((each) => each !== item)).map((order) => [item, ...order]));
+
+/** Up to four transactions on two keys. Most reads are consistent with some serial order. */
+function randomHistory(random: Random, hasLists: boolean): readonly Transaction[] {
+  let value = 0;
+  const count = random.between(2, 4);
+  const moments = Array.from({ length: 2 * count }, (_, moment) => moment);
+  const draw = (): number => moments.splice(random.between(0, Math.min(2, moments.length - 1)), 1)[0] ?? 0;
+  const planned = Array.from({ length: count }, (): Transaction => {
+    const steps = Array.from({ length: random.between(1, 3) }, (): Step => {
+      const key = random.between(0, 1);
+      return random.between(0, 1) === 0 ? ['r', key, null] : [hasLists ? 'append' : 'w', key, ++value];
+    });
+    const [calledAt, answeredAt] = [draw(), draw()].sort((a, b) => a - b) as [number, number];
+    const outcome = random.between(0, 9);
+    return {
+      ...{ steps, calledAt, outcome: outcome === 0 ? 'failed' : outcome === 1 ? 'open' : 'done' },
+      answeredAt: outcome === 1 ? Number.POSITIVE_INFINITY : answeredAt,
+    };
+  });
+  const orders = ordersOf(planned);
+  const order = orders[random.between(0, orders.length - 1)] ?? [];
+  const states = statesAfter(order, hasLists);
+  // Now and then the writes of two transactions interleave, in the same way for all readers.
+  const isMixed = hasLists && random.between(0, 4) === 0;
+  const mixed = (values: readonly number[]) => [...values].sort((a, b) => (a % 2) - (b % 2) || a - b);
+  return planned.map((transaction) => {
+    const position = order.indexOf(transaction);
+    const snapshot = random.between(0, 2) === 0 ? random.between(0, count) : position;
+    const steps = transaction.steps.map(([kind, key, written], place): Step => {
+      if (kind !== 'r') return [kind, key, written];
+      const own = random.between(0, 9) === 0 ? [] : transaction.steps.slice(0, place);
+      const from = random.between(0, 9) === 0 ? random.between(0, count) : snapshot;
+      const seen = run(own, states[from] as State, hasLists).get(key) ?? [];
+      const cut = random.between(0, 14) === 0 ? seen.slice(0, -1) : seen;
+      if (isMixed) return [kind, key, mixed(cut)];
+      return [kind, key, hasLists ? cut : (cut.at(-1) ?? null)];
+    });
+    return { ...transaction, steps };
+  });
+}
+
+/** Whether every committed append shows up in some read. */
+const isAllRead = (history: readonly Transaction[]): boolean => {
+  const done = history.filter(({ outcome }) => outcome === 'done').flatMap(({ steps }) => steps);
+  const seen = new Set(done.flatMap(([kind, , value]) => (kind === 'r' ? seenBy(value) : [])));
+  return done.every(([kind, , value]) => kind === 'r' || seen.has(value as number));
+};
+
+const isLong = process.env.PAXOS_TUI_LONG === '1';
+
+test('reading 0 from a missing key is a violation, and the message says to return null', () => {
+  const reading = (value: number | null): Transaction => ({
+    ...{ steps: [['r', 8, value]], outcome: 'done', calledAt: 0, answeredAt: 1 },
+  });
+  const text =
+    'c1 read the value 0 from key 8, but nobody had written that value yet. If a key has no value, ' +
+    'your program must return null, not 0';
+  expect(violationsOf([reading(0)], 'read-uncommitted', false)).toMatchObject([{ property: 'nothing-invented', text }]);
+  expect(violationsOf([reading(null)], 'strict-serializable', false)).toEqual([]);
+});
+
+describe.each([
+  ['lists', true],
+  ['registers', false],
+] as const)('%s', (_name, hasLists) => {
+  test.each(consistencyModels)('%s: no false alarm, and nothing is missed in lists that were read in full', (model) => {
+    const random = seededRandom(11);
+    const counts = { possible: 0, violated: 0, missed: 0 };
+    const rounds = isLong ? 20_000 : 1_500;
+    for (let round = 0; round < rounds; round++) {
+      const history = randomHistory(random, hasLists);
+      const [violation] = violationsOf(history, model, hasLists);
+      // A value was read before its write began. No model allows that, in any order.
+      if (violation?.property === 'nothing-invented') continue;
+      const found = consistencyModels.find((each) => each === violation?.property);
+      const context = `round ${round}: ${violation?.text}\n${history.map((each) => JSON.stringify(each)).join('\n')}`;
+      if (found !== undefined) {
+        counts.violated++;
+        expect(isPossible(history, found, hasLists), context).toBe(false);
+      } else if (isPossible(history, model, hasLists)) counts.possible++;
+      else {
+        counts.missed++;
+        expect(hasLists && isAllRead(history), context).toBe(false);
+      }
+    }
+    expect(counts.possible).toBeGreaterThan(rounds / 2);
+    // Registers never show a dirty write.
+    const canShow = hasLists || model !== 'read-uncommitted';
+    expect(counts.violated > rounds / 100).toBe(canShow);
+    expect(counts.missed).toBeLessThan(rounds / 100);
+  });
+});

@@ -1,0 +1,124 @@
+/**
+ * Runs programs of the course as its harness does: `./ROLE.sh ID CONFIG` in a complete copy of the folder. CONFIG is an
+ * absolute path. Values come from a file, and learned values go to a file. The course's rules are reimplemented here.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { watchLateness } from '../../cluster/lateness.js';
+import type { Network } from './network.js';
+
+const built = fileURLToPath(new URL('../../../course', import.meta.url));
+
+export type Role = 'acceptor' | 'proposer' | 'learner' | 'client';
+
+export type Started = {
+  readonly process: ChildProcess;
+  readonly stderr: () => string;
+  readonly exit: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
+};
+
+type Place = {
+  /** With 'pipe', the test feeds a client its values, and the client's input file is not used. */
+  readonly input?: 'pipe' | null;
+  /** Runs the process in this network instead of the shared one. */
+  readonly host?: Network;
+};
+
+export type Bench = {
+  readonly folder: string;
+  /** Absolute path of a file in the harness's folder. */
+  file(name: string): string;
+  /** Starts a role as the harness does. For example, learner 1 writes the file learn1, and client 1 reads prop1. */
+  start(role: Role, id: number, options?: readonly string[], place?: Place): Started;
+  lines(name: string): readonly string[];
+  /**
+   * Sends SIGTERM to all processes and waits for them. Returns the time taken, minus any lag of the machine's timers.
+   */
+  end(): Promise<number>;
+  close(): void;
+};
+
+let groupsDrawn = 0;
+
+/** Returns a config file with the oddities of the course's file: double spaces, and no final newline. */
+function confOf(): string {
+  const number = process.pid * 8 + groupsDrawn++;
+  const group = `239.255.${Math.floor(number / 250) % 250}.${(number % 250) + 1}`;
+  const port = 20_000 + (number % 5_000) * 4;
+  const firstLines = `clients  ${group} ${port}\nproposers ${group}  ${port + 1}\n`;
+  return `${firstLines}acceptors ${group} ${port + 2}\nlearners ${group} ${port + 3}`;
+}
+
+/** `from` is the folder that is copied. The default is the built course folder. */
+export function openBench(network: Network, values: readonly (readonly string[])[], from = built): Bench {
+  const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-course-'));
+  const file = (name: string): string => path.join(folder, name);
+  cpSync(from, file('impl'), { recursive: true });
+  writeFileSync(file('paxos.conf'), confOf());
+  for (const [index, own] of values.entries()) {
+    writeFileSync(file(`prop${index + 1}`), own.map((value) => `${value}\n`).join(''));
+  }
+  const all: Started[] = [];
+  return {
+    folder,
+    file,
+    start(role, id, options = [], { input = null, host = network } = {}) {
+      const started = startIn(host, folder, role, id, options, input);
+      all.push(started);
+      return started;
+    },
+    lines: (name) => (existsSync(file(name)) ? readFileSync(file(name), 'latin1').split('\n').slice(0, -1) : []),
+    async end() {
+      const since = performance.now();
+      const lateness = watchLateness();
+      for (const { process: child } of all) child.kill('SIGTERM');
+      await Promise.all(all.map(({ exit }) => exit));
+      return performance.now() - since - lateness();
+    },
+    close() {
+      for (const { process: child } of all) child.kill('SIGKILL');
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+function startIn(
+  network: Network,
+  folder: string,
+  role: Role,
+  id: number,
+  options: readonly string[],
+  pipe: 'pipe' | null,
+): Started {
+  const input = role === 'client' && pipe === null ? openSync(path.join(folder, `prop${id}`), 'r') : null;
+  const isPrinting = role === 'learner' && !options.includes('--out');
+  const output = isPrinting ? openSync(path.join(folder, `learn${id}`), 'w') : null;
+  const words = [...network.prefix, `./${role}.sh`, String(id), path.join(folder, 'paxos.conf'), ...options];
+  const [command = '', ...rest] = words;
+  const child = spawn(command, rest, {
+    cwd: path.join(folder, 'impl'),
+    stdio: [input ?? pipe ?? 'ignore', output ?? 'ignore', 'pipe'],
+  });
+  for (const each of [input, output]) if (each !== null) closeSync(each);
+  let stderr = '';
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    stderr += text;
+  });
+  const exit = new Promise<Awaited<Started['exit']>>((resolve) => {
+    child.once('exit', (code, signal) => resolve({ code, signal }));
+  });
+  return { process: child, stderr: () => stderr, exit };
+}
+
+/** Polls until `isSo` returns true. After `withinMs`, rejects with the text from `seen`. */
+export async function until(isSo: () => boolean, withinMs: number, seen: () => string): Promise<void> {
+  const deadline = performance.now() + withinMs;
+  while (!isSo()) {
+    if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${seen()}`);
+    await delay(20);
+  }
+}

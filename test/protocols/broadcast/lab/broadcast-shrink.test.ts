@@ -1,0 +1,50 @@
+/**
+ * Shrinks a failing seed of an atomic broadcast to a short scenario with the same violation. Every remaining command is
+ * needed.
+ */
+import { expect, test } from 'vitest';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
+import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
+import { replayScenario } from '../../../../src/sim/scenario/replay.js';
+import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js';
+import { scenarioText, clusterArguments } from '../../../../src/sim/shrink/script.js';
+import { shrinkSeed } from '../../../../src/sim/shrink/shrink.js';
+import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
+import { verdictAlone } from '../../../sim/judged.js';
+
+const quirk = 'founds-alone';
+const seedsMax = 10;
+
+test('a failing seed of founds-alone shrinks to a minimal scenario that violates membership', () => {
+  const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
+  for (let seed = 1; seed <= seedsMax; seed++) {
+    const outcome = shrinkSeed({ preset, seed, createMachine }, (options) =>
+      runWithRandomFaults(options, verdictAlone),
+    );
+    if (outcome.type === 'safe') continue;
+    if (outcome.type !== 'shrunk') throw new Error(`seed ${seed}: ${outcome.property} not found again by hand`);
+    const { script, property, before, after, isMinimal } = outcome;
+    expect({ property, isMinimal }).toEqual({ property: 'membership', isMinimal: true });
+    expect(before.events).toBeGreaterThan(1000);
+    expect(after.events).toBeLessThanOrEqual(20);
+    const text = scenarioText(script, ['A test.'], createMachine);
+    const replay = replayScenario(text, createMachine);
+    expect(replay).toMatchObject({ ok: true, text });
+    expect(replay.ok && replay.blocks.at(-1)?.actualLines.join('\n')).toContain('membership is violated: ');
+    const player = createScriptRunner(createMachine, property);
+    for (const gone of script.commands) {
+      expect(player.play({ ...script, commands: script.commands.filter((each) => each !== gone) })).toBeNull();
+    }
+    return;
+  }
+  throw new Error(`no seed of ${seedsMax} fails`);
+});
+
+test('clusterArguments lists all settings of a broadcast cluster', () => {
+  const counts = { proposers: 2, acceptors: 3, learners: 1, clients: 2 };
+  const broadcast = { spareAcceptors: 2, window: 8, batchMax: 3 };
+  expect(clusterArguments({ counts, log: null, broadcast, quirks: [quirk] }).join(' ')).toBe(
+    'broadcast proposers=2 acceptors=3 learners=1 clients=2 acceptors-max=5 window=8 batch=3 quirk=founds-alone',
+  );
+});

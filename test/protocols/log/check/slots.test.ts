@@ -1,0 +1,39 @@
+/** Retirement of applied slots from the checker's slot ledger. */
+import { expect, test } from 'vitest';
+import { SlotLedger } from '../../../../src/protocols/slots/check/slots.js';
+import type { Ballot, Slot } from '../../../../src/paxos/ballot.js';
+
+const origin = { node: 0, incarnation: 1, sequence: 1, atMs: 0 } as never;
+const slot = 5 as Slot;
+
+/** Under high throughput, one replica may apply thousands of slots before another reports its votes. */
+test('an applied slot is not retired until its votes are reported', () => {
+  const ledger = new SlotLedger();
+  const history = ledger.historyOf(slot);
+  if (history === null) throw new Error('a new ledger lets go of nothing');
+  history.firstAppliedBy = { digest: 7, node: 0 as never, origin };
+  history.historyHash = 9;
+  ledger.retireSlots(50_000);
+  expect(ledger.historyOf(slot)).toBe(history);
+
+  history.chosen = {
+    ballot: { round: 1, node: 0 } as Ballot,
+    digest: 7,
+    origin,
+    voters: [],
+    lastVote: null,
+    votesAtLastVote: 0,
+    isProposalJudged: true,
+  };
+  ledger.retireSlots(60_000);
+  expect(ledger.historyOf(slot)).toBeNull();
+  expect(ledger.retiredSlot(slot)).toEqual({ digest: 7, historyHash: 9 });
+});
+
+test('a slot whose votes are never reported is retired eventually', () => {
+  const ledger = new SlotLedger();
+  const history = ledger.historyOf(slot);
+  if (history !== null) history.firstAppliedBy = { digest: 7, node: 0 as never, origin };
+  ledger.retireSlots(1_000_000);
+  expect(ledger.historyOf(slot)).toBeNull();
+});

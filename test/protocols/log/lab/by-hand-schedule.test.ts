@@ -1,0 +1,29 @@
+/**
+ * Random schedules of replicas that are started by hand. No supervisor tells a replica whether its empty disk is its
+ * first, so it must ask the others whether a log exists.
+ */
+import { expect, test } from 'vitest';
+import { createJudge } from '../../../../src/checker/judge.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-schedule.js';
+import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
+import { presetNamed } from '../../../sim/judged.js';
+
+const schedules = process.env.PAXOS_TUI_LONG === undefined ? 10 : 1_000;
+
+test.each(['join', 'reconfigure'])('%s: nothing is violated, and all is answered after the faults', async (name) => {
+  const preset = smallPresetOf(await presetNamed(name));
+  for (let seed = 1; seed <= schedules; seed++) {
+    const judge = createJudge();
+    const onRecord = judge.fold.bind(judge);
+    const outcome = runLogSchedule({
+      preset,
+      seed,
+      createMachine,
+      isStandalone: true,
+      onRecord,
+    });
+    expect(judge.verdict().violations, `seed ${seed}`).toEqual([]);
+    if (outcome.mustFinish) expect(outcome.unfinishedWork, `seed ${seed}`).toBeNull();
+  }
+});

@@ -1,0 +1,119 @@
+/**
+ * Shrinks failing seeds of a replicated log to short scenarios with the same violation. Every remaining command is
+ * needed.
+ */
+import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../../../src/paxos/ballot.js';
+import { ballotFormatterOf, labelOf } from '../../../../src/paxos/configuration.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import type { LogBugName } from '../../../../src/paxos/bugs.js';
+import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
+import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
+import { logBugSetupOf } from '../../../../src/sim/gallery/bug-setups.js';
+import { replayScenario } from '../../../../src/sim/scenario/replay.js';
+import { moveOfCommand } from '../../../../src/sim/shrink/manual-command.js';
+import { formatMove } from '../../../../src/sim/scenario/move.js';
+import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js';
+import { scenarioText, clusterArguments, presetOfScript, logClusterSpecOf } from '../../../../src/sim/shrink/script.js';
+import { type ShrunkSeed, shrinkSeed } from '../../../../src/sim/shrink/shrink.js';
+import { commandsFromTrace, wholeTrace } from '../../../../src/sim/shrink/script-from-trace.js';
+import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
+import { verdictAlone } from '../../../sim/judged.js';
+
+const isLong = process.env.PAXOS_TUI_LONG === '1';
+const longer: readonly [LogBugName, number][] = [
+  ['snapshot-lowers-promise', 4],
+  ['wiped-member-votes', 4],
+  ['proposes-over-reports', 4],
+];
+
+/** Shrinks the first failing seed that can be replayed as scenario commands. Not every run with a clock can. */
+function shrinkFirst(quirk: LogBugName): ShrunkSeed {
+  const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
+  const { logProfile } = logBugSetupOf(quirk);
+  for (let seed = 1; seed <= 100; seed++) {
+    const outcome = shrinkSeed({ preset, seed, createMachine, logProfile }, (options) =>
+      runWithRandomFaults(options, verdictAlone),
+    );
+    if (outcome.type === 'shrunk') return outcome;
+  }
+  throw new Error(`${quirk}: none of 100 seeds fails by hand`);
+}
+
+describe('a failing seed of a log shrinks to a short scenario with the same violation', () => {
+  test.each<[LogBugName, number]>([
+    // Three members, one joining node and one client.
+    ['joiner-votes', 5],
+    ...(isLong ? longer : []),
+  ])('%s', (quirk, nodes) => {
+    const { script, property, before, after, isMinimal } = shrinkFirst(quirk);
+    expect(after.events).toBeLessThanOrEqual(40);
+    expect(before.events).toBeGreaterThan(1000);
+    expect({ isMinimal, nodes: after.nodes }).toEqual({ isMinimal: true, nodes });
+    const text = scenarioText(script, ['A test.'], createMachine);
+    const replay = replayScenario(text, createMachine);
+    if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+    expect(replay.text).toBe(text);
+    expect(replay.blocks[0]?.command).toContain(`quirk=${quirk}`);
+    expect(replay.blocks.at(-1)?.actualLines.join('\n')).toContain(`${property} is violated: `);
+    const player = createScriptRunner(createMachine, property);
+    for (const gone of script.commands) {
+      const commands = script.commands.filter((command) => command !== gone);
+      expect(player.play({ ...script, commands })).toBeNull();
+    }
+  });
+});
+
+describe('commandsFromTrace for a log', () => {
+  test('returns the proposals, deliveries, fired timers, crashes and restarts of a trace', () => {
+    const commands = [
+      'cluster replicas=3 clients=1 app=kv',
+      'lead r0',
+      'propose c3 value=put a 1 filled=100',
+      'deliver c3->r0 invoke',
+      'duplicate r0->r1 p2a',
+      'deliver r0->r1 p2a',
+      'deliver r0->r1 p2a',
+      'drop r0->r2 p2a',
+      'deliver r1->r0 p2b',
+      'timer r0 heartbeat',
+      'crash r1',
+      'restart r1 wiped',
+    ];
+    const replay = replayScenario(commands.join('\n'), createMachine);
+    if (!replay.ok) throw new Error(replay.reason);
+    const [run] = replay.trace;
+    if (run?.kind !== 'run') throw new Error('a trace begins with the record of its run');
+    const { configuration } = run.preset;
+    const told = commandsFromTrace(replay.trace, configuration, wholeTrace);
+    const lines = told.map((command) =>
+      formatMove(moveOfCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration))),
+    );
+    const first = lines.findIndex((line) => line.startsWith('propose'));
+    expect(lines.slice(first)).toEqual([
+      'propose c3 value=put a 1 filled=100',
+      'deliver c3->r0 client-request put a 1…',
+      'duplicate r0->r1 accept 1.r0 slot 0: put a 1…',
+      'deliver r0->r1 accept 1.r0 slot 0: put a 1…',
+      'deliver r0->r1 accept 1.r0 slot 0: put a 1…',
+      'deliver r1->r0 accepted 1.r0 slot 0',
+      'timer r0 heartbeat 1.r0',
+      'crash r1',
+      'restart r1 wiped',
+    ]);
+  });
+});
+
+test('clusterArguments lists all settings of a log cluster', () => {
+  const words = 'replicas=5 joiners=1 clients=2 app=bank window=3 batch=2 snapshot-every=9 quorums=4+2 skip-slot=1';
+  const replay = replayScenario(`cluster ${words}`, createMachine);
+  const [run] = replay.ok ? replay.trace : [];
+  const log = run?.kind === 'run' ? run.preset.configuration.log : undefined;
+  if (log === undefined) throw new Error('no log');
+  const counts = { proposers: 0, acceptors: 0, learners: 0, clients: 2 };
+  expect(clusterArguments({ counts, log: logClusterSpecOf(log), quirks: [] }).join(' ')).toBe(words);
+  expect(presetOfScript({ counts, log: logClusterSpecOf(log), quirks: [] }).configuration.clients).toEqual([
+    nodeId(6),
+    nodeId(7),
+  ]);
+});

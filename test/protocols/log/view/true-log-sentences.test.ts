@@ -1,0 +1,58 @@
+/** The event log of a replicated log or a broadcast says what really happens in a scenario. */
+import { expect, test } from 'vitest';
+import { runHere } from '../../../cli/run-here.js';
+
+/** Each row has a scenario, a text that must appear, and a text that must not. */
+const rows: readonly (readonly [string, string, string])[] = [
+  [
+    'a-leader-asks-who-is-running-before-a-change',
+    'fills slots 2-4 with no-ops. The new members start',
+    'found no vote',
+  ],
+  [
+    'old-members-decide-the-slots-before-a-change',
+    'fills slots 1-3 with no-ops. The new members start',
+    'found no vote',
+  ],
+  ['a-new-leader-fills-holes-with-no-ops', 'so that later slots can be executed', 'The new members start'],
+  ['a-new-leader-fills-holes-with-no-ops', '"put c 3" (from c3), with no-ops in slots 0-1', 'and 1 more'],
+  [
+    'a-promise-in-parts-counts-when-it-is-complete',
+    'slots 0-2. The promise is sent in 2 parts',
+    '2.r2, and reports its votes in slots 0-1',
+  ],
+  ['a-leader-proposes-nothing-in-compacted-slots', 'reports that it has deleted the slots below 2', 'below 0, which'],
+  ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader', 'has no leader'],
+  ['a-leader-without-a-quorum-steps-down', 'p1 steps down as leader', 'a2 steps down'],
+  [
+    'a-leader-resumes-if-nobody-else-can-win',
+    'leads again with its old ballot',
+    'has promises from r0, r1, r2, r3 and r4',
+  ],
+  ['a-joining-replica-executes-earlier-decisions', 'r1 tells r3 which replicas are members', 'r1 lets r3 copy'],
+  [
+    'a-joining-replica-executes-earlier-decisions',
+    'r3 cannot join the cluster until another',
+    'until it hears from r0',
+  ],
+  ['a-new-leader-finishes-a-membership-change', 'If r3 is a member, remove it', 'To let it vote again'],
+  [
+    'no-new-log-while-a-member-remembers-the-old-one',
+    'r0 learns from r1 that the cluster already exists',
+    'hears from r1.',
+  ],
+  ['a-change-is-done-when-enough-new-members-have-the-log', 'r0 cannot join the cluster', 'hears from r1.'],
+  ['a-change-is-done-when-enough-new-members-have-the-log', 'bytes) from r0:', '127.0.0.1'],
+  ['another-replica-forwards-requests-to-the-leader', 'the read "get a" from c3', '"get a" from r1'],
+  ['a-resent-command-is-executed-once', 'so it asks all replicas', 'asks r1 instead'],
+  ['a-late-acceptor-becomes-a-member', 'to save a new list of acceptors', 'new cluster, and asks a1, a2 and a3'],
+  ['a-vote-counts-even-if-its-disk-is-lost', 'must not vote any more', 'no longer count'],
+  ['a-proposer-never-uses-a-reported-round', 'p1 restarts without its original disk', 'p1 restarts.'],
+  ['a-read-waits-for-adopted-proposals', 'came from r1 and r2. r1 answers a read', 'still leads. r1 learns'],
+];
+
+test.each(rows)('%s says: %s', async (scenario: string, wanted: string, unwanted: string) => {
+  const text = (await runHere('play', scenario, '--print')).stdout.replace(/\s+/g, ' ');
+  expect(text).toContain(wanted);
+  expect(text).not.toContain(unwanted);
+});

@@ -1,0 +1,151 @@
+/** Replicas and clients that are started by hand, as real processes. */
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createSocket } from 'node:dgram';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { mainPath, type Program, start } from '../../cli/program.js';
+
+let folder = '';
+const started: Program[] = [];
+const clients: { readonly kill: () => void; readonly code: Promise<number | null> }[] = [];
+
+beforeEach(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-by-hand-'));
+  const ports = await Promise.all([0, 1, 2].map(freePort));
+  writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
+});
+
+afterEach(async () => {
+  for (const program of started) program.kill('SIGKILL');
+  for (const { kill } of clients) kill();
+  await Promise.all([...started.splice(0).map(({ exit }) => exit), ...clients.splice(0).map(({ code }) => code)]);
+  rmSync(folder, { recursive: true });
+});
+
+function freePort(): Promise<number> {
+  const socket = createSocket('udp4');
+  return new Promise((resolve) => {
+    socket.bind(0, '127.0.0.1', () => {
+      const { port } = socket.address();
+      socket.close(() => resolve(port));
+    });
+  });
+}
+
+function startHere(words: readonly string[]): Program {
+  const program = start(words, { cwd: folder });
+  started.push(program);
+  return program;
+}
+
+const replica = (id: number, ...words: string[]): Program =>
+  startHere(['replica', '--id', String(id), '--config', 'config.txt', ...words]);
+
+type Client = {
+  readonly stdout: () => string;
+  readonly stderr: () => string;
+  readonly code: Promise<number | null>;
+  ask(...lines: string[]): void;
+  /** Closes the client's standard input. */
+  end(): void;
+  /** Resolves when the client has printed this many lines. */
+  printed(lines: number): Promise<void>;
+};
+
+function client(...words: string[]): Client {
+  const child = spawn(process.execPath, [mainPath, 'client', '--config', 'config.txt', ...words], { cwd: folder });
+  let stdout = '';
+  let stderr = '';
+  let look: () => void = () => {};
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    stdout += text;
+    look();
+  });
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    stderr += text;
+  });
+  const code = new Promise<number | null>((resolve) => child.once('close', resolve));
+  clients.push({ kill: () => child.kill('SIGKILL'), code });
+  return {
+    stdout: () => stdout,
+    stderr: () => stderr,
+    code,
+    ask: (...lines) => void child.stdin.write(lines.map((line) => `${line}\n`).join('')),
+    end: () => void child.stdin.end(),
+    printed: (lines) =>
+      new Promise((resolve, reject) => {
+        look = () => {
+          if (stdout.split('\n').length > lines) resolve();
+        };
+        look();
+        void code.then(() => reject(new Error(`ended before line ${lines}: ${stdout}${stderr}`)));
+      }),
+  };
+}
+
+test('a client executes piped lines in order, and prints their results', async () => {
+  for (const id of [0, 1, 2]) replica(id, '--app', 'kv');
+  const asked = client('--app', 'kv');
+  asked.ask('put a 1', 'get a', '', 'append a 2', 'cas a 12 "x y"', 'get a', 'nonsense');
+  asked.end();
+  expect(await asked.code).toBe(0);
+  expect(asked.stdout().split('\n')).toEqual([
+    'ok',
+    '1',
+    'ok, 2 characters',
+    'ok',
+    '"x y"',
+    'not understood: put KEY VALUE, get KEY, delete KEY, cas KEY OLD NEW or append KEY TEXT',
+    '',
+  ]);
+});
+
+/** Flags kept for compatibility with an older message-log program. -1 means "none". */
+const flagsOfOld = ['--msg_loss', '-1', '--skip_slot', '-1'];
+
+test('a chat client continues after the leader is killed, and the history has its lines as typed', async () => {
+  const replicas = [0, 1, 2].map((id) => replica(id, ...flagsOfOld));
+  const asked = client('--client_id', '3', '--ip', 'localhost', '--port', '0', ...flagsOfOld);
+  asked.ask('say cheese!', 'members of\tmy club: 3');
+  await asked.printed(2);
+  const leader = replicas.find((program) => /^this replica now leads/m.test(program.stdout()));
+  leader?.kill('SIGKILL');
+  await leader?.exit;
+  expect(leader).toBeDefined();
+  asked.ask('three', 'history');
+  asked.end();
+  expect(await asked.code).toBe(0);
+  expect(asked.stdout()).toBe(
+    'message 1\nmessage 2\nmessage 3\nclient 3: say cheese! | client 3: members of\tmy club: 3 | client 3: three\n',
+  );
+});
+
+test('a client that gets no answer in time exits with code 1 and explains why', async () => {
+  const asked = client('--app', 'kv', '--timeout', '0.5');
+  asked.ask('get a');
+  expect(await asked.code).toBe(1);
+  expect(asked.stderr()).toMatch(
+    new RegExp(
+      '^paxos-tui: line 1: no answer within 0\\.5 s from the replicas at ports \\d+, \\d+ and \\d+; ' +
+        'check that a majority of the replicas are running, and that they use --app kv$',
+      'm',
+    ),
+  );
+  expect(asked.stdout()).toBe('');
+});
+
+test('a client refuses a line that is too long', async () => {
+  const asked = client();
+  asked.ask('get a'.repeat(20_000));
+  expect(await asked.code).toBe(2);
+  const sentence = 'line 1: expected an operation of at most 15900 characters, found a longer line';
+  expect(asked.stderr()).toBe(`paxos-tui: ${sentence}\n`);
+});
+
+test('SHUTDOWN ends a chat client, as in the older message log program', async () => {
+  const asked = client();
+  asked.ask('SHUTDOWN');
+  expect(await asked.code).toBe(0);
+});
