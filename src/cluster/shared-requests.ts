@@ -14,7 +14,7 @@ import {
   toClientInput,
   applyNetworkRequest,
   type NetworkRequest,
-} from '../views/faults/request-problems.js';
+} from '../faults/grammar/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from './workers/conditions.js';
 

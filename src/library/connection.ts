@@ -17,7 +17,7 @@ import { findRunningClusters } from '../cluster/run/run-folder.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { AppName } from '../paxos/settings/app.js';
 import { createBroadcastMachine } from '../protocols/broadcast/core/machine.js';
-import { bytesOfText } from '../protocols/broadcast/core/value-bytes.js';
+import { bytesOfText } from '../paxos/encoding/value-bytes.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
 import { endSessionCommand } from '../protocols/log/core/state-machine.js';
 import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';

@@ -5,7 +5,12 @@
  * no replica runs on this host yet, we begin with the default app, and start over once a replica here runs another.
  */
 import { randomBytes } from 'node:crypto';
-import { clientNodeOptions, findRunningApp, type LoadedCluster, startStandaloneNode } from '../standalone/standalone.js';
+import {
+  clientNodeOptions,
+  findRunningApp,
+  type LoadedCluster,
+  startStandaloneNode,
+} from '../standalone/standalone.js';
 import type { AppName } from '../paxos/settings/app.js';
 import type { TraceRecord } from '../schema/trace.js';
 

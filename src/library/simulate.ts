@@ -3,7 +3,12 @@ import type { ExpectationResult } from '../checker/expectation.js';
 import type { Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
-import { customApp, registerCustomApp, stateMachineProblem, watchCustomApp } from '../protocols/log/core/apps/custom.js';
+import {
+  customApp,
+  registerCustomApp,
+  stateMachineProblem,
+  watchCustomApp,
+} from '../protocols/log/core/apps/custom.js';
 import { createMachine } from '../protocols/machines.js';
 import { appSettings } from '../preset/app-settings.js';
 import { writeWholeLines } from '../system/line-file.js';

@@ -8,7 +8,7 @@ import type { NodeId } from '../paxos/ballot.js';
 import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
-import { formatRatio } from '../views/faults/fault-grammar.js';
+import { formatRatio } from '../faults/grammar/fault-grammar.js';
 import { hasClientRow, type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { chosenProposalIn, outcomesByProtocol } from '../views/cluster/outcome.js';

@@ -8,7 +8,7 @@ import { type GroupName, groupOf, idInGroup, type MulticastSettings } from './se
 import { formatLogBallot } from './members.js';
 import { majorityQuorums, type QuorumSizes } from './quorum.js';
 import { broadcastSettingsText, logSettingsText, type LogSettings, replicasOf } from './settings/log-settings.js';
-import { getOrAdd } from './update.js';
+import { getOrAdd } from '../collections/update.js';
 
 export type Role = 'proposer' | 'acceptor' | 'learner' | 'replica' | 'client' | 'guest' | 'service';
 

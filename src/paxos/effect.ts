@@ -407,3 +407,6 @@ export function diskWriteOf(batch: readonly PersistRecord[]): DiskWrite {
   if (checkpoint?.type !== 'checkpoint') return { replacesAllRecords: false, records: batch };
   return { replacesAllRecords: true, records: [...checkpoint.records, ...batch.slice(last + 1)] };
 }
+
+/** When a step of a simulated protocol violates an invariant, the simulation prints a line with this prefix. */
+export const brokenInvariantPrefix = 'broken: ';

@@ -22,8 +22,17 @@ import {
   type PaxosProtocol,
 } from '../paxos/configuration.js';
 import { omitCrashNode, partitionGroupsOf, type PlannedFault, timedEventOf } from './shapes/preset-faults.js';
-import { logClientPlansOf, logClusterLayoutOf, problemOfClients, problemOfLog } from '../protocols/log/preset/configuration.js';
-import { multicastClientPlansOf, multicastLayoutOf, problemOfMulticast } from '../protocols/broadcast/preset/configuration.js';
+import {
+  logClientPlansOf,
+  logClusterLayoutOf,
+  problemOfClients,
+  problemOfLog,
+} from '../protocols/log/preset/configuration.js';
+import {
+  multicastClientPlansOf,
+  multicastLayoutOf,
+  problemOfMulticast,
+} from '../protocols/broadcast/preset/configuration.js';
 import { type FaultRule, noFault } from '../faults/settings.js';
 
 export type PresetResult =

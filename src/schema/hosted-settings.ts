@@ -71,9 +71,6 @@ export type LatencyDistribution = (typeof latencyDistributions)[number];
 export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 export type TopologyName = (typeof topologyNames)[number];
 
-/** When a step of a simulated protocol violates an invariant, the simulation prints a line with this prefix. */
-export const brokenInvariantPrefix = 'broken: ';
-
 /**
  * The parsed body of a message. `type`, `msg_id` and `in_reply_to` have a fixed meaning; the program defines all other
  * fields.

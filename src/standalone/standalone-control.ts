@@ -17,7 +17,7 @@ import {
 import { isNodeFault } from '../schema/node-faults.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
 import { type RequestReceivers, SharedRequests } from '../cluster/shared-requests.js';
-import { unknownNodeText } from '../views/faults/request-problems.js';
+import { unknownNodeText } from '../faults/grammar/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from '../cluster/workers/conditions.js';
 import { type GroupName, groupOf } from '../paxos/settings/groups.js';

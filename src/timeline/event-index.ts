@@ -5,7 +5,7 @@
 import type { Decree } from '../paxos/ballot.js';
 import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
-import { keepNewest } from '../paxos/update.js';
+import { keepNewest } from '../collections/update.js';
 import { readEffect, type StepEvent } from '../views/trace/step-events.js';
 
 /** Number of events between two index entries. */

@@ -6,7 +6,7 @@ import { type Glyphs, looks } from './terminal/look.js';
 import { widthOf, wrapText } from './terminal/width.js';
 import { ScrollingRows } from './parts/page-view.js';
 import { propertyHelp } from '../checker/verdict/verdict.js';
-import { faultUsageNote } from '../views/faults/parse-fault.js';
+import { faultUsageNote } from '../faults/grammar/parse-fault.js';
 import { glossary, type GlossaryTerm } from '../views/words/glossary.js';
 import {
   broadcastWordHelp,

@@ -7,7 +7,13 @@ import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { outputMistakeAdvice } from '../../src/guests/check/course/misprints.js';
 import { confWithAddresses, defaultConf, missingRoles, pythonConventions } from '../../src/guests/course/conf.js';
-import { datagramFrame, datagramText, readFrames, type RelayedDatagram, textFrame } from '../../src/guests/course/frames.js';
+import {
+  datagramFrame,
+  datagramText,
+  readFrames,
+  type RelayedDatagram,
+  textFrame,
+} from '../../src/guests/course/frames.js';
 import { readCourseFolder } from '../../src/guests/course/folder.js';
 import { lastErrorText } from '../../src/guests/programs/program-output.js';
 import { hostedMessageParts } from '../../src/guests/view/hosted-words.js';

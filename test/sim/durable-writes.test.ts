@@ -5,7 +5,13 @@
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { diskOf, endNode } from '../../src/sim/world/nodes.js';
-import { appends, expectAllThere, expectConverged, runToAnswers, startCluster } from '../protocols/log/lab/log-cluster.js';
+import {
+  appends,
+  expectAllThere,
+  expectConverged,
+  runToAnswers,
+  startCluster,
+} from '../protocols/log/lab/log-cluster.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const lanes = appends(2, 8);

@@ -7,7 +7,7 @@ import { parseFaultCommand } from '../../src/tui/keys/fault-requests.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
 import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
 import type { State } from '../../src/tui/state/state.js';
-import { problemOfCrash, problemOfGroups, problemOfRules } from '../../src/views/faults/request-problems.js';
+import { problemOfCrash, problemOfGroups, problemOfRules } from '../../src/faults/grammar/request-problems.js';
 import { a2, a3, p0, TraceScript } from '../checker/trace-script.js';
 import { FaultyRun } from './faulty-run.js';
 import { factsOf, feedAt, screenOf, stateAt, widthOf, headerRows, footerRows, listRows } from './scene.js';

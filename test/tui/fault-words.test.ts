@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { FaultEffect, LinkFault, AffectedLinks } from '../../src/views/faults/fault.js';
+import type { FaultEffect, LinkFault, AffectedLinks } from '../../src/faults/grammar/fault.js';
 import { faultSentence } from '../../src/tui/state/faults-in-force.js';
-import { faultCommandText, parseFault } from '../../src/views/faults/parse-fault.js';
+import { faultCommandText, parseFault } from '../../src/faults/grammar/parse-fault.js';
 import { replaceMessageNames } from '../../src/views/words/message-words.js';
 import { fault, names } from './fault-arbitraries.js';
 

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
-import { faultCommandText } from '../../src/views/faults/parse-fault.js';
+import { faultCommandText } from '../../src/faults/grammar/parse-fault.js';
 import { faultsInForce } from '../../src/tui/state/faults-in-force.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
 import { a2, a3, p0, p1 } from '../checker/trace-script.js';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { nodeTables } from '../../src/views/cluster/node-cells.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
-import { delayTexts } from '../../src/views/faults/fault-grammar.js';
+import { delayTexts } from '../../src/faults/grammar/fault-grammar.js';
 import { factsOf, feedAt, screenOf, stateAt } from './scene.js';
 
 async function textAt(preset: string, atMs: number, act: Parameters<typeof feedAt>[2] = [], columns = 80) {

@@ -1,5 +1,5 @@
 /** Puts an obstacle into words. */
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { faultsSentence } from '../../views/sentences/process-sentences.js';
 import { shortOperation } from '../../views/words/log-words.js';
 import {

@@ -2,7 +2,7 @@
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import {
   ballotFormatterOf,
   type ClusterLayout,

@@ -13,7 +13,7 @@ import type { Input } from '../../paxos/effect.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { Message } from '../../paxos/message.js';
 import type { NodeRecord, StepRecord } from '../../schema/trace.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { readDisk, readEffect, type StepEvent } from '../../views/trace/step-events.js';
 
 /** The voters of a decree or slot, and the sizes of their quorums. */

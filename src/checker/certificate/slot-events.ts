@@ -26,7 +26,7 @@ import {
   type VoterSet,
 } from './decree-events.js';
 import { diskContentOf } from '../../protocols/slots/check/recovery.js';
-import { getOrAdd, keepNewest } from '../../paxos/update.js';
+import { getOrAdd, keepNewest } from '../../collections/update.js';
 import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
 
 /** A command that a client sent. */

@@ -9,7 +9,7 @@ import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 
 /** Identifies a trace record, so that a violation can cite it without keeping the whole record. */
 export type EvidenceRecord = Omit<Evidence, 'text' | typeof subject>;

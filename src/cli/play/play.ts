@@ -21,7 +21,7 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 import type { Playground, PlayState } from '../../schema/playground.js';
 import { formatList, formatQuantity, knownByText } from '../../views/words/words.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { explainCommand } from './step-sentences.js';
 import { exitCodes } from '../basics/exit-codes.js';
 

@@ -12,7 +12,7 @@ import { watchdog } from '../../system/watchdog.js';
 import { drawProtocolFaults, noFaults, type ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
 import { type ProtocolRun, runProtocol, shrinkFaults } from '../../protocols/own/lab/run-protocol.js';
 import { protocolProblem, type UserProtocol } from '../../protocols/own/core/user-protocol.js';
-import { formatRatio } from '../../views/faults/fault-grammar.js';
+import { formatRatio } from '../../faults/grammar/fault-grammar.js';
 import { shellQuoted, formatQuantity, formatThousands } from '../../views/words/words.js';
 import { createProgressLine } from '../output/progress-line.js';
 import { exitCodeWithRecording, writeRecording } from '../output/record-file.js';

@@ -8,7 +8,7 @@ import type { Crash } from '../../paxos/node-runner.js';
 import type { HubToWorker, PeerAddress, WorkerOptions } from '../../schema/control.js';
 import type { OrphanGuard } from '../run/guard.js';
 import type { WorkerLink } from '../hub/hub.js';
-import type { ProcessPhase } from '../../views/faults/request-problems.js';
+import type { ProcessPhase } from '../../faults/grammar/request-problems.js';
 import { allNodes, type ClusterLayout } from '../../paxos/configuration.js';
 import type { NodeFaults } from '../../schema/node-faults.js';
 

@@ -9,7 +9,7 @@ import { formatQuantity } from '../../views/words/words.js';
 import { canonicalJson, firstPlace, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { reportRefusedEffect, RequestedValues } from './refusals.js';
 import type { HostedPropertyName } from '../../checker/verdict/verdict.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 
 /** A message and its offset, taken from the answer to `operation`. An offset may exceed 2^53, as a clock's does. */
 type SeenMessage = { readonly offset: bigint; readonly message: string; readonly operation: HostedOperation };

@@ -1,6 +1,6 @@
 /** A definite refusal promises that the request had no effect, and never will. These checks hold a node to that. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import type { StepRecord } from '../../schema/trace.js';
 import type { HostedPropertyName } from '../../checker/verdict/verdict.js';
 import { evidence, shortenedText, type Violations } from '../../checker/verdict/violations.js';

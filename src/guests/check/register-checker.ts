@@ -3,8 +3,12 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { evidence, type Violations, shortenedText } from '../../checker/verdict/violations.js';
 import { canonicalJson, type HostedOperation, type WorkloadChecker, outcomeOf, errorCodeOf } from './operation.js';
 import { noValue, checkLinearizable, type RegisterAccess } from './register-order.js';
-import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '../../checker/verdict/linearizability-search.js';
-import { getOrAdd } from '../../paxos/update.js';
+import {
+  type HistoryEvent,
+  LinearizabilitySearch,
+  type SequentialModel,
+} from '../../checker/verdict/linearizability-search.js';
+import { getOrAdd } from '../../collections/update.js';
 
 type RegisterHistory = {
   /** The recent operations on the key. `#forgetPast` drops those that can no longer affect the check. */

@@ -20,7 +20,7 @@ import {
   type WorkloadChecker,
 } from './operation.js';
 import { reportRefusedEffect } from './refusals.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 
 type Step = {
   readonly isWrite: boolean;

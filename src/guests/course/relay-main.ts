@@ -19,7 +19,7 @@ import {
   type RelayEvent,
   textFrame,
 } from './frames.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 type RelayedProgram = ProgramAddress & {

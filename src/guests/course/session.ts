@@ -30,7 +30,7 @@ import {
 } from '../hosted.js';
 import { truncateText } from '../../views/words/printable.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import { allNodes, labelOf } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
 import { type GroupName, groupNames, groupOf, idInGroup } from '../../paxos/settings/groups.js';

@@ -5,8 +5,8 @@
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { requestRejected } from '../../schema/session.js';
-import { parsedValue, type ParseResult } from '../../views/faults/fault-grammar.js';
-import { parseProcessCommand } from '../../views/faults/process-command.js';
+import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
+import { parseProcessCommand } from '../../faults/grammar/process-command.js';
 
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */

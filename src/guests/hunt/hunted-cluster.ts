@@ -11,7 +11,7 @@ import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { OrphanGuard } from '../../cluster/run/guard.js';
 import { seededRandom } from '../../faults/random.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
 import { hostedMessageParts, hostedMessageWords } from '../view/hosted-words.js';

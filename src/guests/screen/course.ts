@@ -8,7 +8,11 @@ import { multicastGroupOf } from '../../paxos/configuration.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../../tui/state/facts.js';
 import type { NodePageRows, ProtocolScreen } from '../../tui/parts/protocol-screen.js';
-import { courseCheckRows, courseCheckRowsWanted, parseSubmittedValue } from '../../protocols/broadcast/screen/screen.js';
+import {
+  courseCheckRows,
+  courseCheckRowsWanted,
+  parseSubmittedValue,
+} from '../../protocols/broadcast/screen/screen.js';
 import { outcomeSegment } from '../../tui/terminal/look.js';
 import { pageRow } from '../../tui/state/state.js';
 import { hostedColumns, noHostedDecisionsReason } from './hosted.js';

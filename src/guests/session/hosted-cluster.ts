@@ -13,7 +13,7 @@ import {
   type SessionAnswer,
   type SessionRequest,
 } from '../../schema/session.js';
-import { applyNetworkRequest, type NetworkRequest, unknownNodeText } from '../../views/faults/request-problems.js';
+import { applyNetworkRequest, type NetworkRequest, unknownNodeText } from '../../faults/grammar/request-problems.js';
 import type { HostedPrograms, ProgramNode, StartFailure } from '../programs/hosted-programs.js';
 import type { HostedRun } from '../programs/hosted-run.js';
 import type { BusyTime } from '../programs/machine-load.js';

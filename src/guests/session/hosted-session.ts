@@ -14,7 +14,7 @@ import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, labelOf } from '../../paxos/configuration.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 import { stringifyExactJson } from '../../schema/exact-json.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../../schema/session.js';
 import { cutOffTag } from '../../schema/trace.js';

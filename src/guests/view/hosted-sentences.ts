@@ -1,8 +1,8 @@
 /** The event log's sentences about hosted programs (users' own node implementations) and their clients. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import type { Effect, SendEffect } from '../../paxos/effect.js';
-import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
+import { brokenInvariantPrefix } from '../../paxos/effect.js';
 import type { FindingRecord, StepRecord } from '../../schema/trace.js';
 import { hostedMessageWords } from './hosted-words.js';
 import { decisionWords, findingText, stateWords } from '../../protocols/own/view/own-protocol-words.js';

@@ -2,7 +2,7 @@
  * Parses and formats base-36 numbers and length-prefixed fields. Batches, replies and saved states are built from
  * these. Speed matters here, since a replica under load handles millions of these numbers a second.
  */
-import { update } from '../update.js';
+import { update } from '../../collections/update.js';
 
 /** Parses up to eight base-36 digits without a sign. Returns NaN for anything else. */
 function parseBase36(text: string, from: number, to: number): number {

@@ -7,7 +7,7 @@
  * store a batch without parsing it.
  */
 import { formatBase36, lastParsedNumber, parseBase36Until } from './base-36.js';
-import { update } from '../update.js';
+import { update } from '../../collections/update.js';
 
 /** A client's command. It is executed once for each (session, sequence), however often it is resent. */
 export type Command = {

@@ -5,8 +5,8 @@ import { nodeId, type NodeId } from '../../paxos/ballot.js';
 import { type Crash, crashPoints } from '../../paxos/node-runner.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import { currentMessageType, releasedMessageTypes } from '../../schema/released-names.js';
-import { partitionGroupsIn, splitFaultWords } from '../../views/faults/fault-grammar.js';
-import { crashCommandArguments, crashPointByWord } from '../../views/faults/node-fault-kinds.js';
+import { partitionGroupsIn, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
+import { crashCommandArguments, crashPointByWord } from '../../faults/grammar/node-fault-kinds.js';
 import { messageNamesIn, parseMessageType } from '../../views/words/message-words.js';
 import {
   delayShape,

@@ -3,7 +3,7 @@
  * and restarts.
  */
 import type { BallotFormatter } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
 import { shortHostedMessageWords } from '../../guests/view/hosted-words.js';

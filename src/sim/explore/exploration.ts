@@ -3,12 +3,20 @@ import type { PropertyName } from '../../checker/verdict/verdict.js';
 import { logNodeFunctions } from '../../protocols/log/core/replica.js';
 import { type BugName, bugsOf } from '../../paxos/bugs.js';
 import { describeSingleDecreeBounds, type SingleDecreeBounds } from '../../protocols/decrees/lab/explore/bounds.js';
-import { type Counterexample, counterexampleOf, retraceTrail } from '../../protocols/decrees/lab/explore/counterexample.js';
+import {
+  type Counterexample,
+  counterexampleOf,
+  retraceTrail,
+} from '../../protocols/decrees/lab/explore/counterexample.js';
 import { describeLogBounds, type LogBounds } from '../../protocols/log/lab/explore/bounds.js';
 import { findLogCounterexample } from '../../protocols/log/lab/explore/counterexample.js';
 import { createLogWorld, logStateSpaceOf, type LogWorldOptions } from '../../protocols/log/lab/explore/world.js';
 import type { SearchResult, StateSpace } from './search.js';
-import { type SingleDecreeWorldOptions, createSingleDecreeWorld, singleDecreeStateSpaceOf } from '../../protocols/decrees/lab/explore/world.js';
+import {
+  type SingleDecreeWorldOptions,
+  createSingleDecreeWorld,
+  singleDecreeStateSpaceOf,
+} from '../../protocols/decrees/lab/explore/world.js';
 import { singleDecreeFunctions, type SingleDecreeFunctions } from '../../protocols/decrees/core/machine.js';
 
 /** The settings of one run of the model checker. They are plain data, so that they can be sent to worker threads. */

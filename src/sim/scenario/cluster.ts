@@ -12,7 +12,7 @@ import { parseMessageType } from '../../views/words/message-words.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
-import { crashPointByWord } from '../../views/faults/node-fault-kinds.js';
+import { crashPointByWord } from '../../faults/grammar/node-fault-kinds.js';
 import { isBroadcastCluster, parseBroadcastLayout } from '../../protocols/broadcast/lab/scenario/cluster.js';
 import { isLogCluster, logClusterUsage, parseLogLayout } from '../../protocols/log/lab/scenario/cluster.js';
 

@@ -5,7 +5,7 @@ import { multicastGroupOf, paxosProtocolOf } from '../../paxos/configuration.js'
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { findNamedNode } from '../../views/faults/fault-grammar.js';
+import { findNamedNode } from '../../faults/grammar/fault-grammar.js';
 import { readDisk } from '../world/disk.js';
 import {
   diskOf,

@@ -3,9 +3,9 @@
  * timers exist shows only when the move is applied.
  */
 import { requestRejected } from '../../schema/session.js';
-import { type ParseResult, parsedValue, partitionGroupsIn } from '../../views/faults/fault-grammar.js';
-import { nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
-import { parseProcessCommand, processVerbs } from '../../views/faults/process-command.js';
+import { type ParseResult, parsedValue, partitionGroupsIn } from '../../faults/grammar/fault-grammar.js';
+import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
+import { parseProcessCommand, processVerbs } from '../../faults/grammar/process-command.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { parseCluster } from './cluster.js';
 import { type AllSelector, type LinkSelector, type Move, queryTypes } from './move.js';

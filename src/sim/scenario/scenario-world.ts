@@ -3,7 +3,7 @@
  * the result type of commands.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import {
   allNodes,
   ballotFormatterOf,

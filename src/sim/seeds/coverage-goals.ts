@@ -13,7 +13,7 @@ import type { Message } from '../../paxos/message.js';
 import { describeCombination } from '../walk/message-combinations.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { memberIdStride } from '../../paxos/members.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { hasEvent, readDisk } from '../../views/trace/step-events.js';
 
 /** The goals, in the order of the report. */

@@ -13,7 +13,7 @@ import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/
 import { secondClusterNote, walkProgram } from '../../schema/walk-records.js';
 import { crashDisk, type Disk, formatDisk, readDisk, syncBatch, writeBatch, hexId } from '../world/disk.js';
 import { createTraceWriter, type TraceWriter } from '../world/process.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 
 type PendingTimer = { readonly timer: Timer; readonly dueMs: number };
 

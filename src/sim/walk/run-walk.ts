@@ -8,7 +8,10 @@ import { type LogSettings, replicasOf } from '../../paxos/settings/log-settings.
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../../protocols/broadcast/lab/persisted-configurations.js';
+import {
+  drawNodesToStop as drawGoneOf,
+  PersistedConfigurations,
+} from '../../protocols/broadcast/lab/persisted-configurations.js';
 import { drawQuorums } from '../../protocols/log/lab/schedule/log-schedule.js';
 import { pick } from '../schedules/faults.js';
 import {
@@ -19,7 +22,13 @@ import {
   startBroadcastInRareSituation,
   submitFromAllClients,
 } from '../../protocols/broadcast/lab/walk.js';
-import { VoterTracker, prepareNodeLoss, type LogWalk, makeLogStep, requestFromAllClients } from '../../protocols/log/lab/walk.js';
+import {
+  VoterTracker,
+  prepareNodeLoss,
+  type LogWalk,
+  makeLogStep,
+  requestFromAllClients,
+} from '../../protocols/log/lab/walk.js';
 import { startLogInAccident, startLogInRareSituation } from '../../protocols/log/lab/walk-situations.js';
 import type { ManualProcess } from './manual-cluster.js';
 import { processNamesOf, RandomWalk } from './random-walk.js';

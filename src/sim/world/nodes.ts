@@ -25,7 +25,7 @@ import {
   createTraceWriter,
   type TraceWriter,
 } from './process.js';
-import type { ProcessPhase } from '../../views/faults/request-problems.js';
+import type { ProcessPhase } from '../../faults/grammar/request-problems.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';
 import { eventOfFault, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
 

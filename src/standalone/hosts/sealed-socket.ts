@@ -31,7 +31,7 @@ import {
   versionHeader,
 } from './message-authentication.js';
 import { errorReason } from '../../system/system-reason.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 
 /** The address of a replica, as in the configuration file. */
 type HostPort = { readonly host: string; readonly port: number };

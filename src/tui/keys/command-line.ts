@@ -29,8 +29,8 @@ import {
   switchToTarget,
 } from './run-keys.js';
 import { loadUsage, parseLoad } from '../parts/load-pane.js';
-import { noSuchNodeText } from '../../views/faults/fault-grammar.js';
-import { parseProcessCommand } from '../../views/faults/process-command.js';
+import { noSuchNodeText } from '../../faults/grammar/fault-grammar.js';
+import { parseProcessCommand } from '../../faults/grammar/process-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
 import { stepNames } from '../state/tour.js';

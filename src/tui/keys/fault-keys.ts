@@ -22,7 +22,7 @@ import {
   transitionTo,
   withFooterNotice,
 } from '../state/state.js';
-import { faultCommandText } from '../../views/faults/parse-fault.js';
+import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
 
 const mayRemoveFault: Permission = (state, facts) => {

@@ -14,18 +14,18 @@ import {
   withFault,
   withoutFault,
   isEqual,
-} from '../../views/faults/fault.js';
+} from '../../faults/grammar/fault.js';
 import { faultSentence, networkFaultSettings, faultsInForce, currentNodeFault } from '../state/faults-in-force.js';
 import { type RunFacts, nodeLabelIn, nodeOf, nodesOf } from '../state/facts.js';
 import { isAlive } from '../../views/trace/node-view.js';
-import { formatRatio, splitFaultWords } from '../../views/faults/fault-grammar.js';
+import { formatRatio, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
 import {
   endFaultUsage,
   endsWithProcess,
   inactiveFaultOf,
   isActiveFault,
   nodeFaultStateText,
-} from '../../views/faults/node-fault-kinds.js';
+} from '../../faults/grammar/node-fault-kinds.js';
 import {
   type PendingFaults,
   type ScreenCommand,
@@ -39,7 +39,7 @@ import {
   parsedEffect,
 } from '../state/state.js';
 import { deliverHeldMessages } from '../screens/fault-panel.js';
-import { faultUsage, parseFault } from '../../views/faults/parse-fault.js';
+import { faultUsage, parseFault } from '../../faults/grammar/parse-fault.js';
 import { requestRejected } from '../../schema/session.js';
 import { mayControl, type Permission } from './key-row.js';
 import { protocolScreenOf } from '../../protocols/screens.js';

@@ -11,7 +11,7 @@ import {
   commandVerbs,
   openCommandCompletions,
 } from './command-line.js';
-import { ratioExpectedText } from '../../views/faults/parse-fault.js';
+import { ratioExpectedText } from '../../faults/grammar/parse-fault.js';
 import {
   type InputLine,
   type InputPurpose,
@@ -38,13 +38,13 @@ import {
   parseCurrentDecreeProposal,
 } from '../../protocols/decrees/screen/proposal.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { formatRatio, parseTypedRatio } from '../../views/faults/fault-grammar.js';
+import { formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { parseFaultCommand, setLossRatio } from './fault-requests.js';
 import { paceNames } from '../../faults/pace.js';
-import { crashPointByWord, crashPointWords } from '../../views/faults/node-fault-kinds.js';
-import { faultUsageNote } from '../../views/faults/parse-fault.js';
-import { messageNamesForCrash } from '../../views/faults/request-problems.js';
+import { crashPointByWord, crashPointWords } from '../../faults/grammar/node-fault-kinds.js';
+import { faultUsageNote } from '../../faults/grammar/parse-fault.js';
+import { messageNamesForCrash } from '../../faults/grammar/request-problems.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
 import { stripVTControlCharacters } from 'node:util';
 

@@ -11,7 +11,7 @@ import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
 import { targetName } from '../state/menu.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { formatRatio } from '../../views/faults/fault-grammar.js';
+import { formatRatio } from '../../faults/grammar/fault-grammar.js';
 import { widthOf } from '../terminal/width.js';
 import { paces } from '../../faults/pace.js';
 import { printable } from '../../views/words/printable.js';

@@ -1,6 +1,6 @@
 /** The interface that each protocol implements to supply its own tables, texts and inputs to the dashboard. */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
-import { bytesOfText } from '../../protocols/broadcast/core/value-bytes.js';
+import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 import type { DecisionUnit } from '../../paxos/configuration.js';
 import { typedRequestId } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';

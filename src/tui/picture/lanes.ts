@@ -6,7 +6,7 @@ import { paces } from '../../faults/pace.js';
 import { arePartitioned } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import type { Flight } from '../../views/trace/flights.js';
 import type { RunFacts } from '../state/facts.js';
 import type { Arrangement } from './arrange.js';

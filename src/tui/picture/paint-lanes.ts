@@ -1,5 +1,5 @@
 /** Draws lanes: dots, cuts, waiting messages, and a short label for each message that travels. */
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { formatThousands } from '../../views/words/words.js';
 import type { Arrangement } from './arrange.js';
 import { type Grid, spansWidth } from './grid.js';

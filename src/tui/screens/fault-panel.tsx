@@ -3,10 +3,10 @@
  * followed by the kinds of faults that can be added.
  */
 import { formatBallotIn, tableOrder } from '../../views/cluster/node-cells.js';
-import { type Fault, canonicalJson } from '../../views/faults/fault.js';
+import { type Fault, canonicalJson } from '../../faults/grammar/fault.js';
 import { faultSentence, countMessagesHeldBy, faultsInForce, type FaultExample } from '../state/faults-in-force.js';
-import { nodeFaultPanelLines } from '../../views/faults/node-fault-kinds.js';
-import { faultCommandText } from '../../views/faults/parse-fault.js';
+import { nodeFaultPanelLines } from '../../faults/grammar/node-fault-kinds.js';
+import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';

@@ -14,7 +14,7 @@ import { headerSentence } from '../panes/header.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { type Page, pageRow, type PageRow, type State } from '../state/state.js';
 import type { NodeView } from '../../views/trace/node-view.js';
-import type { Fault } from '../../views/faults/fault.js';
+import type { Fault } from '../../faults/grammar/fault.js';
 import { messageWords } from '../../views/words/message-words.js';
 import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/trace/messages.js';

@@ -2,7 +2,7 @@
  * `RunFacts`: everything that key handlers and panels know about the displayed run. Other modules compute this data;
  * this file only reads it.
  */
-import { findNamedNode } from '../../views/faults/fault-grammar.js';
+import { findNamedNode } from '../../faults/grammar/fault-grammar.js';
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { Verdict, Violation } from '../../checker/verdict/verdict.js';

@@ -17,17 +17,17 @@ import {
   type NetworkFaults,
   type FaultEffect,
   isLinkCut,
-} from '../../views/faults/fault.js';
+} from '../../faults/grammar/fault.js';
 import { type RunFacts, nodesOf } from './facts.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { delayTexts, type NamedNodes, nodesText, ratioCommandText } from '../../views/faults/fault-grammar.js';
+import { delayTexts, type NamedNodes, nodesText, ratioCommandText } from '../../faults/grammar/fault-grammar.js';
 import {
   endsWithProcess,
   inactiveFaultOf,
   type NodeFaultExample,
   nodeFaultText,
   nodeTableTextOf,
-} from '../../views/faults/node-fault-kinds.js';
+} from '../../faults/grammar/node-fault-kinds.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
 import { formatList } from '../../views/words/words.js';
 

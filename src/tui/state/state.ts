@@ -10,7 +10,7 @@ import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import type { RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
-import type { Fault, NetworkFaults } from '../../views/faults/fault.js';
+import type { Fault, NetworkFaults } from '../../faults/grammar/fault.js';
 import { type HomeTarget, createHome, type Home, type HomeEntry, withHomeFilter } from './menu.js';
 
 export type Pane = 'nodes' | 'eventLog' | 'messages';

@@ -8,7 +8,7 @@ import type { Outcome } from '../../views/cluster/outcome.js';
 import chalk from 'chalk';
 import type { ChalkInstance } from 'chalk';
 import type { TextProps } from 'ink';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import { assumedBackground, type Background, type Palette, palettes } from './palette.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import type { MessageState } from '../../views/trace/messages.js';

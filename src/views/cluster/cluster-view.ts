@@ -40,7 +40,7 @@ import { type ClusterView, isAlive, type MutableNode, type NodeView } from '../t
 import { addReplicaState, applyCounts, LogClusterFold } from '../../protocols/slots/view/replica-steps.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import { formatExit, stateAfterExit } from '../sentences/process-sentences.js';
-import { faultsAfterExit, withNodeFault } from '../faults/node-fault-kinds.js';
+import { faultsAfterExit, withNodeFault } from '../../faults/grammar/node-fault-kinds.js';
 import { stretchWaits, waitsAfterStep } from './waits.js';
 import { typedCommandAfterStep } from '../../protocols/slots/view/typed-command.js';
 import { TypedValueFold } from '../../protocols/decrees/view/typed-value.js';

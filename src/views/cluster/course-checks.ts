@@ -3,7 +3,7 @@
  * proposed values, and learn all values. The checks look only at the learners' output, and also work on a run in
  * progress.
  */
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import type { ValueCount } from '../trace/learned.js';
 import { type ClusterView, isAlive, type NodeView } from '../trace/node-view.js';
 import { formatQuantity, formatList } from '../words/words.js';

@@ -10,7 +10,7 @@ import type { StepRecord } from '../../schema/trace.js';
 import { type MutableNode, emptyClientView, type HostedNodeView } from '../trace/node-view.js';
 import { hostedMessageWords } from '../../guests/view/hosted-words.js';
 import { askedProgram } from '../trace/step.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import { readDisk, type StepEvent } from '../trace/step-events.js';
 
 /** Creates the row of a node that has not reported yet. */

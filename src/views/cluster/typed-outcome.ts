@@ -1,6 +1,6 @@
 /** The sentence that says what has become of a typed value or command. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import { isAlive } from '../trace/node-view.js';
 import type { LostReason, TypedCommand, TypedValue } from '../trace/typed-request.js';
 import { shortOperation } from '../words/log-words.js';

@@ -3,7 +3,7 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import type { Ballot, BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../protocols/broadcast/core/value-bytes.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import {
   ballotFormatterOf,
   type ClusterLayout,

@@ -9,7 +9,7 @@ import { type SentenceLevel, sentenceLevels } from '../sentences/sentence.js';
 import type { MessagesView, MessageView } from '../trace/messages.js';
 import { isRoutineMessage } from '../words/message-words.js';
 import type { ClusterChange, PresenceByNode, TurningPoint, TurningPoints } from '../trace/turning-points.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 
 export type DiagramRow = {
   /** A number that increases by one for each row. */

@@ -1,13 +1,13 @@
 /** Sentences about processes, faults and undelivered messages. */
 import type { PaceName } from '../../faults/pace.js';
-import { delayTexts, formatRatio } from '../faults/fault-grammar.js';
+import { delayTexts, formatRatio } from '../../faults/grammar/fault-grammar.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
-import { breaksPaxos, crashedText, nodeFaultText } from '../faults/node-fault-kinds.js';
+import { breaksPaxos, crashedText, nodeFaultText } from '../../faults/grammar/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
 import { formatGroups, formatList, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
 import type { ProcessState } from '../trace/node-view.js';

@@ -2,7 +2,7 @@
 import { paces } from '../../faults/pace.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';

@@ -6,7 +6,7 @@ import type { Pace } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { isElectionMessage, type Message } from '../../paxos/message.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
-import { keepNewest } from '../../paxos/update.js';
+import { keepNewest } from '../../collections/update.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
 import { messageKeyText } from './step.js';

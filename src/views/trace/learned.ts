@@ -5,7 +5,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { ClientPlan, Preset } from '../../schema/preset.js';
 import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
-import { update } from '../../paxos/update.js';
+import { update } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 
 /**

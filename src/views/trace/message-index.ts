@@ -9,7 +9,7 @@ import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
-import { getOrAdd } from '../../paxos/update.js';
+import { getOrAdd } from '../../collections/update.js';
 
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {

@@ -22,7 +22,7 @@ import type {
 } from '../../schema/trace.js';
 import { type HeldMessageCopy, HeldMessageView, MessageIndex } from './message-index.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { keepNewest } from '../../paxos/update.js';
+import { keepNewest } from '../../collections/update.js';
 import { findSentMessage, messageKeyText, type SentCopy, sentCopiesOf } from './step.js';
 import { forkInto } from './fork.js';
 import { readEffect } from './step-events.js';

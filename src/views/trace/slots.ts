@@ -6,7 +6,7 @@ import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } fro
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { keepNewest } from '../../paxos/update.js';
+import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 import { readDisk, readEffect, readFact, type ReportedEvent } from './step-events.js';
 

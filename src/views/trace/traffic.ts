@@ -2,7 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { RunCost } from '../../schema/run-cost.js';
 import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
-import { getOrAdd, keepNewest } from '../../paxos/update.js';
+import { getOrAdd, keepNewest } from '../../collections/update.js';
 import { LatencyHistogram } from './latency-histogram.js';
 import { RunCostFold } from './run-cost.js';
 import { forkInto } from './fork.js';

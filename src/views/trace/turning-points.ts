@@ -7,7 +7,7 @@ import { type Decree, decreeNumber, formatBallot, type NodeId, type Proposal } f
 import { type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
-import { keepNewest } from '../../paxos/update.js';
+import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 import { readEffect, type StepEvent } from './step-events.js';
 

@@ -4,7 +4,12 @@
  * learned, and ends with SIGTERM to all processes.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type CourseCheck, hasPassed, runCourseChecks, parseValueFile } from '../../../src/guests/check/course/checks.js';
+import {
+  type CourseCheck,
+  hasPassed,
+  runCourseChecks,
+  parseValueFile,
+} from '../../../src/guests/check/course/checks.js';
 import { readFileSync } from 'node:fs';
 import type { Network } from './network.js';
 import { type Bench, openBench, until } from './program.js';

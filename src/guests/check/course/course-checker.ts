@@ -8,11 +8,16 @@ import type { MulticastCourseSettings } from '../../../paxos/configuration.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { quoteBytes } from '../../../views/words/byte-words.js';
 import { formatQuantity } from '../../../views/words/words.js';
-import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
+import {
+  compactEvidence,
+  evidence,
+  type EvidenceRecord,
+  type Violations,
+} from '../../../checker/verdict/violations.js';
 import { timesText } from './checks.js';
 import { outputMistakeAdvice } from './misprints.js';
 import { coursePropertyNames } from '../../../checker/verdict/verdict.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 type SubmittedValue = {
   submittedCount: number;

@@ -23,7 +23,7 @@ import {
 } from '../../../checker/verdict/violations.js';
 import type { Acceptor } from '../../slots/check/acceptors.js';
 import type { LogProperties } from '../../slots/check/log-properties.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 export class ConfigurationChecker {
   readonly #acceptorsMax: number;

@@ -16,7 +16,7 @@ import { type Violations, evidence, type EvidenceRecord } from '../../../checker
 import { type DeliveredLog, Uint32List } from './delivered.js';
 import type { OfferedSlots } from './offered-slots.js';
 import type { SubmittedValues } from './submissions.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 
 type LearnerOutput = {
   readonly node: NodeId;

@@ -5,11 +5,16 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { PersistRecord } from '../../../paxos/effect.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
-import { getOrAdd, keepNewest } from '../../../paxos/update.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import type { LogProperties } from '../../slots/check/log-properties.js';
 import { type SlotHistory, valueTextOf } from '../../slots/check/slots.js';
-import { batchOrDigestText, compactEvidence, type EvidenceRecord, evidence } from '../../../checker/verdict/violations.js';
+import {
+  batchOrDigestText,
+  compactEvidence,
+  type EvidenceRecord,
+  evidence,
+} from '../../../checker/verdict/violations.js';
 
 type StoredDecision = { readonly node: NodeId; readonly value: string; readonly origin: EvidenceRecord };
 

@@ -8,7 +8,7 @@ import { digestOfText } from '../../../paxos/encoding/digest.js';
 import { quoteBytes } from '../../../views/words/byte-words.js';
 import { type Violations, evidence, type EvidenceRecord } from '../../../checker/verdict/violations.js';
 import type { DeliveredLog, DeliveredValue } from './delivered.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 type Submission = {
   readonly value: string;

@@ -13,7 +13,7 @@ import type { BroadcastMessage } from '../../../paxos/message.js';
 import { addRange, containsRange, contiguousUpTo } from '../../slots/core/ranges.js';
 import { acknowledgedRangesMax, queuedCharactersMax } from './timing.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 import { createCommandPosition, moveToNextCommand } from '../../../paxos/encoding/command.js';
 
 /** Handles submitted values. Returns the `Leader` if it now has new values to propose, otherwise null. */

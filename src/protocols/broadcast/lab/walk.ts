@@ -10,7 +10,12 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Message, MessageType } from '../../../paxos/message.js';
 import { messageName } from '../../../views/words/message-words.js';
 import { formatList } from '../../../views/words/words.js';
-import { deliverDelayedMessages, type DeliveryFilter, processNamesOf, type RandomWalk } from '../../../sim/walk/random-walk.js';
+import {
+  deliverDelayedMessages,
+  type DeliveryFilter,
+  processNamesOf,
+  type RandomWalk,
+} from '../../../sim/walk/random-walk.js';
 import type { ManualProcess, InFlightMessage } from '../../../sim/walk/manual-cluster.js';
 
 export type BroadcastWalk = {

@@ -1,9 +1,14 @@
 /** The shape of a preset for an atomic broadcast, whose nodes send to multicast groups. */
 import * as v from 'valibot';
 import type { GroupName } from '../../../paxos/settings/groups.js';
-import { bytesOfText } from '../core/value-bytes.js';
+import { bytesOfText } from '../../../paxos/encoding/value-bytes.js';
 import { batchLengthMax, operationLengthMax } from '../../../paxos/encoding/command.js';
-import { titleFieldShapes, traceLevelFieldShape, runTimeLimitShape, runSettingFieldShapes } from '../../../preset/shapes/common-shape.js';
+import {
+  titleFieldShapes,
+  traceLevelFieldShape,
+  runTimeLimitShape,
+  runSettingFieldShapes,
+} from '../../../preset/shapes/common-shape.js';
 import { idInGroupMax, labelledNodeNaming } from '../../../preset/shapes/preset-faults.js';
 import {
   describe,

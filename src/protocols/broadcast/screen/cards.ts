@@ -1,5 +1,5 @@
 /** The picture of an atomic broadcast: a column for each role, and the newest values of each learner as cells. */
-import { textOfBytes } from '../core/value-bytes.js';
+import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { learnerOutputChecks } from '../../../views/cluster/course-checks.js';
 import { ballotText, learnerLag } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';

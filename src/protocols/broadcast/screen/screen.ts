@@ -11,7 +11,7 @@ import {
   broadcastCells,
   learnerLag,
 } from '../../../views/cluster/node-cells.js';
-import { bytesOfText, textOfBytes } from '../core/value-bytes.js';
+import { bytesOfText, textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { operationLengthMax } from '../../../paxos/encoding/command.js';
 import { requestRejected } from '../../../schema/session.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';

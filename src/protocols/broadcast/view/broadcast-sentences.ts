@@ -1,5 +1,5 @@
 /** Sentences about the nodes of an atomic broadcast. Those shared with the replicated log are in log-sentences.ts. */
-import { textOfBytes } from '../core/value-bytes.js';
+import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { shortOperation } from '../../../views/words/log-words.js';

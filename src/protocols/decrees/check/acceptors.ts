@@ -9,7 +9,7 @@
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
-import { getOrAdd, keepNewest } from '../../../paxos/update.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 
 /** A ballot or proposal, and the record that shows it. */
 export type ValueWithEvidence<Thing> = { readonly value: Thing; readonly origin: EvidenceRecord };

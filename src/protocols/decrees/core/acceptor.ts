@@ -2,11 +2,18 @@
  * Acceptor: answers prepares and accepts (Paxos Made Simple, section 2.2, phases 1b and 2b). It must never forget what
  * it promised or accepted, so it persists both before it answers.
  */
-import { type Ballot, compareBallots, type Decree, formatBallot, type NodeId, type Proposal } from '../../../paxos/ballot.js';
+import {
+  type Ballot,
+  compareBallots,
+  type Decree,
+  formatBallot,
+  type NodeId,
+  type Proposal,
+} from '../../../paxos/ballot.js';
 import { type SingleDecreeRecord, type Effect, persist, send } from '../../../paxos/effect.js';
 import type { SingleDecreeMessage } from '../../../paxos/message.js';
 import type { Bugs } from '../../../paxos/bugs.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 /** The state of an acceptor for one decree. */
 type AcceptorMemory = {

@@ -8,7 +8,7 @@ import type { SingleDecreeMessage } from '../../../paxos/message.js';
 import { fakeVoterId, type Bugs } from '../../../paxos/bugs.js';
 import type { QuorumSizes } from '../../../paxos/quorum.js';
 import { decisionSendsMax, singleDecreeTimerWaits } from './timing.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 /** The votes for the proposal of one ballot. Votes of different ballots are never added up. */
 type VoteCount = { readonly proposal: Proposal; readonly voters: Set<NodeId> };

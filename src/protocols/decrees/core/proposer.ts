@@ -14,7 +14,7 @@ import {
   queriesBeforeBallotMax,
   timersAfterQueryMax,
 } from './timing.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 export type ProposerTimer = Timer & { readonly type: 'phase-resend' | 'back-off' };
 

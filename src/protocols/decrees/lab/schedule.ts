@@ -32,7 +32,7 @@ import {
 } from '../../../sim/schedules/rounds.js';
 import type { SingleDecreeRecord, PersistRecord } from '../../../paxos/effect.js';
 import type { TraceRecord } from '../../../schema/trace.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 export type SingleDecreeScheduleOptions = WorldOptions & {
   readonly profile?: SingleDecreeFaultProfile;

@@ -12,10 +12,25 @@ import type { Message, RoleLists } from '../../../paxos/message.js';
 import { isSlotMessage } from '../../../schema/wire/messages.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
-import { type Sentence, type SentenceContext, debug, info, warning, ownWork, quotedSend } from '../../../views/sentences/sentence.js';
+import {
+  type Sentence,
+  type SentenceContext,
+  debug,
+  info,
+  warning,
+  ownWork,
+  quotedSend,
+} from '../../../views/sentences/sentence.js';
 import { logEffectWords } from '../../../views/words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
-import { formatList, formatNodes, plannedValueText, proposalWords, restartText, valueWords } from '../../../views/words/words.js';
+import {
+  formatList,
+  formatNodes,
+  plannedValueText,
+  proposalWords,
+  restartText,
+  valueWords,
+} from '../../../views/words/words.js';
 import { type DiskEvent, hasEvent, readDisk } from '../../../views/trace/step-events.js';
 
 type NodeLabel = (node: NodeId) => string;

@@ -23,7 +23,7 @@ import {
 } from '../../../checker/verdict/violations.js';
 import type { LogReplay, ReplayedCommand } from './replay.js';
 import { type OrderedOperation, RealTimeOrder } from './real-time.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 /** The checker's own execution of the decided log. */
 type ExecutedLog = Pick<

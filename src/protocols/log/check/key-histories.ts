@@ -9,9 +9,13 @@ import { startApp } from '../core/state-machine.js';
 import { parseWords } from '../core/apps/words.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Clocks } from '../../../checker/verdict/clocks.js';
-import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '../../../checker/verdict/linearizability-search.js';
+import {
+  type HistoryEvent,
+  LinearizabilitySearch,
+  type SequentialModel,
+} from '../../../checker/verdict/linearizability-search.js';
 import { type Violations, evidence, type EvidenceRecord, shortenedText } from '../../../checker/verdict/violations.js';
-import { getOrAdd, update } from '../../../paxos/update.js';
+import { getOrAdd, update } from '../../../collections/update.js';
 
 type TimedEvent = { readonly event: HistoryEvent; readonly origin: EvidenceRecord };
 

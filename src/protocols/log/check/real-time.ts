@@ -6,7 +6,7 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Clocks } from '../../../checker/verdict/clocks.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 
 const unknownReasonsMax = 4;
 

@@ -9,18 +9,13 @@ import { type RunningApp, startApp } from '../core/state-machine.js';
 import { type Command, commandsOf } from '../../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import { emptyHistoryHash, extendHistoryHash } from '../../../paxos/encoding/digest.js';
-import {
-  changeMembers,
-  createMembership,
-  isMembersOperation,
-  type Membership,
-} from '../core/membership/membership.js';
+import { changeMembers, createMembership, isMembersOperation, type Membership } from '../core/membership/membership.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import { type AppliedState, type Snapshot, takeSnapshot } from '../core/snapshots/snapshot-transfer.js';
 import { noBugs } from '../../../paxos/bugs.js';
 import type { EvidenceRecord } from '../../../checker/verdict/violations.js';
 import { type SlotLedger, valueTextOf } from '../../slots/check/slots.js';
-import { getOrAdd, keepNewest } from '../../../paxos/update.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 
 /** An executed command. If a command was decided several times, only the first time counts. */
 export type ReplayedCommand = {

@@ -42,7 +42,7 @@ import {
   currentAndLaterConfigurations,
 } from './state.js';
 import { electionTimeoutAt, logTimerWaits, prepareSendsAt, prepareSendsMax } from './timing.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 
 // Election step 1: following a leader, and the election timeout.
 

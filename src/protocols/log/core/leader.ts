@@ -12,7 +12,7 @@ import { type Commander, type CommandQueue, type Leader, type Replica, type Scou
 import { resentDatagramsMax, smallBatchesInFlightMax } from '../../../paxos/settings/timing.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { logTimerWaits } from './timing.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 
 export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): Leader {
   const { appliedBelow } = replica.learner;

@@ -37,7 +37,7 @@ import { digestOfText, extendHistoryHash } from '../../../paxos/encoding/digest.
 import { chatLinesOf, executeBatch, addAnswer, type AnswersBySession, sendAnswers } from './state-machine.js';
 import { answerChangeWhenSafe, completeChanges } from './membership/membership-change.js';
 import { changeMembers, isMembersOperationIn } from './membership/membership.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 import { stepDownIfDecisionsPreempt } from './election.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import { logTimerWaits } from './timing.js';

@@ -2,8 +2,24 @@
  * Replica of a log. `step` takes one input (boot, a timer or a message), passes it to the right role, and returns the
  * effects. After new decisions, `applyAndPropose` applies them, proposes waiting commands, and answers reads.
  */
-import { isSameBallot, type NodeId, type Ballot, compareBallots, decreeNumber, maxSlot, type Slot } from '../../../paxos/ballot.js';
-import { type Effect, type Input, isLogTimer, type LogTimer, setTimer, send, unreachable } from '../../../paxos/effect.js';
+import {
+  isSameBallot,
+  type NodeId,
+  type Ballot,
+  compareBallots,
+  decreeNumber,
+  maxSlot,
+  type Slot,
+} from '../../../paxos/ballot.js';
+import {
+  type Effect,
+  type Input,
+  isLogTimer,
+  type LogTimer,
+  setTimer,
+  send,
+  unreachable,
+} from '../../../paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../paxos/machine-options.js';
 import { type Bugs, noBugs } from '../../../paxos/bugs.js';
 import {

@@ -8,7 +8,7 @@ import type { Bugs } from '../../../paxos/bugs.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import { configurationAt, memberOf, type Membership } from './membership/membership.js';
 import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { Command } from '../../../paxos/encoding/command.js';
 import { emptyHistoryHash } from '../../../paxos/encoding/digest.js';

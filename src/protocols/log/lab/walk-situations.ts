@@ -15,7 +15,7 @@ import {
 } from './walk.js';
 import type { ManualProcess, InFlightMessage } from '../../../sim/walk/manual-cluster.js';
 import { processNamesOf } from '../../../sim/walk/random-walk.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 
 /**
  * Sometimes sets up a random rare situation, and returns whether it did.

@@ -21,7 +21,14 @@ import {
   textRow,
   timerRow,
 } from '../../../tui/picture/cards.js';
-import { type CardRow, type LogCell, type MessageLabel, type Picture, type Span, span } from '../../../tui/picture/model.js';
+import {
+  type CardRow,
+  type LogCell,
+  type MessageLabel,
+  type Picture,
+  type Span,
+  span,
+} from '../../../tui/picture/model.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
 
 export function logPicture(facts: RunFacts): Picture {

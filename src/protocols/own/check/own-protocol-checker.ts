@@ -3,7 +3,7 @@
  * reached. The user's code is not needed, since the run has written what that code found into the trace.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
-import { brokenInvariantPrefix } from '../../../schema/hosted-settings.js';
+import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import { cutOffReasonOf, type FindingRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
 import { findingText, stateWords } from '../view/own-protocol-words.js';
 import type { Evidence, PropertyName } from '../../../checker/verdict/verdict.js';

@@ -7,7 +7,7 @@ import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
-import { brokenInvariantPrefix } from '../../../schema/hosted-settings.js';
+import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import type { RequestBody } from './protocol-client.js';
 import { EffectTranslator, savedDataIn } from './user-effects.js';
 import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';

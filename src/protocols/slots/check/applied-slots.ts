@@ -19,7 +19,7 @@ import {
 } from '../../../checker/verdict/violations.js';
 import type { ValueWithEvidence } from '../../decrees/check/acceptors.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from './slots.js';
-import { keepNewest } from '../../../paxos/update.js';
+import { keepNewest } from '../../../collections/update.js';
 
 type ReplicaPosition = {
   /** The slot that the replica applies next. */

@@ -8,7 +8,15 @@ import { isMembersOperation } from '../../log/core/membership/membership.js';
 import type { ProtocolEventsRecord, ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
 import type { CutOff, Obstacle, Stall, Unavailability } from '../../../checker/verdict/obstacle.js';
-import { allMessagesLost, barrierOf, canReach, duel, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import {
+  allMessagesLost,
+  barrierOf,
+  canReach,
+  duel,
+  labelInView,
+  labelsOf,
+  unavailableAmong,
+} from '../../../checker/blocked/obstacles.js';
 import type { MulticastSettings } from '../../../paxos/settings/groups.js';
 import { forkInto } from '../../../views/trace/fork.js';
 

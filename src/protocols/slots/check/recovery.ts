@@ -8,7 +8,12 @@ import { digestOfText } from '../../../paxos/encoding/digest.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import { type AppliedState, readSnapshot } from '../../log/core/snapshots/snapshot-transfer.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { evidence, type EvidenceRecord, batchOrDigestText, slotProposalText } from '../../../checker/verdict/violations.js';
+import {
+  evidence,
+  type EvidenceRecord,
+  batchOrDigestText,
+  slotProposalText,
+} from '../../../checker/verdict/violations.js';
 import type { Acceptor, DurableState } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { type Candidate, recordValueText, type SlotHistory, valueTextOf } from './slots.js';

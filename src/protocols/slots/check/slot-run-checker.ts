@@ -21,7 +21,7 @@ import { isChecked, type LogPropertyName } from '../../../checker/verdict/log-pr
 import type { SlotHistory } from './slots.js';
 import { paces } from '../../../faults/pace.js';
 import type { FaultSettings } from '../../../faults/settings.js';
-import { breaksPaxos } from '../../../views/faults/node-fault-kinds.js';
+import { breaksPaxos } from '../../../faults/grammar/node-fault-kinds.js';
 
 type ProtocolChecker = {
   /**

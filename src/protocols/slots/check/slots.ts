@@ -14,7 +14,7 @@ import {
   slotProposalText,
 } from '../../../checker/verdict/violations.js';
 import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
-import { keepNewest } from '../../../paxos/update.js';
+import { keepNewest } from '../../../collections/update.js';
 import { formatList } from '../../../views/words/words.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 

@@ -19,7 +19,7 @@ import type { Effect, PersistRecord } from '../../../paxos/effect.js';
 import { commandsOf, answersOf } from '../../../paxos/encoding/command.js';
 import { formatLogBallot, type MemberConfiguration } from '../../../paxos/members.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { getOrAdd } from '../../../paxos/update.js';
+import { getOrAdd } from '../../../collections/update.js';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
 
 export type StepFinding = { readonly property: PropertyName; readonly text: string; readonly slot: Slot | null };

@@ -3,7 +3,14 @@
  * trace level `steps`, whose records show everything that a node received, wrote and sent, in causal order.
  * `readProtocolEvents` handles the shorter records of trace level `decisions`.
  */
-import { type Ballot, type Proposal, type Slot, compareBallots, formatBallot, slotPlus } from '../../../paxos/ballot.js';
+import {
+  type Ballot,
+  type Proposal,
+  type Slot,
+  compareBallots,
+  formatBallot,
+  slotPlus,
+} from '../../../paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../../paxos/effect.js';
 import type { MessageKey } from '../../../paxos/node-runner.js';
 import type { LogMessage, Message } from '../../../paxos/message.js';

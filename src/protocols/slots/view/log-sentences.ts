@@ -18,7 +18,15 @@ import {
 } from '../../../views/words/words.js';
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage } from '../../../views/trace/step.js';
-import { debug, info, type Sentence, type SentenceContext, warning, ownWork, quotedSend } from '../../../views/sentences/sentence.js';
+import {
+  debug,
+  info,
+  type Sentence,
+  type SentenceContext,
+  warning,
+  ownWork,
+  quotedSend,
+} from '../../../views/sentences/sentence.js';
 import { type DiskEvent, hasEvent } from '../../../views/trace/step-events.js';
 
 export type LogSentenceContext = {

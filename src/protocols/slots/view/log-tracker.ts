@@ -7,7 +7,7 @@ import type { BugName } from '../../../paxos/bugs.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { ClientSessions } from '../../../views/trace/slots.js';
-import { keepNewest } from '../../../paxos/update.js';
+import { keepNewest } from '../../../collections/update.js';
 import { forkInto } from '../../../views/trace/fork.js';
 
 /** The votes that a leader has counted for its ballot. */

@@ -1,5 +1,12 @@
 /** Updates the rows of replicas and clients from the steps and protocol events of a replicated log. */
-import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot, higherBallot } from '../../../paxos/ballot.js';
+import {
+  type Ballot,
+  compareBallots,
+  decreeNumber,
+  type NodeId,
+  type Slot,
+  higherBallot,
+} from '../../../paxos/ballot.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import type { Message } from '../../../paxos/message.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
@@ -14,7 +21,7 @@ import {
   type LogClusterView,
   type MutableNode,
 } from '../../../views/trace/node-view.js';
-import { update } from '../../../paxos/update.js';
+import { update } from '../../../collections/update.js';
 import { readDisk, readEffect, readFact, type ReportedEvent } from '../../../views/trace/step-events.js';
 
 /** Adds the replica or client fields to a new node view. */

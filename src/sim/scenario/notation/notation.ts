@@ -22,9 +22,24 @@ import { isNodeFaultEvent, type NodeFaultEvent } from '../../../schema/node-faul
 import { currentMessageType } from '../../../schema/released-names.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { isBroadcastMessage } from '../../../schema/wire/messages.js';
-import { addresseeTerm, broadcastNotation, formatBroadcastMessage, formatBroadcastTimer } from '../../../protocols/broadcast/lab/scenario/notation.js';
-import { decreeNotation, formatDecreeMessage, formatDecreeTimer } from '../../../protocols/decrees/lab/scenario/notation.js';
-import { formatLogEffect, formatLogMessage, formatLogTimer, logNotation, slotsTerm } from '../../../protocols/slots/lab/scenario/notation.js';
+import {
+  addresseeTerm,
+  broadcastNotation,
+  formatBroadcastMessage,
+  formatBroadcastTimer,
+} from '../../../protocols/broadcast/lab/scenario/notation.js';
+import {
+  decreeNotation,
+  formatDecreeMessage,
+  formatDecreeTimer,
+} from '../../../protocols/decrees/lab/scenario/notation.js';
+import {
+  formatLogEffect,
+  formatLogMessage,
+  formatLogTimer,
+  logNotation,
+  slotsTerm,
+} from '../../../protocols/slots/lab/scenario/notation.js';
 import { decreeTerm, messageTerm, type NodeLabel, type ProtocolNotation, proposalTerm, quorumTerm } from './terms.js';
 
 const notationsByProtocol: { readonly [Name in Protocol]: ProtocolNotation } = {

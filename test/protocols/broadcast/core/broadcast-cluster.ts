@@ -2,7 +2,11 @@
 import { expect } from 'vitest';
 import type { NodeId } from '../../../../src/paxos/ballot.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../../src/paxos/settings/groups.js';
-import { type BroadcastNode, createBroadcastNode, stepBroadcastNode } from '../../../../src/protocols/broadcast/core/machine.js';
+import {
+  type BroadcastNode,
+  createBroadcastNode,
+  stepBroadcastNode,
+} from '../../../../src/protocols/broadcast/core/machine.js';
 import type { createMachine } from '../../../../src/protocols/machines.js';
 import type { LogSettings } from '../../../../src/paxos/settings/log-settings.js';
 import type { Bugs } from '../../../../src/paxos/bugs.js';

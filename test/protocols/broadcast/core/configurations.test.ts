@@ -1,7 +1,11 @@
 /** Configurations of an atomic broadcast: which ones an acceptor stores, and what happens when two of them differ. */
 import { expect, test } from 'vitest';
 import type { NodeId, Slot } from '../../../../src/paxos/ballot.js';
-import { createAcceptor, recoverAcceptor, considerConfiguration } from '../../../../src/protocols/broadcast/core/acceptor.js';
+import {
+  createAcceptor,
+  recoverAcceptor,
+  considerConfiguration,
+} from '../../../../src/protocols/broadcast/core/acceptor.js';
 import { isMember, type Configuration } from '../../../../src/protocols/broadcast/core/configurations.js';
 import { noBugs } from '../../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../../src/paxos/quorum.js';

@@ -5,7 +5,21 @@ import { persist } from '../../../../src/paxos/effect.js';
 import { createJudge } from '../../../../src/checker/judge.js';
 import { type FaultSettings, noFault } from '../../../../src/faults/settings.js';
 import type { Preset } from '../../../../src/schema/preset.js';
-import { a2, a3, a4, b, c6, decree, l5, p0, p1, presetOf, proposal, small, TraceScript } from '../../../checker/trace-script.js';
+import {
+  a2,
+  a3,
+  a4,
+  b,
+  c6,
+  decree,
+  l5,
+  p0,
+  p1,
+  presetOf,
+  proposal,
+  small,
+  TraceScript,
+} from '../../../checker/trace-script.js';
 
 const everyone = [p0, p1, a2, a3, a4, l5, c6];
 

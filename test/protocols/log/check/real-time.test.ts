@@ -5,7 +5,11 @@
 import { describe, expect, test } from 'vitest';
 import { type NodeClock, Clocks } from '../../../../src/checker/verdict/clocks.js';
 import { Violations, evidence } from '../../../../src/checker/verdict/violations.js';
-import { OperationTimeline, type OrderedOperation, RealTimeOrder } from '../../../../src/protocols/log/check/real-time.js';
+import {
+  OperationTimeline,
+  type OrderedOperation,
+  RealTimeOrder,
+} from '../../../../src/protocols/log/check/real-time.js';
 import { propertyFindings } from '../../../../src/cli/output/check-report.js';
 import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
 import { createMachine } from '../../../../src/protocols/machines.js';

@@ -2,7 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { replicasOf } from '../../../../src/paxos/settings/log-settings.js';
 import { listPresets } from '../../../../src/preset/list.js';
-import { countOperations, smallPresetCommandsMax, smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
+import {
+  countOperations,
+  smallPresetCommandsMax,
+  smallPresetOf,
+} from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { presetNamed, presetsFolder } from '../../../sim/judged.js';
 
 const all = await Promise.all((await listPresets(presetsFolder)).map(({ name }) => presetNamed(name)));

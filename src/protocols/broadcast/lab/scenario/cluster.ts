@@ -3,7 +3,7 @@ import type { NodeId } from '../../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../../../paxos/settings/groups.js';
-import type { ParseResult } from '../../../../views/faults/fault-grammar.js';
+import type { ParseResult } from '../../../../faults/grammar/fault-grammar.js';
 
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';

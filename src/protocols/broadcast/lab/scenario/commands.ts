@@ -5,7 +5,7 @@ import { requestRejected } from '../../../../schema/session.js';
 import { multicastGroupOf } from '../../../../paxos/configuration.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { TraceRecord } from '../../../../schema/trace.js';
-import { toClientInput } from '../../../../views/faults/request-problems.js';
+import { toClientInput } from '../../../../faults/grammar/request-problems.js';
 import { nodeOfProcess, submitInput, startSecondProcess } from '../../../../sim/world/nodes.js';
 import type { MoveOf } from '../../../../sim/scenario/move.js';
 import {

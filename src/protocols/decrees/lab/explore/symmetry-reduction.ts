@@ -10,7 +10,13 @@
  */
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { AcceptorSteps } from './node-steps.js';
-import { createPairMap, finishHash, mixHashLaneA, mixHashLaneB, withDoubleLength } from '../../../../sim/explore/intern.js';
+import {
+  createPairMap,
+  finishHash,
+  mixHashLaneA,
+  mixHashLaneB,
+  withDoubleLength,
+} from '../../../../sim/explore/intern.js';
 import type { StateLayout } from './bounds.js';
 import type { ProposerLearnerLinks } from './envelopes.js';
 import type { NodeStates } from './node-states.js';

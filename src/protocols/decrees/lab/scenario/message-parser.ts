@@ -1,5 +1,12 @@
 /** Parses a message of single-decree Paxos that a scenario forges. */
-import { type Ballot, type Decree, decreeNumber, nodeId, type NodeId, type Proposal } from '../../../../paxos/ballot.js';
+import {
+  type Ballot,
+  type Decree,
+  decreeNumber,
+  nodeId,
+  type NodeId,
+  type Proposal,
+} from '../../../../paxos/ballot.js';
 import type { Message } from '../../../../paxos/message.js';
 
 /** The valid ways to write a single-decree message. The error text for an invalid message lists them. */

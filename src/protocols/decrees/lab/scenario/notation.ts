@@ -3,7 +3,12 @@ import type { BallotFormatter } from '../../../../paxos/ballot.js';
 import { type BroadcastTimer, type LogTimer, type Timer, unreachable } from '../../../../paxos/effect.js';
 import type { HostedMessage, Message, SlotMessage } from '../../../../paxos/message.js';
 import { quorumsIntersect } from '../../../../paxos/quorum.js';
-import { decreeTerm, lostDiskTerm, type ProtocolNotation, proposalTerm } from '../../../../sim/scenario/notation/terms.js';
+import {
+  decreeTerm,
+  lostDiskTerm,
+  type ProtocolNotation,
+  proposalTerm,
+} from '../../../../sim/scenario/notation/terms.js';
 
 type DecreeMessage = Exclude<Message, SlotMessage | HostedMessage>;
 

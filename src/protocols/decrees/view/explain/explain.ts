@@ -15,7 +15,7 @@ import {
   explainPromise,
   explainRejected,
 } from './promises-and-votes.js';
-import { nodeFaultText } from '../../../../views/faults/node-fault-kinds.js';
+import { nodeFaultText } from '../../../../faults/grammar/node-fault-kinds.js';
 import { findSentMessage, hasEffect } from '../../../../views/trace/step.js';
 import { explainWrongStep } from './wrong-steps.js';
 import {

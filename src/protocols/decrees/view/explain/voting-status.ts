@@ -19,7 +19,7 @@ import { quorumsIntersect } from '../../../../paxos/quorum.js';
 import { firstDecree } from '../../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
 import { createClusterView } from '../../../../views/cluster/cluster-view.js';
-import { breaksPaxos } from '../../../../views/faults/node-fault-kinds.js';
+import { breaksPaxos } from '../../../../faults/grammar/node-fault-kinds.js';
 import { type ClusterView, isAlive } from '../../../../views/trace/node-view.js';
 import { readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
 

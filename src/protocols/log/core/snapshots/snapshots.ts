@@ -22,7 +22,7 @@ import {
   type SnapshotFetchResult,
   snapshotPartFor,
 } from './snapshot-transfer.js';
-import { getOrAdd, update } from '../../../../paxos/update.js';
+import { getOrAdd, update } from '../../../../collections/update.js';
 import type { MemberConfiguration } from '../../../../paxos/members.js';
 
 /**

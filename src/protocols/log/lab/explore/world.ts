@@ -34,7 +34,7 @@ import {
 } from './replica-states.js';
 import { numbersPerFingerprintPair, type StateBatch, type StateSpace } from '../../../../sim/explore/search.js';
 import { formatQuantity } from '../../../../views/words/words.js';
-import { getOrAdd } from '../../../../paxos/update.js';
+import { getOrAdd } from '../../../../collections/update.js';
 
 /** One step of the exploration. Replicas are named by their index, which is also their id. */
 export type LogMove =

@@ -3,7 +3,12 @@ import { requestRejected } from '../../../../schema/session.js';
 import { logSettingsOf, paxosProtocolOf } from '../../../../paxos/configuration.js';
 import { replicasOf } from '../../../../paxos/settings/log-settings.js';
 import { LogProgress } from '../schedule/progress.js';
-import { type CommandResult, type ScenarioCluster, type ScenarioState, runWithNode } from '../../../../sim/scenario/scenario-world.js';
+import {
+  type CommandResult,
+  type ScenarioCluster,
+  type ScenarioState,
+  runWithNode,
+} from '../../../../sim/scenario/scenario-world.js';
 import { restartAndDescribe } from '../../../../sim/scenario/node-commands.js';
 import { hashTerm } from '../../../../sim/scenario/notation/terms.js';
 

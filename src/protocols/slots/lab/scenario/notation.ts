@@ -4,7 +4,14 @@ import { type Effect, type LogEffect, type LogTimer, unreachable } from '../../.
 import { answersOf, commandsOf, noOp } from '../../../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../../paxos/members.js';
 import { ballotOf, type LogMessage } from '../../../../paxos/message.js';
-import { hashTerm, lostDiskTerm, messageTerm, type NodeLabel, type ProtocolNotation, quorumTerm } from '../../../../sim/scenario/notation/terms.js';
+import {
+  hashTerm,
+  lostDiskTerm,
+  messageTerm,
+  type NodeLabel,
+  type ProtocolNotation,
+  quorumTerm,
+} from '../../../../sim/scenario/notation/terms.js';
 
 const operationLengthMax = 40;
 const listedCommandsMax = 3;

@@ -6,11 +6,21 @@
 import { expect, test } from 'vitest';
 import { compareBallots, type Proposal } from '../../../../../src/paxos/ballot.js';
 import type { NodeId } from '../../../../../src/paxos/ballot.js';
-import { singleDecreeFunctions, type SingleDecreeFunctions } from '../../../../../src/protocols/decrees/core/machine.js';
+import {
+  singleDecreeFunctions,
+  type SingleDecreeFunctions,
+} from '../../../../../src/protocols/decrees/core/machine.js';
 import { type SingleDecreeBounds, valueOfProposer } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
 import { itemOf } from '../../../../../src/sim/explore/intern.js';
-import { nodeStateIdOf, type TrailStep, trailStepOf } from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
-import { type SingleDecreeWorld, createSingleDecreeWorld } from '../../../../../src/protocols/decrees/lab/explore/world.js';
+import {
+  nodeStateIdOf,
+  type TrailStep,
+  trailStepOf,
+} from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
+import {
+  type SingleDecreeWorld,
+  createSingleDecreeWorld,
+} from '../../../../../src/protocols/decrees/lab/explore/world.js';
 import { initialModel, keyOf, type Model, nextModels, reachable, type Sizes, withMessages } from './abstract-paxos.js';
 import { brokenCores, small } from '../../../../sim/explore/broken-cores.js';
 

@@ -3,7 +3,10 @@
  * among processor cores.
  */
 import { describe, expect, test } from 'vitest';
-import { singleDecreeFunctions, type SingleDecreeFunctions } from '../../../../../src/protocols/decrees/core/machine.js';
+import {
+  singleDecreeFunctions,
+  type SingleDecreeFunctions,
+} from '../../../../../src/protocols/decrees/core/machine.js';
 import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
 import { findSingleDecreeCounterexample } from '../../../../../src/sim/explore/exploration.js';
 import { type SendShardTask, createShard, searchStates } from '../../../../../src/sim/explore/search.js';

@@ -5,12 +5,20 @@
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../../../src/checker/verdict/verdict.js';
 import type { Input } from '../../../../../src/paxos/effect.js';
-import { type LogNode, logNodeFunctions, type LogNodeFunctions } from '../../../../../src/protocols/log/core/replica.js';
+import {
+  type LogNode,
+  logNodeFunctions,
+  type LogNodeFunctions,
+} from '../../../../../src/protocols/log/core/replica.js';
 import { type LogBugName, bugsOf } from '../../../../../src/paxos/bugs.js';
 import { itemOf } from '../../../../../src/sim/explore/intern.js';
 import type { LogBounds } from '../../../../../src/protocols/log/lab/explore/bounds.js';
 import { findLogCounterexample } from '../../../../../src/protocols/log/lab/explore/counterexample.js';
-import { createLogWorld, logStateSpaceOf, type LogWorldOptions } from '../../../../../src/protocols/log/lab/explore/world.js';
+import {
+  createLogWorld,
+  logStateSpaceOf,
+  type LogWorldOptions,
+} from '../../../../../src/protocols/log/lab/explore/world.js';
 import { createShard, type SearchResult, searchStates } from '../../../../../src/sim/explore/search.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

@@ -5,8 +5,8 @@
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { messageTypes } from '../../schema/wire/messages.js';
-import { ruleTypeName } from '../words/message-words.js';
-import { didYouMean } from '../words/nearest.js';
+import { ruleTypeName } from '../../views/words/message-words.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { type Fault, type FaultEffect, type LinkFault, isLinkCut, coversAllLinks } from './fault.js';
 import { nodeFaultUsage, nodeFaultParser, nodeFaultCommandText } from './node-fault-kinds.js';
 import {

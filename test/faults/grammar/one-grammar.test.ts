@@ -1,12 +1,12 @@
 /** The same line means the same at the `:` prompt, in a scenario and in a hunt schedule, or it is refused clearly. */
 import { expect, test } from 'vitest';
-import { parseSchedule } from '../../src/guests/hunt/command.js';
-import { createMachine } from '../../src/protocols/machines.js';
-import { moveSentence } from '../../src/sim/play/move-sentence.js';
-import { playedMove } from '../../src/sim/scenario/parse-move.js';
-import { replayScenario } from '../../src/sim/scenario/replay.js';
-import { helpLines } from '../../src/tui/help.js';
-import { FaultyRun } from '../tui/faulty-run.js';
+import { parseSchedule } from '../../../src/guests/hunt/command.js';
+import { createMachine } from '../../../src/protocols/machines.js';
+import { moveSentence } from '../../../src/sim/play/move-sentence.js';
+import { playedMove } from '../../../src/sim/scenario/parse-move.js';
+import { replayScenario } from '../../../src/sim/scenario/replay.js';
+import { helpLines } from '../../../src/tui/help.js';
+import { FaultyRun } from '../../tui/faulty-run.js';
 
 // Each function returns what the line does to a2, or the refusal.
 

@@ -1,7 +1,7 @@
 /** Values as bytes. Their conversion from and to UTF-8 matches the platform's own encoder. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytesOfText, textOfBytes } from '../../../../src/protocols/broadcast/core/value-bytes.js';
+import { bytesOfText, textOfBytes } from '../../../src/paxos/encoding/value-bytes.js';
 
 test('the bytes of a text are its UTF-8', () => {
   fc.assert(

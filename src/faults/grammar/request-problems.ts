@@ -3,8 +3,8 @@
  * error message, or null if the request is valid. This file also computes the network faults that result from a
  * request.
  */
-import { withLinkCut, withLossRatio } from '../../faults/rules.js';
-import type { FaultRule, FaultSettings } from '../../faults/settings.js';
+import { withLinkCut, withLossRatio } from '../rules.js';
+import type { FaultRule, FaultSettings } from '../settings.js';
 import {
   allNodes,
   type ClusterLayout,
@@ -17,9 +17,9 @@ import {
 import type { SessionRequest } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
-import { messageName } from '../words/message-words.js';
-import { formatList } from '../words/words.js';
-import { bytesOfText } from '../../protocols/broadcast/core/value-bytes.js';
+import { messageName } from '../../views/words/message-words.js';
+import { formatList } from '../../views/words/words.js';
+import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { isUsedByProtocol, valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 

@@ -3,7 +3,7 @@
  * scenarios, and in the fault schedules of `hunt`. The caller looks up the node and carries out the action.
  */
 import { requestRejected } from '../../schema/session.js';
-import { didYouMean } from '../words/nearest.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { parsedValue, type ParseResult } from './fault-grammar.js';
 import { crashPointByWord } from './node-fault-kinds.js';
 

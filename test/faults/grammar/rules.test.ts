@@ -1,8 +1,8 @@
 /** The sentence about the faults in force. */
 import { expect, test } from 'vitest';
-import { type FaultRule, noFault } from '../../src/faults/settings.js';
-import { nodeId } from '../../src/paxos/ballot.js';
-import { faultsSentence } from '../../src/views/sentences/process-sentences.js';
+import { type FaultRule, noFault } from '../../../src/faults/settings.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
+import { faultsSentence } from '../../../src/views/sentences/process-sentences.js';
 
 const [a, b, c] = [nodeId(1), nodeId(2), nodeId(3)];
 const cut = (from: typeof a, to: typeof a): FaultRule => ({ ...noFault, from, to, lossRatio: 1 });

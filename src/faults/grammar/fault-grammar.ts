@@ -2,16 +2,16 @@
  * Parses and formats the part of a fault that selects messages: by link ("p0 -> a3", "acceptors -> all"), by node
  * ("a4"), or by type ("of promise accept").
  */
-import { type PaceName, paces } from '../../faults/pace.js';
-import type { RuleMessageType } from '../../faults/settings.js';
+import { type PaceName, paces } from '../pace.js';
+import type { RuleMessageType } from '../settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
 import type { PaxosMessageType } from '../../paxos/message.js';
 import { messageTypes } from '../../schema/wire/messages.js';
 import { requestRejected } from '../../schema/session.js';
-import { ruleTypeName } from '../words/message-words.js';
-import { didYouMean } from '../words/nearest.js';
-import type { NodeView } from '../trace/node-view.js';
+import { ruleTypeName } from '../../views/words/message-words.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import type { NodeView } from '../../views/trace/node-view.js';
 import { allLinks, type AffectedLinks } from './fault.js';
 
 /** The nodes that a command may name, in the order of their ids. */

@@ -17,8 +17,8 @@ import {
 import type { Preset } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
 import type { ProcessEvent } from '../../schema/trace.js';
-import { messageName, ruleTypeName } from '../words/message-words.js';
-import { didYouMean } from '../words/nearest.js';
+import { messageName, ruleTypeName } from '../../views/words/message-words.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { problemOfCrash, type ProcessPhase, problemOfProcess } from './request-problems.js';
 import { isEqual } from './fault.js';
 import {
@@ -30,7 +30,7 @@ import {
   type ParseResult,
   unknownTypeText,
 } from './fault-grammar.js';
-import { formatOrdinal } from '../words/words.js';
+import { formatOrdinal } from '../../views/words/words.js';
 
 /** Parses the arguments of a fault command. `example` supplies sample arguments for the error messages of `crash`. */
 type FaultParser<Value> = (

@@ -3,13 +3,7 @@
  * for links.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import {
-  type BurstLoss,
-  type FaultRule,
-  type FaultSettings,
-  noFault,
-  type RuleMessageType,
-} from '../../faults/settings.js';
+import { type BurstLoss, type FaultRule, type FaultSettings, noFault, type RuleMessageType } from '../settings.js';
 import type { NodeFaultRequest } from '../../schema/node-faults.js';
 
 /** The network's fault rules and partitions (`groups`), without the seed. */
