@@ -77,3 +77,10 @@ export function readFaults(faults: unknown = []): readonly TimedEvent[] {
   const [{ path = [], message }] = read.issues;
   throw new TypeError(`faults${formatPath(path.map(({ key }) => key as string | number))}: ${message}`);
 }
+
+const seedMax = 2 ** 32 - 1;
+
+export function checkSeed(seed: number): void {
+  if (!Number.isInteger(seed) || seed < 0 || seed > seedMax)
+    throw new RangeError(`seed: expected a whole number from 0 to ${seedMax}, found ${seed}`);
+}

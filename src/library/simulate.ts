@@ -21,19 +21,17 @@ import { drawProtocolFaults } from '../protocols/own/lab/protocol-faults.js';
 import { runProtocol, shrinkFaults } from '../protocols/own/lab/run-protocol.js';
 import { protocolProblem, type UserProtocol } from '../protocols/own/core/user-protocol.js';
 import { seedRunners } from '../sim/seeds/run-seed.js';
-import type { Answer, Protocol, Run, SimulateOptions, StateMachine, Verdict } from './paxos-tui.js';
-import { readFaults, readPreset } from './preset.js';
+import type { Answer, Protocol, Run, SimulateOptions, StateMachine } from './paxos-tui.js';
+import { checkSeed, readFaults, readPreset } from './preset.js';
+import { toVerdict } from './verdict.js';
 import { warn, warnOfUnusedFields } from './warnings.js';
-
-const seedMax = 2 ** 32 - 1;
 
 export function simulatePreset(options: SimulateOptions, presetsFolder: string): Run {
   const { seed = 1, protocol, faults, app } = options;
   if (protocol === undefined)
     warnOfUnusedFields('simulate()', options, ['preset', 'app', 'protocol', 'seed', 'faults']);
   else warnOfUnusedFields('simulate() of a protocol', options, ['protocol', 'seed', 'faults']);
-  if (!Number.isInteger(seed) || seed < 0 || seed > seedMax)
-    throw new RangeError(`seed: expected a whole number from 0 to ${seedMax}, found ${seed}`);
+  checkSeed(seed);
   if (protocol !== undefined) return simulateProtocol(protocol, seed, faults);
   if (app === undefined) return runSimulation(options, presetsFolder, []);
   const before = customApp();
@@ -117,23 +115,6 @@ function createRun(
 
 function* linesOf(records: readonly TraceRecord[]): Generator<string> {
   for (const record of records) yield `${recordingLine(record)}\n`;
-}
-
-function toVerdict({ state, violations, unknown }: CheckerVerdict, nameOf: (node: NodeId) => string): Verdict {
-  const [first] = violations;
-  const text = first === undefined ? 'no property was violated' : `${first.property}: ${first.text}`;
-  return {
-    holds: state === 'holds',
-    text: state === 'unknown' ? `unknown: ${unknown[0]}` : text,
-    violations: violations.map(({ evidence, ...violation }) => ({
-      ...violation,
-      evidence: evidence.map(({ atMs, node, text: shown }) => ({
-        atMs,
-        node: node === null ? null : nameOf(node),
-        text: shown,
-      })),
-    })),
-  };
 }
 
 /**

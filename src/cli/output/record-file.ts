@@ -1,34 +1,11 @@
-/**
- * Writes the output files that the command line names. Paths are checked before a run starts, and incomplete files are
- * reported.
- */
-import { accessSync, constants, statSync } from 'node:fs';
+/** Writes the output files that the command line names, and reports those that are incomplete. */
 import { writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { writeWholeLines } from '../../system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { errorReason } from '../../system/system-reason.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-
-/** Returns why `file` cannot be written, or null. An existing file is accepted, and replaced later. */
-export function whyNotWritable(option: string, file: string | undefined): string | null {
-  if (file === undefined) return null;
-  const folder = path.dirname(path.resolve(file));
-  const folderStats = statSync(folder, { throwIfNoEntry: false });
-  if (folderStats?.isDirectory() !== true) return `${option} ${file}: there is no folder ${folder}`;
-  const fileStats = statSync(file, { throwIfNoEntry: false });
-  if (fileStats !== undefined && !fileStats.isFile())
-    return `${option} needs a file, but "${file}" is a folder, a device, a pipe or a socket`;
-  try {
-    accessSync(folder, constants.W_OK);
-    if (fileStats !== undefined) accessSync(file, constants.W_OK);
-  } catch (error) {
-    return `${option} ${file}: ${errorReason(error)}`;
-  }
-  return null;
-}
 
 /** Writes the text to the `--out` file, or to standard output if no file is given. Returns the exit code. */
 export async function writeOutput(text: string, out: string | undefined): Promise<number> {

@@ -9,7 +9,8 @@ import type { Installation } from '../basics/installation.js';
 import { playedMove } from '../../sim/scenario/parse-move.js';
 import { endRecordOf, findingSentences } from '../../sim/scenario/verdict.js';
 import { pageOutputProblem, pageText } from '../output/export-page.js';
-import { whyNotWritable, writeOutput } from '../output/record-file.js';
+import { writeOutput } from '../output/record-file.js';
+import { whyNotWritable } from '../../system/writable.js';
 import {
   createFreePlayScript,
   type FreePlayOptions,

@@ -17,7 +17,7 @@ import { exitCodes } from '../basics/exit-codes.js';
 import { explorationSubject, type ExploreOptions, missedBugText } from './explore-options.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
-import { whyNotWritable } from '../output/record-file.js';
+import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../system/system-reason.js';

@@ -1,7 +1,7 @@
 /** paxos-tui PRESET: runs a preset, either live or simulated, with or without the dashboard. */
 import { isHeadless } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
-import { whyNotWritable } from '../output/record-file.js';
+import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 

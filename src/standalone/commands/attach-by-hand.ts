@@ -2,7 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { isHeadless } from '../../cli/basics/output-mode.js';
 import type { Installation } from '../../cli/basics/installation.js';
-import { exitCodeWithRecording, whyNotWritable } from '../../cli/output/record-file.js';
+import { exitCodeWithRecording } from '../../cli/output/record-file.js';
+import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { type AttachStandaloneOptions, openDashboardSession } from '../standalone.js';
