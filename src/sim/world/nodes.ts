@@ -4,7 +4,7 @@
  */
 import { planValueInput, type SoleValue } from '../../protocols/decrees/core/sole-value.js';
 import { nodeIdLimit, type Decree, type NodeId } from '../../paxos/ballot.js';
-import { allNodes, layoutDigest, type Protocol, protocolOf, messagesCarryDiskIds } from '../../paxos/configuration.js';
+import { allNodes, layoutDigest, messagesCarryDiskIds, usesMulticast } from '../../paxos/configuration.js';
 import type { Input, Timer } from '../../paxos/effect.js';
 import type { Crash, MessageKey } from '../../paxos/node-runner.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
@@ -148,7 +148,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
     peers: new Map(),
     trace,
     traceLevel: preset.trace ?? 'steps',
-    headerHasReceiverDisk: options.isStandalone !== true && receiverDiskInHeader[protocolOf(configuration)],
+    headerHasReceiverDisk: options.isStandalone !== true && !usesMulticast(configuration),
     inputHasSenderDisk: messagesCarryDiskIds(configuration),
     wireFormat: options.wireFormat ?? 'handed-on',
     createMachine,
@@ -170,15 +170,6 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
     soleValue: null,
   };
 }
-
-/** Whether datagram headers contain the receiver's disk id. False for multicast, which has several receivers. */
-const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
-  decrees: true,
-  log: true,
-  broadcast: false,
-  guests: true,
-  course: false,
-};
 
 /** Starts the nodes in two passes: first spawns every process, then boots the protocol in each process. */
 export function startAllNodes(nodes: SimulatedNodes): void {
