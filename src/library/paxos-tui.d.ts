@@ -62,11 +62,12 @@ export interface StateMachine<State = unknown> {
   readonly commands?: readonly string[];
 }
 
-export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
+/** A protocol of your own. `Disk` is the type of what its nodes save. */
+export interface Protocol<Node extends ProtocolNode = ProtocolNode, Disk = unknown> {
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
   /** Called when a node first starts, and after each crash. `disk` is the node's last saved state, or undefined. */
-  create(id: number, nodes: readonly number[], disk: unknown, host: NodeHost): Node;
+  create(id: number, nodes: readonly number[], disk: Disk | undefined, host: NodeHost): Node;
   /**
    * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
    * the running nodes and returns whether the invariant holds.

@@ -1,0 +1,38 @@
+/** The protocols in examples/ do what their opening comments say. */
+import { expect, test } from 'vitest';
+import paxos from '../../../examples/paxos.mjs';
+import raft from '../../../examples/raft.mjs';
+import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
+import { simulate } from '../../../src/library.js';
+import type { Protocol } from '../../../src/library/paxos-tui.js';
+
+test.each<[string, Protocol]>([
+  ['Paxos', paxos],
+  ['Raft', raft],
+  ['two-phase commit', twoPhaseCommit],
+])('%s is safe, and reaches its goal after faults that end', (_name, protocol) => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const { verdict, expectation } = simulate({ protocol, seed, faults: 'random' });
+    expect([seed, verdict.violations, verdict.holds, expectation.holds]).toEqual([seed, [], true, true]);
+  }
+});
+
+test('Paxos chooses one of the fruits without its first node', () => {
+  const [down, one, other] = simulate({ protocol: paxos, faults: [{ at: '0ms', kill: 0 }] }).states;
+  expect([down, one?.chosen]).toEqual([null, other?.chosen]);
+  expect(['banana', 'cherry']).toContain(one?.chosen);
+});
+
+test.each([0, 1, 2])('Raft answers every request although node %i dies', (kill) => {
+  const { answers } = simulate({ protocol: raft, faults: [{ at: '250ms', kill }] });
+  expect(answers.map(({ result }) => result)).toEqual(['ok', 'ok', '1']);
+});
+
+test('two-phase commit blocks while its coordinator is dead, and goes on once it is back', () => {
+  const kill = { at: '12ms', kill: 0 };
+  const blocked = simulate({ protocol: twoPhaseCommit, faults: [kill] });
+  expect([blocked.verdict.holds, blocked.expectation.holds, blocked.answers]).toEqual([true, false, []]);
+  expect(blocked.states.slice(1).map((state) => state?.blocked !== undefined)).toEqual([true, true, true]);
+  const freed = simulate({ protocol: twoPhaseCommit, faults: [kill, { at: '5s', restart: 0 }] });
+  expect([freed.expectation.holds, freed.answers.length]).toEqual([true, 2]);
+});
