@@ -5,15 +5,12 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { brokenBroadcastVersions } from '../src/protocols/broadcast/lab/broken-versions.js';
+import { brokenSingleDecreeVersions } from '../src/protocols/decrees/lab/broken-versions.js';
+import { brokenLogVersions } from '../src/protocols/log/lab/broken-versions.js';
 import { createMachine } from '../src/protocols/machines.js';
-import {
-  brokenBroadcastVersions,
-  brokenSingleDecreeVersions,
-  type BrokenVersion,
-  allBrokenVersions,
-  brokenLogVersions,
-  faultProfilesOf,
-} from '../src/sim/gallery/broken-versions.js';
+import { allBrokenVersions } from '../src/sim/gallery/broken-versions.js';
+import type { BrokenVersion } from '../src/sim/gallery/gallery.js';
 import { breaksAgreement, isOfDecrees, type Kill, killOf } from '../test/sim/gallery/kills.js';
 import { hardlyShown } from '../test/sim/gallery/broadcast-swarms.js';
 import { exhibitPreset } from '../test/sim/gallery/exhibit-preset.js';
@@ -59,9 +56,7 @@ function shrunkOf(brokenVersion: BrokenVersion, kills: readonly Kill[]): string 
   const seed = firstFailing(kills);
   if (seed === null) return 'no seed failed';
   const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
-  const outcome = shrinkSeed({ preset, seed, createMachine, ...faultProfilesOf(preset) }, (options) =>
-    runWithRandomFaults(options, verdictAlone),
-  );
+  const outcome = shrinkSeed({ preset, seed, createMachine }, (options) => runWithRandomFaults(options, verdictAlone));
   if (outcome.type === 'not-by-hand') return 'no scenario';
   if (outcome.type !== 'shrunk') return outcome.type;
   return `${outcome.after.events} (${outcome.property})`;

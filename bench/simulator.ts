@@ -4,6 +4,8 @@
  * heap, same number of events and records, no protocol). The variants alternate in one run and are measured in CPU
  * time, so other load on the machine affects them equally.
  */
+import { createHeap } from '../src/collections/heap.js';
+import { singleDecreeEventsMin } from '../src/protocols/decrees/lab/lab.js';
 import { formatThousands } from '../src/views/words/words.js';
 import { join } from 'node:path';
 import { createMachine } from '../src/protocols/machines.js';
@@ -12,10 +14,8 @@ import { seededRandom } from '../src/faults/random.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import type { TraceRecord } from '../src/schema/trace.js';
-import { createHeap } from '../src/sim/world/world.js';
 import { runSingleDecreeSchedule } from '../src/protocols/decrees/lab/schedule.js';
 import { runSeed } from '../src/sim/seeds/seeds.js';
-import { singleDecreeEventsMin } from '../src/sim/seeds/run-seed.js';
 import { median, print } from './figures.js';
 
 const root = process.argv[2] ?? '.';

@@ -16,7 +16,6 @@ import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { loadStateMachine, loadUserModule } from '../system/user-module.js';
 import { watchdog } from '../system/watchdog.js';
-import { faultProfilesOf } from '../sim/gallery/broken-versions.js';
 import { drawProtocolFaults } from '../protocols/own/lab/protocol-faults.js';
 import { runProtocol, shrinkFaults } from '../protocols/own/lab/run-protocol.js';
 import { protocolProblem, type UserProtocol } from '../protocols/own/core/user-protocol.js';
@@ -68,7 +67,7 @@ function runSimulation(
   const onRecord = (record: TraceRecord): void => void records.push(record);
   const run = seedRunners[faults === 'random' ? 'swarm' : 'plain'];
   const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs));
-  const { verdict, outcome } = run({ preset, seed, createMachine, onRecord, untilMs, ...faultProfilesOf(preset) });
+  const { verdict, outcome } = run({ preset, seed, createMachine, onRecord, untilMs });
   return createRun(preset.configuration, seed, records, verdict, outcome);
 }
 

@@ -8,7 +8,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { type BrokenVersion, allBrokenVersions } from '../../src/sim/gallery/broken-versions.js';
+import { allBrokenVersions } from '../../src/sim/gallery/broken-versions.js';
+import type { BrokenVersion } from '../../src/sim/gallery/gallery.js';
 import { runExhibit } from '../sim/gallery/kills.js';
 
 const seeds = [1, 2];

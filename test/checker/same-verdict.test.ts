@@ -17,7 +17,7 @@ import { recordedSession } from '../../src/recording/session.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { allBrokenVersions, faultProfilesOf, withBugs } from '../../src/sim/gallery/broken-versions.js';
+import { allBrokenVersions, withBugs } from '../../src/sim/gallery/broken-versions.js';
 import { type RunMode, runPreset, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import { runSeed, runSeedWalk } from '../../src/sim/seeds/seeds.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
@@ -68,7 +68,7 @@ async function expectEverywhere(records: readonly TraceRecord[], wanted: Summary
 
 async function judgeEveryWay(preset: Preset, mode: RunMode, seed: number): Promise<Summary> {
   const records: TraceRecord[] = [];
-  const run = { preset, seed, createMachine, ...faultProfilesOf(preset) };
+  const run = { preset, seed, createMachine };
   const summary = summaryOf(seedRunners[mode]({ ...run, onRecord: (record) => records.push(record) }).verdict);
   await expectEverywhere(records, summary);
   if (mode === 'plain') return summary;

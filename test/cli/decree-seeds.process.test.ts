@@ -9,9 +9,9 @@ import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { startSeedPool } from '../../src/cli/prove/seeds.js';
 import { loadPreset } from '../../src/preset/load.js';
+import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
-import { singleDecreeCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
 import { presetsFolder } from '../sim/judged.js';
 
 const seeds = process.env.PAXOS_TUI_LONG === '1' ? 50_000 : 500;

@@ -7,10 +7,10 @@ import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { startSeedPool } from '../../src/cli/prove/seeds.js';
 import { listPresets } from '../../src/preset/list.js';
+import { logCoverageGoals } from '../../src/protocols/log/lab/coverage.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { smallPresetOf, smallPresetCommandsMax } from '../../src/protocols/log/lab/schedule/small-copy.js';
 import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
-import { logCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
 import { presetNamed, presetsFolder } from '../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

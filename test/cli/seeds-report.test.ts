@@ -10,7 +10,8 @@ import {
   missingSeedLines,
   summaryLines,
 } from '../../src/cli/prove/seeds-report-file.js';
-import { describeCoverageGoal, singleDecreeCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
+import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
+import { describeCoverageGoal } from '../../src/sim/seeds/coverage-goals.js';
 import { emptyReport, type SeedFailure, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 
 const half: SeedsReport = {
@@ -40,7 +41,7 @@ function failure(state: Verdict['state'], outcome: 'held' | 'failed', otherHash:
 
 describe('the progress line', () => {
   test('shows seeds, time left, rates, events and coverage goals', () => {
-    expect(seedsProgressText(half, 10_000, 50_000)).toBe(
+    expect(seedsProgressText(half, 10_000, 50_000, singleDecreeCoverageGoals)).toBe(
       '[######------] 5,000 of 10,000 seeds, 50 s left, 100 seeds/s, 12,345,678 events, ' +
         '246,914 events/s, 2 of 26 edge cases reached',
     );
@@ -52,13 +53,15 @@ describe('the progress line', () => {
 
   test('shows failures near the start, where a narrow terminal does not cut them off', () => {
     const failing = { ...half, failures: [failure('violated', 'held', null)] };
-    expect(seedsProgressText(failing, 10_000, 50_000)).toContain('5,000 of 10,000 seeds, 1 FAILED, 50 s left');
+    expect(seedsProgressText(failing, 10_000, 50_000, singleDecreeCoverageGoals)).toContain(
+      '5,000 of 10,000 seeds, 1 FAILED, 50 s left',
+    );
   });
 
   test('is redrawn in place on a terminal, cut to its width, and erased at the end', () => {
     const written: string[] = [];
     const output = { isTTY: true, columns: 31, write: (text: string) => written.push(text) > 0 };
-    const progress = createSeedsProgress(10_000, output, () => 0);
+    const progress = createSeedsProgress(10_000, output, () => 0, singleDecreeCoverageGoals);
     progress.show(half);
     progress.show(half); // Too soon after the first.
     progress.clear();
@@ -69,7 +72,7 @@ describe('the progress line', () => {
     const lines: string[] = [];
     let nowMs = 0;
     const output = { isTTY: false, columns: 0, write: (text: string) => lines.push(text) > 0 };
-    const progress = createSeedsProgress(10_000, output, () => nowMs);
+    const progress = createSeedsProgress(10_000, output, () => nowMs, singleDecreeCoverageGoals);
     for (nowMs = 0; nowMs < 25_000; nowMs += 500) progress.show(half);
     progress.clear();
     expect(lines).toHaveLength(2);

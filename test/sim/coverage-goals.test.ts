@@ -1,12 +1,9 @@
 /** Random faults cause every rare event that the tests rely on. A quiet run causes none of them. */
 import { expect, test } from 'vitest';
+import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
-import {
-  describeCoverageGoal,
-  createCoverageCounter,
-  singleDecreeCoverageGoals,
-} from '../../src/sim/seeds/coverage-goals.js';
+import { describeCoverageGoal, createCoverageCounter } from '../../src/sim/seeds/coverage-goals.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 

@@ -6,10 +6,10 @@
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
+import { defaultDecreeProfile, type SingleDecreeFaultProfile } from '../../src/protocols/decrees/lab/faults.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { seededRandom } from '../../src/faults/random.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { defaultProfile, type SingleDecreeFaultProfile } from '../../src/sim/schedules/profile.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
@@ -25,7 +25,7 @@ const client = nodeId(6);
 const preset = { ...cluster, clients: cluster.clients.map((plan) => ({ ...plan, value: 'x', afterMs: 5_000 })) };
 
 const profile: SingleDecreeFaultProfile = {
-  ...defaultProfile,
+  ...defaultDecreeProfile,
   storageChoices: ['disk'],
   faultPhaseDurationsMs: [9_000],
   faults: ['restart'],

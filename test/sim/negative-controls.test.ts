@@ -1,6 +1,8 @@
 /** Broken state machines, which the checker must catch in random schedules. They prove that other tests can fail. */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../src/checker/verdict/verdict.js';
+import { logBugSetupOf } from '../../src/protocols/log/lab/bug-setups.js';
+import { logScheduleWith } from '../../src/protocols/log/lab/lab.js';
 import type { Preset } from '../../src/schema/preset.js';
 import {
   answersReadsToLastAsker,
@@ -12,7 +14,6 @@ import {
 import { logSwarmPreset } from './gallery/log-swarm-preset.js';
 import { judgeSchedule, presetNamed } from './judged.js';
 import { createMachine } from '../../src/protocols/machines.js';
-import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { defaultLogProfile } from '../../src/protocols/log/lab/schedule/log-faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 
@@ -55,7 +56,7 @@ describe('broken state machines are caught', () => {
       runsPerHighLoad: 0,
     };
     const isStuck = (seed: number, machine: MachineFactory): boolean => {
-      const options = { preset, seed, createMachine: machine, logProfile: lasting, onRecord: () => {} };
+      const options = { preset, seed, createMachine: machine, schedule: logScheduleWith(lasting), onRecord: () => {} };
       return runWithRandomFaults(options, { isHashed: false }).outcome.state === 'failed';
     };
     let seed = process.env.PAXOS_TUI_LONG === undefined ? shownBy : 1;

@@ -5,17 +5,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
+import { singleDecreeEventsMin } from '../../src/protocols/decrees/lab/lab.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
-import {
-  hashRandomRun,
-  runJudgedWalk,
-  runPreset,
-  runWithRandomFaults,
-  singleDecreeEventsMin,
-} from '../../src/sim/seeds/run-seed.js';
+import { hashRandomRun, runJudgedWalk, runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetChanged, presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');

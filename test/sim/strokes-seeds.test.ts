@@ -4,15 +4,16 @@
  * All possible combinations of events occur.
  */
 import { expect, test } from 'vitest';
+import { labOf } from '../../src/protocols/labs.js';
+import { logBugSetupOf } from '../../src/protocols/log/lab/bug-setups.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { BroadcastBugName, LogBugName, BugName, Bugs } from '../../src/paxos/bugs.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { combinationNamesOf } from '../../src/sim/walk/message-combinations.js';
 import { hardlyShown } from './gallery/broadcast-swarms.js';
-import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset, shownByHandAlone } from './gallery/log-swarm-preset.js';
 import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds/seeds.js';
-import { expectedCombinationsOf } from '../../src/sim/walk/message-combinations.js';
 import { runJudgedWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import {
   answersChangesAtOnce,
@@ -82,7 +83,11 @@ test.each<readonly [string, Preset, Walks]>([
     return { seed, violations: trial.verdict.violations, outcome: trial.outcome, strokes: trial.strokes, otherHash };
   });
   expect(told).toEqual([]);
-  expect(expectedCombinationsOf(preset).filter((name) => sightings[name] === undefined)).toEqual([]);
+  expect(
+    combinationNamesOf(labOf(preset.configuration).walk?.combinations ?? {}).filter(
+      (name) => sightings[name] === undefined,
+    ),
+  ).toEqual([]);
 });
 
 test('an outdated leader may propose a value for a slot that a newer leader has decided', () => {

@@ -146,7 +146,7 @@ export async function loadAllEntries(
   installation: Installation,
 ): Promise<readonly HomeEntry[]> {
   const [
-    { brokenBroadcastVersions, brokenSingleDecreeVersions, brokenLogVersions },
+    { galleries },
     { readQuestions },
     { searchedQuestionText },
     { listShippedScenarios },
@@ -154,7 +154,7 @@ export async function loadAllEntries(
     own,
     clusters,
   ] = await Promise.all([
-    import('../../sim/gallery/broken-versions.js'),
+    import('../../protocols/galleries.js'),
     import('../scenarios/play-source.js'),
     import('../../sim/play/questions.js'),
     import('../scenarios/shipped-scenarios.js'),
@@ -168,11 +168,6 @@ export async function loadAllEntries(
     listSavedRecordings(process.cwd()),
     sketchPresets(presets, installation),
   ]);
-  const galleries = [
-    { group: 'Broken single-decree Paxos', exhibits: brokenSingleDecreeVersions },
-    { group: 'Broken replicated logs', exhibits: brokenLogVersions },
-    { group: 'Broken atomic broadcasts', exhibits: brokenBroadcastVersions },
-  ];
   const now = new Date();
   return [
     ...builtInEntries(presets, sketches),
@@ -192,7 +187,7 @@ export async function loadAllEntries(
       const { runWords = `${term.word} ${term.text}` } = term;
       return glossaryEntries(term, searchByWords(questions, searchedQuestionText, runWords).items[0]);
     }),
-    ...galleries.flatMap(({ group, exhibits }) =>
+    ...galleries.flatMap(({ heading: group, versions: exhibits }) =>
       exhibits.map(({ name, sentence, breaks, known }) => ({
         section: 'Break it' as const,
         group,

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import { createMachine } from '../../protocols/machines.js';
 import type { Preset } from '../../schema/preset.js';
-import { faultProfilesOf } from '../../sim/gallery/broken-versions.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../sim/shrink/shrink.js';
 import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
@@ -27,7 +26,7 @@ type ShrinkOptions = {
 export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   const { seed, mode, out, json } = options;
   reportBugs(preset);
-  const outcome = shrinkSeed({ preset, seed, createMachine, ...faultProfilesOf(preset) }, seedRunners[mode]);
+  const outcome = shrinkSeed({ preset, seed, createMachine }, seedRunners[mode]);
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(

@@ -1,18 +1,17 @@
 /** paxos-tui sim PRESET: simulates one seed and prints the run, or simulates many seeds on all cores. */
 import { once } from 'node:events';
 import { undecidedReason } from '../../checker/expectation.js';
-import { type DecisionUnit, decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
+import { type DecisionUnit, decisionUnitOf } from '../../paxos/configuration.js';
+import { labOf } from '../../protocols/labs.js';
 import { watchCustomApp } from '../../protocols/log/core/apps/custom.js';
 import { createMachine } from '../../protocols/machines.js';
-import { isBroadcastBug, isLogBug, type BugName } from '../../paxos/bugs.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { PresetResult } from '../../preset/check.js';
 import { loadPreset, type PresetsLocation } from '../../preset/load.js';
 import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { faultProfilesOf, withBugs } from '../../sim/gallery/broken-versions.js';
-import { smallPresetOf } from '../../protocols/log/lab/schedule/small-copy.js';
+import { withBugs } from '../../sim/gallery/broken-versions.js';
 import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
@@ -23,6 +22,7 @@ import { exitCodeWithRecording, writeRecording } from '../output/record-file.js'
 import { whyNotWritable } from '../../system/writable.js';
 import { appArguments, defaultSeed, isProtocolFile, type RunOptions, type SimOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { missingPartProblem } from './missing-part.js';
 import { simulateProtocolFile } from './protocol.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
@@ -44,9 +44,10 @@ export async function runSimCommand(
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const quirks = parseBugNames(options.quirk ?? []);
   if (typeof quirks === 'string') return exitWithUsageError(quirks);
-  const misfit = protocolProblem(loaded.preset, options, quirks);
+  const misfit = missingPartProblem(loaded.preset.name, labOf(loaded.preset.configuration), options, quirks);
   if (misfit !== null) return exitWithUsageError(misfit);
-  const preset = withBugs(options.small === true ? smallPresetOf(loaded.preset) : loaded.preset, quirks);
+  const small = options.small === true ? labOf(loaded.preset.configuration).smallPresetOf?.(loaded.preset) : undefined;
+  const preset = withBugs(small ?? loaded.preset, quirks);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
   if (options.seeds === undefined) return simulateOneSeed(preset, options);
   const { simulateMany } = await import('./seeds.js');
@@ -94,54 +95,6 @@ async function loadSimulatedPreset(
       `--set ${shellQuoted([suggestedOverride])}. To change the input, give that option with your own values`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
-}
-
-/** The options of `sim` that each protocol supports. */
-const protocolSupport: {
-  readonly [Name in PaxosProtocol]: {
-    readonly name: string;
-    readonly hasSmallPresets: boolean;
-    readonly hasRandomWalks: boolean;
-    hasBug(bug: BugName): boolean;
-  };
-} = {
-  decrees: {
-    name: 'single-decree Paxos',
-    hasSmallPresets: false,
-    hasRandomWalks: false,
-    hasBug: (bug) => !isLogBug(bug) && !isBroadcastBug(bug),
-  },
-  log: {
-    name: 'a replicated log',
-    hasSmallPresets: true,
-    hasRandomWalks: true,
-    hasBug: (bug) => isLogBug(bug) && !isBroadcastBug(bug),
-  },
-  broadcast: {
-    name: 'an atomic broadcast',
-    hasSmallPresets: false,
-    hasRandomWalks: true,
-    // An atomic broadcast shares many rules with a replicated log, so the log's bugs apply to it too.
-    hasBug: (bug) => isBroadcastBug(bug) || isLogBug(bug),
-  },
-};
-
-/** Returns why the options or bugs do not fit the protocol of the preset, or null if they do. */
-function protocolProblem(
-  { name, configuration }: Preset,
-  { small, strokes }: SimOptions,
-  bugs: readonly BugName[],
-): string | null {
-  const support = protocolSupport[paxosProtocolOf(configuration)];
-  const found = `the preset ${name} uses ${support.name}`;
-  if (small === true && !support.hasSmallPresets)
-    return `--small (fewer replicas and slots) works only for a replicated log, but ${found}`;
-  if (strokes === true && !support.hasRandomWalks)
-    return `--strokes (testing with random steps) works only for a replicated log or atomic broadcast, but ${found}`;
-  const misfit = bugs.find((bug) => !support.hasBug(bug));
-  if (misfit === undefined) return null;
-  const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';
-  return `${misfit} breaks ${protocolSupport[protocol].name}, but ${found}`;
 }
 
 type SimCommandOptions = RunOptions & SimOptions;
@@ -217,9 +170,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   };
   // The simulation blocks the event loop, so a signal listener could not run during it. We install the listener only
   // afterwards. Until then, ctrl-c has its default effect and ends the program at once.
-  const trial = watchCustomApp(seed, printNotice, () =>
-    seedRunners[mode]({ preset, seed, createMachine, onRecord, ...faultProfilesOf(preset) }),
-  );
+  const trial = watchCustomApp(seed, printNotice, () => seedRunners[mode]({ preset, seed, createMachine, onRecord }));
   progress.clear();
   const interruption = watchForInterruption();
   if (options.json !== true) lines.push(...(trial.strokes ?? []));

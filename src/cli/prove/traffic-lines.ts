@@ -7,7 +7,8 @@ import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../pax
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
-import { logEffectWords } from '../../views/words/log-words.js';
+import { labOf } from '../../protocols/labs.js';
+import type { Lab } from '../../sim/lab.js';
 import { describeEffect, formatMessage } from '../../sim/scenario/notation/notation.js';
 import type { NodeLabel } from '../../sim/scenario/notation/terms.js';
 import type {
@@ -44,6 +45,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #nextId = 0;
   #label: NodeLabel = (node) => `n${node}`;
   #protocol: Protocol = 'decrees';
+  #lab: Lab | null = null;
   #ballotText: BallotFormatter = formatBallot;
   /** The text of each sent message, by its key. */
   readonly #sent = new Map<string, string>();
@@ -57,6 +59,7 @@ class TextTrafficFormatter implements TrafficFormatter {
       const { configuration } = record.preset;
       this.#label = (node) => labelOf(configuration, node);
       this.#protocol = protocolOf(configuration);
+      this.#lab = labOf(configuration);
       this.#ballotText = ballotFormatterOf(configuration);
     }
     if (record.node === null) return isPrinted(record) ? this.#supervisorLines(record) : [];
@@ -102,8 +105,8 @@ class TextTrafficFormatter implements TrafficFormatter {
     if (ofOwnProtocol !== null) return ofOwnProtocol;
     if (effect.type === 'ignored')
       return `refuses ${this.#label(effect.from)}: ${ignoredReasonWords(effect.reason, this.#ballotText)}`;
-    if (effect.type === 'respond' && this.#protocol !== 'broadcast')
-      return logEffectWords(effect, this.#label, this.#ballotText);
+    const own = this.#lab?.effectWords?.(effect, this.#label, this.#ballotText) ?? null;
+    if (own !== null) return own;
     return describeEffect(node, effect, this.#label, this.#ballotText, this.#protocol);
   }
 

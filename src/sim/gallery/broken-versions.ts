@@ -1,78 +1,22 @@
-/**
- * The deliberately broken versions of Paxos. Each has a description of its bug, and settings for the random faults that
- * expose the bug.
- */
-import {
-  type BroadcastBugName,
-  broadcastBugNames,
-  type SingleDecreeBugName,
-  singleDecreeBugNames,
-  isBroadcastBug,
-  isLogBug,
-  type LogBugName,
-  logBugNames,
-  type BugName,
-} from '../../paxos/bugs.js';
+/** The deliberately broken versions of all protocols, and how a bug is switched on in a preset. */
+import type { BugName } from '../../paxos/bugs.js';
+import { galleries } from '../../protocols/galleries.js';
+import type { Protocol } from '../../protocols/layouts.js';
 import type { Preset } from '../../schema/preset.js';
-import {
-  broadcastBugDescriptions,
-  type BugDescription,
-  singleDecreeBugDescriptions,
-  logBugDescriptions,
-} from './bug-descriptions.js';
-import { singleDecreeBugSetupOf, logBugSetupOf } from './bug-setups.js';
-import { defaultLogProfile, type LogFaultProfile } from '../../protocols/log/lab/schedule/log-faults.js';
-import { defaultProfile, type SingleDecreeFaultProfile } from '../schedules/profile.js';
+import type { BrokenVersion } from './gallery.js';
 
-export type BrokenSingleDecreeVersion = BugDescription & { readonly name: SingleDecreeBugName };
-export type BrokenLogVersion = BugDescription & { readonly name: LogBugName };
-export type BrokenBroadcastVersion = BugDescription & { readonly name: BroadcastBugName };
-export type BrokenVersion = BrokenSingleDecreeVersion | BrokenLogVersion | BrokenBroadcastVersion;
+export const allBrokenVersions: readonly BrokenVersion[] = galleries.flatMap(({ versions }) => versions);
 
-const brokenSingleDecreeVersionOf = (name: SingleDecreeBugName): BrokenSingleDecreeVersion => ({
-  name,
-  ...singleDecreeBugDescriptions[name],
-});
-const brokenLogVersionOf = (name: LogBugName): BrokenLogVersion => ({ name, ...logBugDescriptions[name] });
-
-const brokenBroadcastVersionOf = (name: BroadcastBugName): BrokenBroadcastVersion => ({
-  name,
-  ...broadcastBugDescriptions[name],
-});
-
-export function brokenVersionOf(name: BugName): BrokenVersion {
-  if (isBroadcastBug(name)) return brokenBroadcastVersionOf(name);
-  return isLogBug(name) ? brokenLogVersionOf(name) : brokenSingleDecreeVersionOf(name);
+export function protocolOfBug(bug: BugName): Protocol {
+  const gallery = galleries.find(({ versions }) => versions.some(({ name }) => name === bug));
+  if (gallery === undefined) throw new RangeError(`no gallery describes the bug "${bug}"`);
+  return gallery.protocol;
 }
 
-export const brokenSingleDecreeVersions: readonly BrokenSingleDecreeVersion[] =
-  singleDecreeBugNames.map(brokenSingleDecreeVersionOf);
-
-export const brokenLogVersions: readonly BrokenLogVersion[] = logBugNames.map(brokenLogVersionOf);
-
-export const brokenBroadcastVersions: readonly BrokenBroadcastVersion[] =
-  broadcastBugNames.map(brokenBroadcastVersionOf);
-
-export const allBrokenVersions: readonly BrokenVersion[] = [
-  ...brokenSingleDecreeVersions,
-  ...brokenLogVersions,
-  ...brokenBroadcastVersions,
-];
-
-/**
- * Returns the settings for random faults that expose the preset's first deliberate bug. Returns the default settings if
- * the preset has no bug, or if the bug is in the atomic broadcast.
- */
-export function faultProfilesOf({ quirks }: Pick<Preset, 'quirks'>): {
-  readonly profile: SingleDecreeFaultProfile;
-  readonly logProfile: LogFaultProfile;
-} {
-  const [first] = quirks ?? [];
-  const plain = { profile: defaultProfile, logProfile: defaultLogProfile };
-  if (first === undefined || isBroadcastBug(first)) return plain;
-  return isLogBug(first)
-    ? { ...plain, logProfile: logBugSetupOf(first).logProfile }
-    : { ...plain, profile: singleDecreeBugSetupOf(first).profile };
+export function brokenVersionOf(bug: BugName): BrokenVersion {
+  const version = allBrokenVersions.find(({ name }) => name === bug);
+  if (version === undefined) throw new RangeError(`no gallery describes the bug "${bug}"`);
+  return version;
 }
 
 /**

@@ -1,28 +1,18 @@
 /**
- * Injects random faults: kills, restarts, wiped disks, pauses, message loss, cut links and partitions. Extra proposals
- * and new decrees are mixed in, and the seed determines every choice.
+ * The random faults that all protocols share: restarts, pauses, message loss, cut links and partitions. The seed
+ * determines every choice.
  *
  * The faults are temporary: for example, a killed node restarts after a while. While faults are being injected, only
  * safety is checked.
  */
-import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
-import { majorityQuorums } from '../../paxos/quorum.js';
-import { withLossRatio, isolationRules } from '../../faults/rules.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { isolationRules } from '../../faults/rules.js';
 import type { Random } from '../../faults/random.js';
 import { type BurstLoss, type FaultRule, type FaultSettings, noFault } from '../../faults/settings.js';
 import type { Preset } from '../../schema/preset.js';
-import { isDown, hasVotingDisk, isUp } from '../world/nodes.js';
-import type { SingleDecreeFaultProfile, NetworkFaultProfile } from './profile.js';
+import { isDown, isUp } from '../world/nodes.js';
+import type { NetworkFaultProfile } from './profile.js';
 import type { World } from '../world/world.js';
-
-export type SingleDecreeFaultContext = FaultContext & {
-  readonly profile: SingleDecreeFaultProfile;
-  /**
-   * Whether the faults in this run may permanently take away the quorum of acceptors. Once the quorum is lost, only
-   * safety is checked.
-   */
-  readonly mayLoseQuorum: boolean;
-};
 
 /** The objects that every random fault needs, for all protocols. */
 export type FaultContext = {
@@ -37,49 +27,6 @@ export type FaultContext = {
   /** A fixed delay on every link, which stays when the cluster heals. */
   linkDelayMs: number;
 };
-
-export function injectFault(decreeFaultContext: SingleDecreeFaultContext): void {
-  const { world, random, nodes, preset } = decreeFaultContext;
-  const { acceptors, proposers } = preset.configuration;
-  const { faults, victims } = decreeFaultContext.profile;
-  // Half of the time, the victim is picked only among proposers and acceptors. Otherwise a cluster with many learners
-  // and clients would rarely see a fault where it matters.
-  const anyone = random.between(0, 1) === 0 ? nodes : [...proposers, ...acceptors];
-  const node = pick(random, victims === null ? anyone : preset.configuration[victims]);
-  switch (pick(random, faults)) {
-    case 'kill':
-      if (preset.storage === 'disk' || canSpareNode(decreeFaultContext, node)) world.act({ type: 'kill', node });
-      scheduleRestart(decreeFaultContext, node);
-      break;
-    case 'restart':
-      restartMaybeWiped(decreeFaultContext, node);
-      break;
-    case 'pause':
-      pauseTemporarily(decreeFaultContext, node, 800);
-      break;
-    case 'loss':
-      setRules(decreeFaultContext, withLossRatio(decreeFaultContext.rules, node, pick(random, [0, 0.5, 1])));
-      break;
-    case 'cut':
-      cutLinksTemporarily(decreeFaultContext, [{ ...noFault, from: node, to: pick(random, nodes), lossRatio: 1 }]);
-      break;
-    case 'partition':
-      partitionTemporarily(decreeFaultContext, drawPartition(random, [...proposers, ...acceptors]));
-      break;
-    case 'propose':
-      proposeRandomValue(decreeFaultContext);
-      break;
-    case 'decree':
-      if (world.nodes.currentDecree + 1 < decreeFaultContext.profile.decreesMax) openNextDecree(world);
-      break;
-  }
-}
-
-export function openNextDecree(world: World): Decree {
-  const decree = decreeNumber(world.nodes.currentDecree + 1);
-  world.openDecree(decree);
-  return decree;
-}
 
 /** Restarts the node after a random delay, if it is still down. This may happen after fault injection has ended. */
 export function scheduleRestart({ world, random, profile }: FaultContext, node: NodeId): void {
@@ -139,19 +86,6 @@ export function pick<Item>(random: Random, items: readonly Item[]): Item {
   return item;
 }
 
-function restartMaybeWiped(decreeFaultContext: SingleDecreeFaultContext, node: NodeId): void {
-  const { world, random, preset } = decreeFaultContext;
-  const wipe = random.between(1, 4) === 1 || preset.storage === 'memory';
-  if (!wipe || canSpareNode(decreeFaultContext, node)) world.act({ type: 'restart', node, wipe });
-}
-
-function proposeRandomValue({ world, random, preset }: SingleDecreeFaultContext): void {
-  const { clients, proposers } = preset.configuration;
-  if (clients.length === 0) return;
-  const value = `v${random.between(0, 99)}`;
-  world.propose(pick(random, clients), value, random.between(0, 1) === 0 ? null : pick(random, proposers));
-}
-
 export function cutLinksTemporarily(faultContext: FaultContext, cuts: readonly FaultRule[]): void {
   const { world, random, profile } = faultContext;
   setRules(faultContext, [...faultContext.rules, ...cuts]);
@@ -183,12 +117,4 @@ export function partitionTemporarily(faultContext: FaultContext, groups: FaultSe
 export function drawPartition(random: Random, seats: readonly NodeId[]): FaultSettings['groups'] {
   const left = seats.filter(() => random.between(0, 1) === 0);
   return [left, seats.filter((node) => !left.includes(node))];
-}
-
-/** Whether a decision is still possible without this node. */
-function canSpareNode({ world, preset, mayLoseQuorum }: SingleDecreeFaultContext, node: NodeId): boolean {
-  const { acceptors, proposers } = preset.configuration;
-  const others = (seats: readonly NodeId[]): number =>
-    seats.filter((other) => other !== node && hasVotingDisk(world.nodes, other)).length;
-  return mayLoseQuorum || (others(acceptors) >= majorityQuorums(acceptors.length).phase2 && others(proposers) >= 1);
 }

@@ -3,24 +3,7 @@
  * list it twice. The default profile is for general use. Each other profile makes one kind of fault common.
  */
 
-import type { FaultRule } from '../../faults/settings.js';
-
-type SingleDecreeFaultName = 'kill' | 'restart' | 'pause' | 'loss' | 'propose' | 'decree' | 'cut' | 'partition';
-
-/** A fault profile for clusters that decide single decrees. */
-export type SingleDecreeFaultProfile = NetworkFaultProfile & {
-  readonly faults: readonly SingleDecreeFaultName[];
-  /** The nodes that the faults hit. Null means all nodes, with a bias towards proposers and acceptors. */
-  readonly victims: 'proposers' | 'acceptors' | null;
-  /** In 1 of n runs, faults may destroy the quorum for good. */
-  readonly runsPerQuorumLoss: number;
-  /**
-   * One kind of random fault starts a new decree. This fault does nothing once the run has `decreesMax` decrees. The
-   * test itself still starts new decrees between rounds of faults.
-   */
-  readonly decreesMax: number;
-  readonly storageChoices: readonly ('memory' | 'disk')[];
-};
+import { type FaultRule, noFault } from '../../faults/settings.js';
 
 /** Network faults, and how long they last. */
 export type NetworkFaultProfile = {
@@ -48,15 +31,8 @@ export type NetworkFaultProfile = {
   readonly fixedRules: readonly FaultRule[];
 };
 
-export const defaultProfile: SingleDecreeFaultProfile = {
-  faults: [
-    ...(['kill', 'kill', 'restart', 'restart', 'pause', 'pause', 'loss', 'propose', 'decree', 'decree'] as const),
-    ...(['cut', 'cut', 'partition'] as const),
-  ],
-  victims: null,
-  runsPerQuorumLoss: 20,
+export const defaultProfile: NetworkFaultProfile = {
   faultsMax: 24,
-  decreesMax: 8,
   faultPhaseDurationsMs: [200, 600, 2000],
   linkCutMaxMs: 800,
   restartDelayMaxMs: 1500,
@@ -68,6 +44,11 @@ export const defaultProfile: SingleDecreeFaultProfile = {
   runsPerDistantNodes: 12,
   runsPerSlowLinks: 16,
   syncMaxMs: 6,
-  storageChoices: ['memory', 'disk', 'disk', 'disk', 'disk'],
   fixedRules: [],
 };
+
+export const lossRule = (types: Exclude<FaultRule['types'], null>, lossRatio: number): FaultRule => ({
+  ...noFault,
+  types,
+  lossRatio,
+});

@@ -37,6 +37,9 @@ export type ScheduleOutcome = WorkReport & {
   readonly whenText: string;
 };
 
+/** Runs one seed with random faults, then without. */
+export type RandomSchedule = (options: WorldOptions) => ScheduleOutcome;
+
 /**
  * Returns the outcome of a test phase, which consists of:
  * - the fields of `work`

@@ -3,24 +3,20 @@
  * or a random walk, in which each step is chosen at random. The same options give the same trace, and so the same trace
  * hash, on any machine.
  */
+import { labOf } from '../../protocols/labs.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
+import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createExpectation, type ExpectationResult } from '../../checker/expectation.js';
 import { createJudge, type RunEnding } from '../../checker/judge.js';
 import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
 import type { Preset } from '../../schema/preset.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
-import { runBroadcastSchedule } from '../../protocols/broadcast/lab/schedule.js';
-import type { LogFaultProfile } from '../../protocols/log/lab/schedule/log-faults.js';
-import { runLogSchedule } from '../../protocols/log/lab/schedule/log-schedule.js';
-import type { SingleDecreeFaultProfile } from '../schedules/profile.js';
-import type { WorldOptions } from '../world/nodes.js';
-import { runSingleDecreeSchedule } from '../../protocols/decrees/lab/schedule.js';
-import { type WalkOutcome, runRandomWalk } from '../walk/run-walk.js';
+import { runRandomWalk } from '../walk/run-walk.js';
 import type { PaceName } from '../../faults/pace.js';
+import type { WalkOutcome } from '../walk/walk.js';
 import { createWorld, simulatedPace } from '../world/world.js';
-import { hasFailed, type ScheduleOutcome } from '../schedules/rounds.js';
+import { hasFailed, type RandomSchedule, type ScheduleOutcome } from '../schedules/rounds.js';
 import { formatThousands } from '../../views/words/words.js';
 import { createTraceHash, type TraceHash } from './trace-hash.js';
 
@@ -30,8 +26,8 @@ export type SeedRunOptions = {
   readonly seed: number;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly onRecord: (record: TraceRecord) => void;
-  readonly profile?: SingleDecreeFaultProfile;
-  readonly logProfile?: LogFaultProfile;
+  /** The random faults. By default, those that the protocol's lab has for the preset's first bug. */
+  readonly schedule?: RandomSchedule;
   /** The run lasts at least until this time, even if its outcome is known earlier. Only `runPreset` uses this. */
   readonly untilMs?: number;
   /** The run is cut off after this many events. Only `runPreset` uses this. */
@@ -64,18 +60,6 @@ type SeedRunDetails = { readonly isHashed: boolean };
 
 const allDetails: SeedRunDetails = { isHashed: true };
 
-/** Minimum number of events in a random-fault run of single-decree Paxos. */
-export const singleDecreeEventsMin = 2_000;
-/**
- * A random-fault run of a replicated log continues until it has this many events. That is enough for one period of
- * faults and the recovery. A longer run would mostly add heartbeats.
- */
-const logEventsMin = 600;
-/**
- * A random-fault run of an atomic broadcast continues until it has this many events. The number is higher than for a
- * replicated log, since the same work takes more events: a multicast is one event per receiver.
- */
-const broadcastEventsMin = 3_000;
 const presetEventsMax = 1_000_000;
 
 /** Runs the preset as written, with its fault rules and crashes, until its expectation is met or has failed. */
@@ -136,18 +120,16 @@ function countAppliedSlots(record: TraceRecord): number {
  */
 export function runWithRandomFaults({ onRecord, ...options }: SeedRunOptions, parts = allDetails): SeedResult {
   const recordConsumer = new TraceJudge(parts, onRecord);
-  const swarm = scheduleRunners[paxosProtocolOf(options.preset.configuration)];
-  const outcome = swarm({ ...options, onRecord: (record) => recordConsumer.fold(record) });
+  const outcome = scheduleOf(options)({ ...options, onRecord: (record) => recordConsumer.fold(record) });
   return recordConsumer.finish(judgeOutcome(outcome), outcome.events, outcome.decrees);
 }
 
-type RandomScheduleRunner = (options: SeedRunOptions & Pick<WorldOptions, 'wireFormat'>) => ScheduleOutcome;
-
-const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner } = {
-  decrees: (options) => runSingleDecreeSchedule({ ...options, eventsMin: singleDecreeEventsMin }),
-  log: (options) => runLogSchedule({ ...options, eventsMin: logEventsMin }),
-  broadcast: (options) => runBroadcastSchedule({ ...options, eventsMin: broadcastEventsMin }),
-};
+function scheduleOf({ preset, schedule }: Pick<SeedRunOptions, 'preset' | 'schedule'>): RandomSchedule {
+  const lab = labOf(preset.configuration);
+  const found = schedule ?? lab.scheduleFor?.(preset.quirks?.[0] ?? null);
+  if (found === undefined) throw new RangeError(`there are no random faults for ${lab.name.withArticle}`);
+  return found;
+}
 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
@@ -196,7 +178,7 @@ export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions)
 export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string {
   const hash = createTraceHash();
   const onRecord = (record: TraceRecord): void => hash.fold(record);
-  scheduleRunners[paxosProtocolOf(options.preset.configuration)]({ ...options, wireFormat: 'bytes', onRecord });
+  scheduleOf(options)({ ...options, wireFormat: 'bytes', onRecord });
   return hash.digest();
 }
 

@@ -4,18 +4,15 @@
  * The goal is to reach every possible combination over many walks.
  */
 import { type Ballot, compareBallots, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
-import { groupOf } from '../../paxos/settings/groups.js';
 import type { Effect } from '../../paxos/effect.js';
 import { ballotOf, type Message, type MessageType } from '../../paxos/message.js';
 import { messageTypes } from '../../schema/wire/messages.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
-import type { Preset } from '../../schema/preset.js';
 import { messageName } from '../../views/words/message-words.js';
 
 const receiverRoles = ['newcomer', 'follower', 'candidate', 'leader', 'learner', 'client'] as const;
-type ReceiverRole = (typeof receiverRoles)[number];
+export type ReceiverRole = (typeof receiverRoles)[number];
 
 /** How the message's ballot compares with the receiver's; `none` if one of them has no ballot. */
 const ballotOrders = {
@@ -42,12 +39,7 @@ export type ProcessStatus = {
   configuration: MemberConfiguration | null;
 };
 
-export function initialStatusOf({ node, input }: StepRecord, isBroadcast: boolean, isClient: boolean): ProcessStatus {
-  const group = isBroadcast ? groupOf(node) : null;
-  let role: ReceiverRole = 'newcomer';
-  if (isClient) role = 'client';
-  else if (group === 'learners') role = 'learner';
-  else if (group === 'proposers') role = 'follower';
+export function initialStatusOf({ input }: StepRecord, role: ReceiverRole): ProcessStatus {
   const snapshot =
     input.type === 'boot' ? input.recovered.findLast((record) => record.type === 'log-snapshot') : undefined;
   return { role, ballot: null, appliedBelow: snapshot?.slot ?? decreeNumber(0), configuration: null };
@@ -142,14 +134,12 @@ const ballotOrderDescriptions: { readonly [text: string]: string } = {
  * Turns a combination's name into a readable text for the printed report. Returns null for an unknown name. The names
  * must not change, since they are keys in JSON reports.
  */
-export function describeCombination(name: string): string | null {
+export function describeCombination(name: string, tables: readonly ExpectedCombinations[]): string | null {
   const [, typeName, order = '', role] = /^(\S+)(.*) at a (\w+)$/.exec(name) ?? [];
   const type = messageTypes.find((known) => known === typeName);
   const ballot = ballotOrderDescriptions[order];
   if (type === undefined || ballot === undefined) return null;
-  const hasSeveralOrders = Object.values(combinationsByProtocol).some(
-    (expected) => Object.keys(expected[type] ?? {}).length > 1,
-  );
+  const hasSeveralOrders = tables.some((expected) => Object.keys(expected[type] ?? {}).length > 1);
   return `a ${role} that received the message "${messageName(type)}"${order !== '' || hasSeveralOrders ? ballot : ''}`;
 }
 
@@ -170,127 +160,14 @@ const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
  * example, `'pre-vote-reply': { newer: ['follower'] }` means that a follower should receive a pre-vote reply whose
  * ballot is newer than its own.
  */
-type ExpectedCombinations = {
+export type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };
 
-const logCombinations: ExpectedCombinations = {
-  'pre-vote': { none: ['candidate', 'follower', 'leader', 'newcomer'] },
-  'pre-vote-reply': {
-    none: ['candidate', 'follower'],
-    newer: ['follower'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['follower', 'leader'],
-  },
-  'catch-up': { none: ['candidate', 'follower', 'leader', 'newcomer'] },
-  'bootstrap-probe': { none: ['follower', 'leader', 'newcomer'] },
-  decisions: {
-    none: ['candidate', 'follower', 'leader', 'newcomer'],
-    newer: ['follower', 'leader'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['follower'],
-  },
-  'replica-status': {
-    none: ['follower', 'newcomer'],
-    newer: ['follower', 'leader'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['follower', 'leader'],
-  },
-  heartbeat: {
-    none: ['follower', 'newcomer'],
-    newer: ['follower', 'leader'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['follower'],
-  },
-  'client-request': { none: ['candidate', 'follower', 'leader', 'newcomer'] },
-  'client-reply': { none: ['client'] },
-  join: { none: ['candidate', 'follower', 'leader', 'newcomer'] },
-  redirect: { none: ['client'] },
-  'bootstrap-empty': { none: ['follower', 'leader', 'newcomer'] },
-  'slot-prepare': {
-    none: ['follower', 'newcomer'],
-    newer: ['candidate', 'follower', 'leader'],
-    older: ['follower', 'leader'],
-    same: ['follower'],
-  },
-  'slot-promise': { none: ['follower'], older: ['follower', 'leader'], same: ['candidate', 'leader'] },
-  'slot-accept': {
-    none: ['follower', 'newcomer'],
-    newer: ['follower', 'leader'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['follower'],
-  },
-  'slot-accepted': { none: ['follower'], older: ['follower', 'leader'], same: ['follower', 'leader'] },
-  'slot-rejected': {
-    none: ['follower'],
-    newer: ['follower', 'leader'],
-    older: ['follower', 'leader'],
-    same: ['candidate', 'follower', 'leader'],
-  },
-  read: { none: ['candidate', 'follower', 'leader', 'newcomer'] },
-  snapshot: { none: ['follower', 'leader', 'newcomer'] },
-  'join-reply': { none: ['follower', 'leader', 'newcomer'] },
-};
-
-const broadcastCombinations: ExpectedCombinations = {
-  'catch-up': { none: ['follower', 'newcomer'] },
-  decisions: { none: ['follower', 'learner'], older: ['follower'], same: ['follower'] },
-  heartbeat: {
-    none: ['follower', 'newcomer'],
-    newer: ['follower'],
-    older: ['follower', 'newcomer'],
-    same: ['follower', 'newcomer'],
-  },
-  'slot-prepare': {
-    none: ['follower', 'newcomer'],
-    newer: ['follower'],
-    older: ['follower'],
-    same: ['follower', 'newcomer'],
-  },
-  'slot-promise': {
-    none: ['follower'],
-    newer: ['candidate', 'follower', 'leader'],
-    older: ['candidate', 'leader'],
-    same: ['candidate', 'follower', 'leader'],
-  },
-  'slot-accept': {
-    none: ['follower', 'learner', 'newcomer'],
-    newer: ['follower'],
-    older: ['follower', 'newcomer'],
-    same: ['follower', 'newcomer'],
-  },
-  'slot-rejected': {
-    none: ['follower'],
-    newer: ['candidate', 'follower', 'leader'],
-    same: ['candidate', 'follower', 'leader'],
-  },
-  'acceptor-status': {
-    none: ['candidate', 'follower', 'leader', 'learner'],
-    newer: ['candidate', 'follower', 'leader'],
-    older: ['candidate', 'follower', 'leader'],
-    same: ['candidate', 'follower', 'leader'],
-  },
-  'acceptor-probe': { none: ['follower', 'newcomer'] },
-  submit: { none: ['candidate', 'follower', 'leader'] },
-  'submit-ack': { none: ['client'] },
-  'broadcast-accepted': {
-    none: ['follower', 'learner'],
-    newer: ['candidate', 'follower', 'leader'],
-    older: ['candidate', 'leader'],
-    same: ['follower', 'leader'],
-  },
-};
-
 /** Returns the combinations that the walks should reach, named as in `MessageCombinations.countsByName`. */
-export const expectedCombinationsOf = ({ configuration }: Pick<Preset, 'configuration'>): readonly string[] =>
-  Object.entries(combinationsByProtocol[paxosProtocolOf(configuration)]).flatMap(([type, rolesByOrder]) =>
+export const combinationNamesOf = (expected: ExpectedCombinations): readonly string[] =>
+  Object.entries(expected).flatMap(([type, rolesByOrder]) =>
     Object.entries(rolesByOrder).flatMap(([order, roles]) =>
       roles.map((role) => `${type}${ballotOrders[order as keyof typeof ballotOrders]} at a ${role}`),
     ),
   );
-
-const combinationsByProtocol: { readonly [Name in PaxosProtocol]: ExpectedCombinations } = {
-  decrees: {},
-  log: logCombinations,
-  broadcast: broadcastCombinations,
-};

@@ -9,7 +9,13 @@ import type { Random } from '../../faults/random.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { formatList } from '../../views/words/words.js';
 import { pick } from '../schedules/faults.js';
-import { initialStatusOf, MessageCombinations, type ProcessStatus, updateStatus } from './message-combinations.js';
+import {
+  initialStatusOf,
+  MessageCombinations,
+  type ProcessStatus,
+  type ReceiverRole,
+  updateStatus,
+} from './message-combinations.js';
 import {
   type InFlightMessage,
   ManualCluster,
@@ -33,7 +39,8 @@ const duplicateChanceOneIn = 20;
 
 export type WalkOptions = Omit<ManualClusterOptions, 'onRecord'> & {
   readonly onRecord: (record: TraceRecord) => void;
-  readonly isBroadcast: boolean;
+  /** The role in which a node other than a client starts. */
+  readonly initialRoleOf: (node: NodeId) => ReceiverRole;
 };
 
 export class RandomWalk {
@@ -49,7 +56,7 @@ export class RandomWalk {
   readonly #statuses = new Map<ManualProcess, ProcessStatus>();
   /** Whether a link is cut, by index of the sender, then of the receiver. */
   readonly #isDisconnected: boolean[][];
-  readonly #isBroadcast: boolean;
+  readonly #initialRoleOf: WalkOptions['initialRoleOf'];
   readonly #clients: ReadonlySet<NodeId>;
   /** Message types that are lost until the connectivity changes. */
   #lostTypes: readonly MessageType[] = [];
@@ -60,7 +67,7 @@ export class RandomWalk {
     const { preset, random } = options;
     const { clients } = preset.configuration;
     this.random = random;
-    this.#isBroadcast = options.isBroadcast;
+    this.#initialRoleOf = options.initialRoleOf;
     this.#clients = new Set(clients);
     this.#delayedOneIn = pick(random, [2, 5, 1000]);
     this.cluster = new ManualCluster({
@@ -178,7 +185,8 @@ export class RandomWalk {
   #updateStatus(manualProcess: ManualProcess, record: StepRecord): void {
     let status = this.#statuses.get(manualProcess);
     if (status === undefined || record.input.type === 'boot') {
-      status = initialStatusOf(record, this.#isBroadcast, this.#clients.has(manualProcess.node));
+      const { node } = manualProcess;
+      status = initialStatusOf(record, this.#clients.has(node) ? 'client' : this.#initialRoleOf(node));
       this.#statuses.set(manualProcess, status);
     }
     updateStatus(status, record.effects);

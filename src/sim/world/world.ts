@@ -2,6 +2,7 @@
  * A simulated cluster in virtual time. It runs the same protocol code and node runners as real workers, with messages,
  * timers and disks in one event queue. The same preset, seed and calls give an identical trace on any computer.
  */
+import { createHeap, type Heap } from '../../collections/heap.js';
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
 import { isHeldByRule, withLinkCut, withLossRatio } from '../../faults/rules.js';
@@ -273,78 +274,3 @@ function performNodeAction(nodes: SimulatedNodes, random: Random, action: Single
     }
   }
 }
-
-// A queue of events in virtual time. Events of the same time come out in the order in which they were pushed.
-
-export type Heap<Item> = {
-  push(atMs: number, item: Item): void;
-  /** Removes and returns the next event, or null if there is none. */
-  pop(): { readonly atMs: number; readonly item: Item } | null;
-  /** Returns the time of the next event, or null if there is none. */
-  nextAtMs(): number | null;
-};
-
-type HeapEntry<Item> = { readonly atMs: number; readonly insertionOrder: number; readonly item: Item };
-
-/** A binary min-heap in an array. The children of index i are at 2i + 1 and 2i + 2. */
-export function createHeap<Item>(): Heap<Item> {
-  const entries: HeapEntry<Item>[] = [];
-  let order = 0;
-  return {
-    push(atMs, item) {
-      entries.push({ atMs, insertionOrder: order++, item });
-      siftUp(entries, entries.length - 1);
-    },
-    pop() {
-      const [first] = entries;
-      const last = entries.pop();
-      if (first === undefined || last === undefined) return null;
-      if (entries.length > 0) {
-        entries[0] = last;
-        siftDown(entries, 0);
-      }
-      return first;
-    },
-    nextAtMs: () => entries[0]?.atMs ?? null,
-  };
-}
-
-/**
- * Moves an entry towards the root. Each parent that must come after this entry moves down one place. At the end, the
- * entry is written once.
- */
-function siftUp<Item>(entries: HeapEntry<Item>[], from: number): void {
-  const entry = entries[from] as HeapEntry<Item>;
-  let place = from;
-  while (place > 0) {
-    const above = (place - 1) >> 1;
-    const parent = entries[above] as HeapEntry<Item>;
-    if (!isBefore(entry, parent)) break;
-    entries[place] = parent;
-    place = above;
-  }
-  entries[place] = entry;
-}
-
-function siftDown<Item>(entries: HeapEntry<Item>[], from: number): void {
-  const entry = entries[from] as HeapEntry<Item>;
-  const { length } = entries;
-  let place = from;
-  for (let below = 2 * place + 1; below < length; below = 2 * place + 1) {
-    let child = entries[below] as HeapEntry<Item>;
-    if (below + 1 < length) {
-      const other = entries[below + 1] as HeapEntry<Item>;
-      if (isBefore(other, child)) {
-        child = other;
-        below++;
-      }
-    }
-    if (!isBefore(child, entry)) break;
-    entries[place] = child;
-    place = below;
-  }
-  entries[place] = entry;
-}
-
-const isBefore = <Item>(a: HeapEntry<Item>, b: HeapEntry<Item>): boolean =>
-  a.atMs !== b.atMs ? a.atMs < b.atMs : a.insertionOrder < b.insertionOrder;

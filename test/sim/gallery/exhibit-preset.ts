@@ -1,9 +1,10 @@
 /** For each bug, a small cluster in which random schedules soon reveal it. */
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { isBroadcastBug, isLogBug, type BugName } from '../../../src/paxos/bugs.js';
+import { singleDecreeBugSetupOf } from '../../../src/protocols/decrees/lab/bug-setups.js';
+import { logBugSetupOf } from '../../../src/protocols/log/lab/bug-setups.js';
 import type { Preset } from '../../../src/schema/preset.js';
-import type { BrokenVersion } from '../../../src/sim/gallery/broken-versions.js';
-import { singleDecreeBugSetupOf, logBugSetupOf } from '../../../src/sim/gallery/bug-setups.js';
+import type { BrokenVersion } from '../../../src/sim/gallery/gallery.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../../src/sim/scenario/cluster.js';
 import { broadcastSwarmPreset } from './broadcast-swarms.js';
 import { logSwarmPreset } from './log-swarm-preset.js';

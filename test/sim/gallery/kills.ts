@@ -2,13 +2,11 @@
  * Counts the random schedules needed to reveal a bug: once until the bug's listed property is violated, and once until
  * agreement is. A bug that breaks only progress shows as a missing decision.
  */
+import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
+import { labOf } from '../../../src/protocols/labs.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
-import {
-  brokenSingleDecreeVersions,
-  type BrokenVersion,
-  faultProfilesOf,
-} from '../../../src/sim/gallery/broken-versions.js';
+import type { BrokenVersion } from '../../../src/sim/gallery/gallery.js';
 import { runWithRandomFaults, type SeedResult } from '../../../src/sim/seeds/run-seed.js';
 import { exhibitPreset } from './exhibit-preset.js';
 import { verdictAlone } from '../judged.js';
@@ -44,6 +42,7 @@ export function killOf(brokenVersion: BrokenVersion, firstSeed: number, seedsMax
 /** Runs one seed with the bug's cluster and faults. If `isWrong` is false, the bug is off, for comparison. */
 export function runExhibit(brokenVersion: BrokenVersion, seed: number, isWrong: boolean): SeedResult {
   const preset = exhibitPreset(brokenVersion, isWrong ? [brokenVersion.name] : []);
-  const profiles = faultProfilesOf({ quirks: [brokenVersion.name] });
-  return runWithRandomFaults({ preset, seed, createMachine, onRecord: () => {}, ...profiles }, verdictAlone);
+  const schedule = labOf(preset.configuration).scheduleFor?.(brokenVersion.name);
+  if (schedule === undefined) throw new Error(`${brokenVersion.name} has no random faults`);
+  return runWithRandomFaults({ preset, seed, createMachine, onRecord: () => {}, schedule }, verdictAlone);
 }

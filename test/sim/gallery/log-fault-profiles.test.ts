@@ -3,7 +3,7 @@
  * handwritten scenario are skipped. The correct protocol code passes the same seeds.
  */
 import { describe, expect, test } from 'vitest';
-import { brokenLogVersions } from '../../../src/sim/gallery/broken-versions.js';
+import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
 import { killOf, runExhibit } from './kills.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 

@@ -3,8 +3,8 @@ import { nodeId, type NodeId } from '../../../src/paxos/ballot.js';
 import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import type { LogBugName, BugName } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
+import type { LogBugSetup } from '../../../src/protocols/log/lab/bug-setups.js';
 import type { Preset } from '../../../src/schema/preset.js';
-import type { LogBugSetup } from '../../../src/sim/gallery/bug-setups.js';
 import { clusterPreset } from '../../../src/sim/scenario/cluster.js';
 
 /** Bugs that random faults hardly ever reveal. They need a scenario or a random walk. */

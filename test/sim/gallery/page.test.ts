@@ -1,11 +1,9 @@
 /** Checks that docs/gallery.md, the list of broken versions, is up to date. A benchmark measures its numbers. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import {
-  brokenSingleDecreeVersions,
-  allBrokenVersions,
-  brokenLogVersions,
-} from '../../../src/sim/gallery/broken-versions.js';
+import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
+import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
+import { allBrokenVersions } from '../../../src/sim/gallery/broken-versions.js';
 import { hardlyShown } from './broadcast-swarms.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 

@@ -5,13 +5,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { brokenBroadcastVersions } from '../../../src/protocols/broadcast/lab/broken-versions.js';
+import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
+import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
-import {
-  brokenBroadcastVersions,
-  brokenSingleDecreeVersions,
-  brokenLogVersions,
-} from '../../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { breaksAgreement } from './kills.js';
 

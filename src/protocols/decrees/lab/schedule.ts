@@ -11,15 +11,7 @@ import { hashNumbers, type Random, seededRandom } from '../../../faults/random.j
 import { type FaultRule, noFault } from '../../../faults/settings.js';
 import type { CrashPlan, Preset } from '../../../schema/preset.js';
 import { hasVotingDisk, isDown, type WorldOptions } from '../../../sim/world/nodes.js';
-import { type SingleDecreeFaultProfile, defaultProfile } from '../../../sim/schedules/profile.js';
-import {
-  type SingleDecreeFaultContext,
-  drawFaultRules,
-  injectFault,
-  openNextDecree,
-  pick,
-  setRules,
-} from '../../../sim/schedules/faults.js';
+import { drawFaultRules, pick, setRules } from '../../../sim/schedules/faults.js';
 import { survivorRecoveryMaxMs, stopNodesExcept } from '../../../sim/schedules/fewest-nodes.js';
 import {
   eventsMax,
@@ -33,6 +25,13 @@ import {
 import type { SingleDecreeRecord, PersistRecord } from '../../../paxos/effect.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import { getOrAdd } from '../../../collections/update.js';
+import {
+  defaultDecreeProfile,
+  injectFault,
+  openNextDecree,
+  type SingleDecreeFaultContext,
+  type SingleDecreeFaultProfile,
+} from './faults.js';
 
 export type SingleDecreeScheduleOptions = WorldOptions & {
   readonly profile?: SingleDecreeFaultProfile;
@@ -46,7 +45,7 @@ export type SingleDecreeScheduleOptions = WorldOptions & {
 
 export function runSingleDecreeSchedule(options: SingleDecreeScheduleOptions): ScheduleOutcome {
   const random = seededRandom(hashNumbers(options.seed, 0x5eed));
-  const profile = options.profile ?? defaultProfile;
+  const profile = options.profile ?? defaultDecreeProfile;
   const decisions = createDecisionTracker();
   return runFaultRounds<SingleDecreeFaultContext>(options, {
     random,

@@ -9,7 +9,6 @@ import { createMachine } from '../../../../src/protocols/machines.js';
 import type { LogBugName } from '../../../../src/paxos/bugs.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
 import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
-import { logBugSetupOf } from '../../../../src/sim/gallery/bug-setups.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { moveOfCommand } from '../../../../src/sim/shrink/manual-command.js';
 import { formatMove } from '../../../../src/sim/scenario/move.js';
@@ -30,9 +29,8 @@ const longer: readonly [LogBugName, number][] = [
 /** Shrinks the first failing seed that can be replayed as scenario commands. Not every run with a clock can. */
 function shrinkFirst(quirk: LogBugName): ShrunkSeed {
   const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
-  const { logProfile } = logBugSetupOf(quirk);
   for (let seed = 1; seed <= 100; seed++) {
-    const outcome = shrinkSeed({ preset, seed, createMachine, logProfile }, (options) =>
+    const outcome = shrinkSeed({ preset, seed, createMachine }, (options) =>
       runWithRandomFaults(options, verdictAlone),
     );
     if (outcome.type === 'shrunk') return outcome;

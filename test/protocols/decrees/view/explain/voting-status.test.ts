@@ -3,18 +3,17 @@
  * may send one thing and write another, so the test searches random schedules of every broken version.
  */
 import { expect, test } from 'vitest';
+import type { SingleDecreeBugName } from '../../../../../src/paxos/bugs.js';
 import { ballotFormatterOf, labelOf } from '../../../../../src/paxos/configuration.js';
+import { brokenSingleDecreeVersions } from '../../../../../src/protocols/decrees/lab/broken-versions.js';
+import { singleDecreeBugSetupOf } from '../../../../../src/protocols/decrees/lab/bug-setups.js';
 import { createMachine } from '../../../../../src/protocols/machines.js';
 import type { MessageType } from '../../../../../src/paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../../../../src/schema/trace.js';
-import {
-  brokenSingleDecreeVersions,
-  type BrokenVersion,
-  faultProfilesOf,
-} from '../../../../../src/sim/gallery/broken-versions.js';
 import { runSingleDecreeSchedule } from '../../../../../src/protocols/decrees/lab/schedule.js';
 import { explainRecord } from '../../../../../src/protocols/decrees/view/explain/explain.js';
 import { VotingStatus } from '../../../../../src/protocols/decrees/view/explain/voting-status.js';
+import type { BrokenVersion } from '../../../../../src/sim/gallery/gallery.js';
 import { exhibitPreset } from '../../../../sim/gallery/exhibit-preset.js';
 
 /** For each type of reply: a pattern that the explanation must match, and one that it must not match. */
@@ -26,7 +25,7 @@ const verbs: { readonly [type in MessageType]?: readonly [RegExp, RegExp] } = {
 
 const stepsMax = 3_000;
 
-function untrueLessons(brokenVersion: BrokenVersion): readonly string[] {
+function untrueLessons(brokenVersion: BrokenVersion<SingleDecreeBugName>): readonly string[] {
   const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
   const { configuration } = preset;
   const label = (node: Parameters<typeof labelOf>[1]): string => labelOf(configuration, node);
@@ -51,7 +50,13 @@ function untrueLessons(brokenVersion: BrokenVersion): readonly string[] {
     if (record.kind === 'step') judge(record);
     situation.fold(record);
   };
-  runSingleDecreeSchedule({ preset, seed: 1, createMachine, onRecord, profile: faultProfilesOf(preset).profile });
+  runSingleDecreeSchedule({
+    preset,
+    seed: 1,
+    createMachine,
+    onRecord,
+    profile: singleDecreeBugSetupOf(brokenVersion.name).profile,
+  });
   return untrue;
 }
 

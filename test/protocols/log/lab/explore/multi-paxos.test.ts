@@ -3,9 +3,9 @@
  * reach the same number of states. Each step in random runs of the real log must match a rule of the model.
  */
 import { describe, expect, test } from 'vitest';
+import { logBugSetupOf } from '../../../../../src/protocols/log/lab/bug-setups.js';
 import { createMachine } from '../../../../../src/protocols/machines.js';
 import type { LogBugName } from '../../../../../src/paxos/bugs.js';
-import { logBugSetupOf } from '../../../../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset } from '../../../../sim/gallery/log-swarm-preset.js';
 import { runLogSchedule } from '../../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { createMapping, type Mapping } from './log-mapping.js';

@@ -1,7 +1,7 @@
 /** The simulator's priority queue of timed events. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { createHeap } from '../../src/sim/world/world.js';
+import { createHeap } from '../../src/collections/heap.js';
 
 describe('the heap', () => {
   test('pops items by time, and items with the same time in the order in which they were pushed', () => {

@@ -1,0 +1,35 @@
+/** What the replicated log offers to `sim`. */
+import { isLogBug } from '../../../paxos/bugs.js';
+import type { Lab } from '../../../sim/lab.js';
+import type { RandomSchedule } from '../../../sim/schedules/rounds.js';
+import { logEffectWords } from '../../../views/words/log-words.js';
+import { slotCoverage } from '../../slots/lab/coverage.js';
+import { logBugSetupOf } from './bug-setups.js';
+import { logCombinations, logCoverageGoals } from './coverage.js';
+import { runLogWalk } from './run-walk.js';
+import { defaultLogProfile, type LogFaultProfile } from './schedule/log-faults.js';
+import { runLogSchedule } from './schedule/log-schedule.js';
+import { smallPresetOf } from './schedule/small-copy.js';
+
+/**
+ * A random-fault run of a replicated log continues until it has this many events. That is enough for one period of
+ * faults and the recovery. A longer run would mostly add heartbeats.
+ */
+const logEventsMin = 600;
+
+export const logScheduleWith =
+  (logProfile: LogFaultProfile): RandomSchedule =>
+  (options) =>
+    runLogSchedule({ ...options, logProfile, eventsMin: logEventsMin });
+
+export const logLab: Lab = {
+  name: { withArticle: 'a replicated log', bare: 'replicated log' },
+  scheduleFor: (bug) =>
+    logScheduleWith(bug !== null && isLogBug(bug) ? logBugSetupOf(bug).logProfile : defaultLogProfile),
+  coverage: slotCoverage(logCoverageGoals),
+  walk: { run: runLogWalk, combinations: logCombinations },
+  smallPresetOf,
+  // The notation has a result as it was recorded.
+  effectWords: (effect, label, ballotText) =>
+    effect.type === 'respond' ? logEffectWords(effect, label, ballotText) : null,
+};
