@@ -1,6 +1,6 @@
 /** paxos-tui play: opens a playground in the terminal, or prints the steps of a scenario. */
 import { createMachine } from '../../protocols/machines.js';
-import { createPlayground } from '../../sim/play/playground.js';
+import { createPlayground } from '../../protocols/decrees/lab/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { createEventLog, type EventLogLine } from '../../views/sentences/event-log.js';
 import { wrapText } from '../../tui/terminal/width.js';

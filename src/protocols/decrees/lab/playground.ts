@@ -5,10 +5,10 @@
  *
  * The user can also step through a prepared scenario, as long as the user's own commands do not deviate from it.
  */
-import { isSameMessageKey } from '../../faults/held-messages.js';
-import { createJudge, type Judge } from '../../checker/judge.js';
-import { type PropertyName, sortAgreementFirst } from '../../checker/verdict/verdict.js';
-import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
+import { isSameMessageKey } from '../../../faults/held-messages.js';
+import { createJudge, type Judge } from '../../../checker/judge.js';
+import { type PropertyName, sortAgreementFirst } from '../../../checker/verdict/verdict.js';
+import type { Machine, MachineOptions } from '../../../paxos/machine-options.js';
 import type {
   Playground,
   PlayedCommand,
@@ -19,34 +19,34 @@ import type {
   PlayMood,
   PlayNode,
   PlayTimer,
-} from '../../schema/playground.js';
-import type { DeliveryFaultRecord, TraceRecord } from '../../schema/trace.js';
+} from '../../../schema/playground.js';
+import type { DeliveryFaultRecord, TraceRecord } from '../../../schema/trace.js';
 import {
   eventLogSentences,
   explainClusterRoles,
   explainManualMoves,
   explainRecord,
   withoutRepeats,
-} from '../../protocols/decrees/view/explain/explain.js';
-import { VotingStatus, type BallotProgress } from '../../protocols/decrees/view/explain/voting-status.js';
-import { formatProposal } from '../../views/words/words.js';
-import type { Datagram } from '../world/process.js';
-import { replayScenario } from '../scenario/replay.js';
-import { applyMove } from '../scenario/commands.js';
-import { formatMove, type LinkSelector, type Move } from '../scenario/move.js';
-import { commandNames, parseMove, playedMove } from '../scenario/parse-move.js';
-import { isInjectedMessage } from '../world/manual-world.js';
-import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../scenario/scenario-world.js';
-import { moveSentence } from './move-sentence.js';
-import type { ScenarioScript } from './script.js';
-import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
-import type { Timer } from '../../paxos/effect.js';
-import { nothingLine } from '../scenario/notation/terms.js';
-import { findingSentences } from '../scenario/verdict.js';
-import { isWordPrefix } from '../scenario/selection.js';
-import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
-import { readEffect } from '../../views/trace/step-events.js';
-import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+} from '../view/explain/explain.js';
+import { VotingStatus, type BallotProgress } from '../view/explain/voting-status.js';
+import { formatProposal } from '../../../views/words/words.js';
+import type { Datagram } from '../../../sim/world/process.js';
+import { replayScenario } from '../../../sim/scenario/replay.js';
+import { applyMove } from '../../../sim/scenario/commands.js';
+import { formatMove, type LinkSelector, type Move } from '../../../sim/scenario/move.js';
+import { commandNames, parseMove, playedMove } from '../../../sim/scenario/parse-move.js';
+import { isInjectedMessage } from '../../../sim/world/manual-world.js';
+import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../../../sim/scenario/scenario-world.js';
+import { moveSentence } from '../../../sim/play/move-sentence.js';
+import type { ScenarioScript } from '../../../sim/play/script.js';
+import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
+import type { Timer } from '../../../paxos/effect.js';
+import { nothingLine } from '../../../sim/scenario/notation/terms.js';
+import { findingSentences } from '../../../sim/scenario/verdict.js';
+import { isWordPrefix } from '../../../sim/scenario/selection.js';
+import { formatMessage, formatTimer } from '../../../sim/scenario/notation/notation.js';
+import { readEffect } from '../../../views/trace/step-events.js';
+import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 
 type PlaygroundOptions = {
   readonly title: string;
