@@ -16,7 +16,7 @@ const alone = 'test/**/*.alone.test.ts';
 
 /** Only what hangs takes so long: the full counts run for hours on a busy machine. */
 const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 600_000 : 14_400_000;
-const limits = { testTimeout: limitMs, hookTimeout: limitMs };
+const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
 
 /**
  * Pure tests come first, one file on each core (left to itself, vitest spares a core: one of two). Then come tests with
@@ -26,7 +26,7 @@ const limits = { testTimeout: limitMs, hookTimeout: limitMs };
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
 const withProcesses = {
   setupFiles: ['test/cli/remove-temporary-folders.ts'],
-  ...limits,
+  ...common,
   ...besideOthers,
   isolate: false,
 };
@@ -40,14 +40,14 @@ export default defineConfig({
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [processes, slow, alone],
           setupFiles: ['test/seed-properties.ts'],
-          ...limits,
+          ...common,
           maxWorkers: availableParallelism(),
           isolate: false,
         },
       },
       { test: { name: 'processes', include: [processes], ...withProcesses } },
       { test: { name: 'slow', include: [slow], ...withProcesses } },
-      { test: { name: 'alone', include: [alone], ...limits, ...besideOthers } },
+      { test: { name: 'alone', include: [alone], ...common, ...besideOthers } },
     ],
   },
 });

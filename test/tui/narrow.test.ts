@@ -3,7 +3,18 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { currentPage } from '../../src/tui/screens/page.js';
 import { shorten } from '../../src/tui/terminal/width.js';
-import { factsOf, feedAt, press, screenOf, stateAt, footerRows, headerRows, pageRows, widthOf } from './scene.js';
+import {
+  factsOf,
+  feedAt,
+  feedOf,
+  press,
+  screenOf,
+  stateAt,
+  footerRows,
+  headerRows,
+  pageRows,
+  widthOf,
+} from './scene.js';
 
 test('states are short words at 80x24', async () => {
   const feed = await feedAt('run2', 20_000, [
@@ -53,11 +64,9 @@ test('the header shows the first election as progress, unless it takes too long'
   );
 });
 
-test('before the first record the header names the preset and nothing else', async () => {
-  const facts = factsOf(await feedAt('run2', 0));
-  const cluster = { ...facts.cluster, preset: null, nodes: new Map() };
+test('before the first record the header names the preset and nothing else', () => {
   const state = stateAt(80, 24, { screen: 'opening' });
-  expect(headerRows(state, { ...facts, cluster }, 3)[0]?.trim()).toBe('nothing to check yet  run2');
+  expect(headerRows(state, factsOf(feedOf([])), 3)[0]?.trim()).toBe('nothing to check yet  run2');
 });
 
 test.each([80, 100])('a long value does not touch the outcome column at %i columns', async (columns) => {

@@ -179,7 +179,7 @@ describe('a command that is typed', () => {
   const lineOf = ({ store: { state } }: Hand): string => (state.overlay?.type === 'input' ? state.overlay.text : '');
 
   test('is completed by Tab, and recalled with Up', () => {
-    const hand = freely('propose Amy value=Alien').press(':de\t');
+    const hand = freely('propose Amy value=Alien').press(':deli\t');
     expect(lineOf(hand)).toBe('deliver ');
     hand.press('al\tprep\t\r').press(':crash Ben\r').press(':\u001b[A');
     expect(hand.commands.slice(-2)).toEqual(['deliver all prepare', 'crash Ben']);

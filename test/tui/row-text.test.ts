@@ -30,7 +30,7 @@ test('the rest of a row stays aligned on a terminal that draws an emoji narrow',
 
 test('a row keeps its width when it is converted to ASCII', () => {
   const row = '─ a → b … 日本 ⚠️ é ▁█';
-  expect(asciiRow(row)).toBe('- a > b ~ ???? ?? ? ??');
+  expect(asciiRow(row)).toBe('- a > b ~ ???? ?? ? .@');
   expect(asciiRow(row)).toHaveLength(widthOf(row));
 });
 

@@ -53,7 +53,7 @@ test('the cells that the web page shows keep the request of a client out of the 
 
 test.each([
   ['replicas', 11_600, /c3 +client +up +1 pending, last answer "ok, 3 characters"$/m],
-  ['reconfigure', 90_000, /c6 +client +up +answer "members 0, 1, 3 from slot \d+ on"$/m],
+  ['reconfigure', 90_000, /c6 +client +up +last answer "members 0, 1, 3 from slot \d+ on"$/m],
   ['skip-slot', 3_300, /r0 +member +will crash +1\.r0/],
 ])('at 80 columns, the table of %s shows whole answers and faults', async (preset, atMs, row) => {
   expect(await textAt(preset, atMs)).toMatch(row);

@@ -46,7 +46,7 @@ export function addHelpCommand(program: Command, setExitCode: (code: number) => 
       else if (command !== undefined) command.outputHelp();
       else if (name === 'all' || mainPresets.some((preset) => preset.name === name)) {
         process.stdout.write(`${referencePage()}${referenceText}`);
-        for (const each of name === 'all' ? program.commands : []) {
+        for (const each of name === 'all' ? visibleCommandsOf(program) : []) {
           process.stdout.write(`\n${'-'.repeat(80)}\n`);
           each.outputHelp();
         }
@@ -57,10 +57,12 @@ export function addHelpCommand(program: Command, setExitCode: (code: number) => 
     });
 }
 
+const visibleCommandsOf = (program: Command): Command[] => program.createHelp().visibleCommands(program);
+
 function firstScreen(program: Command): string {
   const row = (left: string, right: string): string => `  ${left.padEnd(19)}${right}`;
   const first = program.commands.filter((command) => firstCommands.includes(command.name()));
-  const others = program.commands.filter((command) => !first.includes(command));
+  const others = visibleCommandsOf(program).filter((command) => !first.includes(command));
   const groups = [...new Set(others.map((command) => command.helpGroup()))];
   const groupWidth = Math.max(...groups.map(({ length }) => length));
   const namesIn = (group: string) => others.filter((each) => each.helpGroup() === group).map((each) => each.name());

@@ -9,8 +9,10 @@ import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { formatBallotIn, type ShownRun } from './node-cells.js';
 import type { Outcome } from './outcome.js';
 
-/** Returns null if nothing was typed. The tone is 'warn' until the outcome is known. */
-export function typedOutcome(run: ShownRun): Outcome | null {
+type TypedOutcome = Outcome & { readonly isUnderWay?: true };
+
+/** Returns null if nothing was typed. */
+export function typedOutcome(run: ShownRun): TypedOutcome | null {
   const { typedValue, typedCommand, protocol } = run.cluster;
   if (typedValue !== null) return valueOutcome(typedValue, run);
   if (typedCommand === null) return null;
@@ -20,11 +22,13 @@ export function typedOutcome(run: ShownRun): Outcome | null {
 const quoted = (text: string): string => quotedUnlessNumber(shortOperation(text));
 const labelIn = ({ cluster }: ShownRun, node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
 
-function valueOutcome(typed: TypedValue, run: ShownRun): Outcome {
+function valueOutcome(typed: TypedValue, run: ShownRun): TypedOutcome {
   const { decree, outcome } = typed;
   const value = quoted(typed.value);
-  if (outcome === null)
-    return { text: `${value} is proposed for decree ${decree}: ${valueProgress(typed, run)}.`, tone: 'warn' };
+  if (outcome === null) {
+    const text = `${value} is proposed for decree ${decree}: ${valueProgress(typed, run)}.`;
+    return { text, tone: 'warn', isUnderWay: true };
+  }
   const { winner, lostReason } = outcome;
   const ballot = formatBallotIn(run, winner.ballot);
   if (lostReason === null)
@@ -56,7 +60,7 @@ function lostReasonText(reason: LostReason, winner: string, ballot: string, run:
   }
 }
 
-function operationOutcome(typed: TypedCommand, run: ShownRun): Outcome {
+function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {
   const { slot, isDecided, isRead, answer } = typed;
   const operation = quoted(typed.operation);
   if (answer === null) return unansweredOutcome(operation, typed, run);
@@ -65,14 +69,14 @@ function operationOutcome(typed: TypedCommand, run: ShownRun): Outcome {
   return { text: `${operation} ${isRead ? 'is a read, and takes no slot' : 'is done'}. ${result}`, tone: 'good' };
 }
 
-function broadcastValueOutcome(typed: TypedCommand, run: ShownRun): Outcome {
+function broadcastValueOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {
   const value = quoted(textOfBytes(typed.operation));
   if (typed.place === null) return unansweredOutcome(value, typed, run);
   const place = `number ${formatThousands(typed.place)} in the learners' order`;
   return { text: `${value} is decided in slot ${typed.slot}. It is ${place}.`, tone: 'good' };
 }
 
-function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): Outcome {
+function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): TypedOutcome {
   const { slot, isDecided, refusal, isForgotten } = typed;
   const client = labelIn(run, typed.client);
   if (refusal !== null) return { text: `${client} did not send ${what}: ${refusal}.`, tone: 'warn' };
@@ -83,5 +87,6 @@ function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): Ou
   return {
     text: slot === null ? `${client} submits ${what}.` : `${what} is proposed for slot ${slot}.`,
     tone: 'warn',
+    isUnderWay: true,
   };
 }

@@ -124,7 +124,7 @@ const emptyWords: ReadonlySet<string> = new Set(
     'how when where if then than so as at by for from in into of on to with and or but not no there here happen ' +
     'happens happened mean means paxos also any some such get gets still ever about between beside besides ' +
     'difference different differ always need needs use used instead just t s exactly really actually even ' +
-    'anyone anybody someone somebody something anything thing things actual whole ' +
+    'anyone anybody someone somebody something anything thing things actual whole during ' +
     'whats wat hows im ive cant cannot dont don doesnt doesn isnt isn wont u r m like please pls ok okay'
   ).split(' '),
 );

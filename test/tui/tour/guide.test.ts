@@ -82,7 +82,11 @@ test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
 test('the header gives no advice that a lecture would refuse', () => {
   const stuck = {
     ...facts,
-    verdict: { ...facts.verdict, stuck: 'no client has a value to submit: press p to propose one' },
+    verdict: {
+      ...facts.verdict,
+      obstacle: { kind: 'no-value', unavailable: [] } as const,
+      stuck: 'no client has a value to submit: press p to propose one',
+    },
   };
   expect(headerSentence({ ...opened, guide: null }, stuck).text).toContain('propose one');
   expect(headerSentence(opened, stuck).text).not.toContain('propose one');

@@ -53,9 +53,7 @@ describe('a screen of a log', () => {
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +delete x +0\.\.1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
     expect(text).toMatch(/c4 +client +up +1 request done; last answer "ok"/);
-    expect(textOf(stateAt(190, 48))).toMatch(
-      /r1 leads with ballot 2\.r1 · 6 slots decided .*membership changes at slot 13/,
-    );
+    expect(textOf(stateAt(190, 48))).toMatch(/r1 leads \(2\.r1\) · 6 slots decided .*membership changes at slot 13/);
   });
 
   test('shows no applied slot for a replica that starts from an empty snapshot', () => {
@@ -113,7 +111,7 @@ describe('the slot view', () => {
     expect(wide).toMatch(/ 0 1\.r0 +c4 put x 1 +r0 r2 +decided +r0 r1 r2/);
     expect(wide).toMatch(/ 2 2\.r1 +c4 cas y 23 4 · from 1\.r0 +r1 r2 +decided +r1 r2/);
     expect(wide).toMatch(/ 3 2\.r1 +no-op +r1 r2 +decided/);
-    expect(wide).toMatch(/ 5 2\.r1 +c4 members add 3:3333… .*snapshot r1 +r1 r2 +decided/);
+    expect(wide).toMatch(/ 5 2\.r1 +c4 members add 3:33… .*snapshot r1 +r1 r2 +decided/);
   });
 
   test('shows a hole, and a value that is chosen although no node knows it', () => {
