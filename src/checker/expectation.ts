@@ -2,9 +2,7 @@
  * Decides whether a run had the outcome that its preset expects, such as "every request is answered". The result is
  * shown on screen and affects the exit code.
  */
-import { HostedAnswerTracker } from '../guests/check/answered.js';
-import { type Protocol, protocolOf } from '../paxos/configuration.js';
-import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../schema/trace.js';
+import type { TraceRecord } from '../schema/trace.js';
 import type { Preset } from '../schema/preset.js';
 import {
   type LearnerOutputCheck,
@@ -16,9 +14,9 @@ import type { ClusterView } from '../views/trace/node-view.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ExpectationState } from './verdict/verdict.js';
 import { formatQuantity, formatList } from '../views/words/words.js';
-import type { NodeId } from '../paxos/ballot.js';
-import type { MessageKey } from '../paxos/node-runner.js';
-import type { Workload } from '../paxos/settings/workload.js';
+import { timeLimitText, unmetExpectation } from './verdict/time-limit.js';
+import { protocolChecksOf } from '../protocols/checkers.js';
+import type { AnswerTracker } from './protocol-checks.js';
 
 /** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
 export type ExpectationResult = Omit<ExpectationState, 'state'> & {
@@ -36,17 +34,6 @@ export type ExpectationFold = {
   checks(): readonly LearnerOutputCheck[];
 };
 
-/** Tracks whether every request has its answer. */
-type AnswerTracker = Pick<LogAnswerTracker, 'fold' | 'state'>;
-
-const createAnswerTracker: { readonly [Name in Protocol]: () => AnswerTracker } = {
-  decrees: () => new LogAnswerTracker(),
-  log: () => new LogAnswerTracker(),
-  broadcast: () => new LogAnswerTracker(),
-  guests: () => new HostedAnswerTracker(),
-  course: () => new LogAnswerTracker(),
-};
-
 export function createExpectation(): ExpectationFold {
   const view = createClusterView();
   let answers: AnswerTracker | null = null;
@@ -54,7 +41,8 @@ export function createExpectation(): ExpectationFold {
   return {
     fold(record) {
       view.fold(record);
-      if (record.kind === 'run') answers ??= createAnswerTracker[protocolOf(record.preset.configuration)]();
+      if (record.kind === 'run')
+        answers ??= protocolChecksOf(record.preset.configuration).createAnswerTracker?.() ?? null;
       answers?.fold(record);
       isDecided ||=
         view.chosenProposal !== null ||
@@ -62,10 +50,10 @@ export function createExpectation(): ExpectationFold {
         (view.learnedValues?.orderedLineCount ?? 0) > 0;
     },
     state(elapsedMs) {
-      if (view.preset === null || answers === null) return { state: 'open', text: 'no node has started yet' };
+      if (view.preset === null) return { state: 'open', text: 'no node has started yet' };
       const { outcome, withinMs } = view.preset.expect;
       if (outcome === 'learned') return learnedExpectationState(view, elapsedMs, withinMs);
-      if (outcome === 'answered') return answers.state(view, view.preset, elapsedMs, withinMs);
+      if (outcome === 'answered' && answers !== null) return answers.state(view, view.preset, elapsedMs, withinMs);
       if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
       return decidedExpectationState(view, elapsedMs, withinMs);
     },
@@ -121,8 +109,7 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
   const only = decidedNodesCount > 0 && decidedNodesCount < decisionReceiversCount ? 'only ' : '';
   const share = `${only}${decidedNodesCount} of the ${decisionReceiversCount}`;
   const known = `${share} running learners and clients ${decidedNodesCount === 1 ? 'knows' : 'know'} the decision`;
-  if (elapsedMs < withinMs) return { state: 'open', text: known };
-  return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
+  return unmetExpectation(known, elapsedMs, withinMs);
 }
 
 function undecidedExpectationState(
@@ -140,17 +127,17 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided so far. The expected outcome is that nothing gets decided for ${secondsText(withinMs)}`,
+      text:
+        'nothing is decided so far. ' +
+        `The expected outcome is that nothing gets decided for ${timeLimitText(withinMs)}`,
     };
-  return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}` };
+  return { state: 'held', text: `nothing was decided for ${timeLimitText(withinMs)}` };
 }
 
 const hasLiveLearner = (view: ClusterView): boolean =>
   [...view.nodes.values()].some(
     (node) => node.roles.includes('learner') && node.decidedProposal !== null && node.exitReason === null,
   );
-
-const secondsText = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
 // Expectation `learned` of an atomic broadcast: each running learner has learned each value as many times as it was
 // submitted, and nothing else. All learners have learned the values in the same order.
@@ -160,8 +147,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
   if (failed !== undefined) return { state: 'failed', text: `the learners disagree on the order: ${failed.text}` };
   const problem = notLearnedReason(view) ?? unproposedValueText(view);
   if (problem === null) return { state: 'held', text: allLearnedText(view) };
-  if (elapsedMs < withinMs) return { state: 'open', text: problem };
-  return { state: 'failed', text: `after ${secondsText(withinMs)}, ${problem}` };
+  return unmetExpectation(problem, elapsedMs, withinMs);
 }
 
 /**
@@ -183,144 +169,4 @@ function allLearnedText(view: ClusterView): string {
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
   const excuse = 'The missing values need not be learned, because their clients exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
-}
-
-// A replicated log meets the expectation `answered` if:
-// - every running client has an answer to each of its planned operations, and
-// - every running replica has applied all decided slots.
-//
-// To check the clients, we just count their calls and answers. The trace levels `decisions` and `counters` show no more
-// about a client.
-
-type OperationCounts = { invoked: number; answered: number; incarnation: number };
-
-class LogAnswerTracker {
-  readonly #clients = new Map<NodeId, OperationCounts>();
-  /** For each replica, the first slot that it has not applied yet. */
-  readonly #applied = new Map<NodeId, number>();
-  readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
-  /**
-   * For each replica, the latest answer that a client received from the replica. If the replica's own trace does not
-   * show the answer yet, that trace is lagging (see `#isLate`).
-   */
-  readonly #answers = new Map<NodeId, MessageKey>();
-  #tellsSlots = true;
-
-  fold(record: TraceRecord): void {
-    if (record.node !== null) this.#lastRecords.set(record.node, record);
-    else if (record.kind === 'process' && record.event.type === 'not-reporting')
-      this.#lastRecords.delete(record.subject);
-    if (record.kind === 'run') this.#tellsSlots = record.preset.trace !== 'counters';
-    if (record.kind === 'step') this.#step(record);
-    else if (record.kind === 'facts') this.#facts(record);
-    else if (record.kind === 'counts') this.#counts(record);
-  }
-
-  state(view: ClusterView, preset: Preset, elapsedMs: number, withinMs: number): ExpectationState {
-    const missing = this.#missingText(view, preset);
-    if (missing === null) return { state: 'held', text: this.#heldText(view, preset) };
-    if (elapsedMs < withinMs) return { state: 'open', text: missing };
-    return { state: 'failed', text: `after ${secondsText(withinMs)}, ${missing}` };
-  }
-
-  #step({ node, incarnation, effects, cause }: StepRecord): void {
-    for (const effect of effects) {
-      if (effect.type === 'invoke') this.#countsOf(node, incarnation).invoked++;
-      else if (effect.type === 'respond') {
-        this.#countsOf(node, incarnation).answered++;
-        if (cause !== null) this.#answers.set(cause.from, cause);
-      } else if (effect.type === 'applied') this.#recordApplied(node, effect.decree + 1);
-      else if (effect.type === 'snapshot') this.#recordApplied(node, effect.decree);
-    }
-  }
-
-  #facts({ node, facts }: ProtocolEventsRecord): void {
-    for (const fact of facts) {
-      if (fact.type === 'applied') this.#recordApplied(node, fact.slot + 1);
-      else if (fact.type === 'snapshot') this.#recordApplied(node, fact.slot);
-    }
-  }
-
-  #counts({ node, incarnation, invoked, answered }: ActivityCountsRecord): void {
-    if (invoked === 0 && !this.#clients.has(node)) return;
-    const client = this.#countsOf(node, incarnation);
-    client.invoked = invoked;
-    client.answered = answered;
-  }
-
-  /** Returns the counters of a client. A restarted client has a new session, and begins its workload again. */
-  #countsOf(node: NodeId, incarnation: number): OperationCounts {
-    let client = this.#clients.get(node);
-    if (client === undefined || client.incarnation !== incarnation) {
-      client = { invoked: 0, answered: 0, incarnation };
-      this.#clients.set(node, client);
-    }
-    return client;
-  }
-
-  #recordApplied(node: NodeId, applied: number): void {
-    if (applied > (this.#applied.get(node) ?? 0)) this.#applied.set(node, applied);
-  }
-
-  #missingText(view: ClusterView, preset: Preset): string | null {
-    const open = preset.clients.flatMap(({ node, workload }) => {
-      if (!isLive(view, node)) return [];
-      const { invoked = 0, answered = 0 } = this.#clients.get(node) ?? {};
-      const asked = Math.max(invoked, plannedOperationCount(workload));
-      return asked > answered ? [{ node, answered, asked }] : [];
-    });
-    const [first] = open;
-    if (first !== undefined) {
-      const sum = (pick: 'answered' | 'asked'): number => open.reduce((total, each) => total + each[pick], 0);
-      const who = open.length === 1 ? labelOf(view, first.node) : formatQuantity(open.length, 'client');
-      return `${who} got answers to ${sum('answered')} of ${formatQuantity(sum('asked'), 'operation')}`;
-    }
-    if (!this.#tellsSlots) return null;
-    const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
-    if (live.length === 0) return 'no replica is running';
-    const silent = live.filter(({ node }) => this.#isLate(node));
-    if (silent.length > 0) {
-      const who = formatList(silent.map((node) => node.label));
-      return `the checker is still waiting for a status report from ${who}`;
-    }
-    const top = Math.max(0, ...this.#applied.values());
-    const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
-    if (behind.length === 0) return null;
-    const who = formatList(behind.map((node) => node.label));
-    return `${who} ${behind.length === 1 ? 'has' : 'have'} not yet applied the log up to slot ${top - 1}`;
-  }
-
-  /**
-   * Whether the replica's trace lags behind: a client has reported an answer from this replica, but the replica's own
-   * record of sending that answer has not arrived yet.
-   */
-  #isLate(node: NodeId): boolean {
-    const [answer, heard] = [this.#answers.get(node), this.#lastRecords.get(node)];
-    if (answer === undefined || heard === undefined || heard.incarnation !== answer.incarnation) return false;
-    return heard.sequence < answer.step;
-  }
-
-  #heldText(view: ClusterView, preset: Preset): string {
-    const answered = preset.clients.reduce((sum, { node }) => sum + (this.#clients.get(node)?.answered ?? 0), 0);
-    const top = Math.max(0, ...this.#applied.values());
-    const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
-    const slots = this.#tellsSlots
-      ? `, and all ${live.length} running replicas applied ${formatQuantity(top, 'slot')}`
-      : '';
-    return `${formatQuantity(answered, 'operation')} answered${slots}`;
-  }
-}
-
-const isLive = ({ nodes }: ClusterView, node: NodeId): boolean => {
-  const known = nodes.get(node);
-  return known !== undefined && known.exitReason === null;
-};
-
-const labelOf = ({ nodes }: ClusterView, node: NodeId): string => nodes.get(node)?.label ?? `c${node}`;
-
-/** Returns the number of planned operations. An endless load counts as 0. */
-function plannedOperationCount(workload: Workload | undefined): number {
-  if (workload === undefined) return 0;
-  if (workload.type === 'load') return workload.operations ?? 0;
-  return workload.lanes.reduce((sum, lane) => sum + lane.length, 0);
 }

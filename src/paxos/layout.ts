@@ -109,11 +109,17 @@ export function logSettingsOf({ log }: ClusterLayout): LogSettings {
   return log;
 }
 
-/** Returns the multicast settings. Throws a RangeError in a cluster whose nodes send to one another directly. */
-export function multicastSettingsOf({ multicast }: ClusterLayout): MulticastSettings {
-  if (multicast === undefined) throw new RangeError('expected a cluster with multicast groups, but it has none');
-  return multicast;
+/** Returns a protocol's own part of a layout. Throws a RangeError if the cluster runs another protocol. */
+export function settingsOf<Key extends keyof ClusterLayout>(
+  layout: ClusterLayout,
+  key: Key,
+): NonNullable<ClusterLayout[Key]> {
+  const settings = layout[key];
+  if (settings === undefined) throw new RangeError(`expected a cluster with the settings "${key}", but it has none`);
+  return settings;
 }
+
+export const multicastSettingsOf = (layout: ClusterLayout): MulticastSettings => settingsOf(layout, 'multicast');
 
 const roleOfGroup: { readonly [Name in GroupName]: Role } = {
   clients: 'client',

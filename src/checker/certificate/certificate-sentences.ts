@@ -2,20 +2,12 @@
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
-import {
-  ballotFormatterOf,
-  type ClusterLayout,
-  labelOf,
-  type Protocol,
-  protocolOf,
-} from '../../paxos/configuration.js';
-import { nodeOfMemberId } from '../../paxos/members.js';
-import { formatBatch, shortOperation } from '../../views/words/log-words.js';
-import { formatQuantity, formatList, valueWords } from '../../views/words/words.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
-import { compactValue } from '../../protocols/decrees/check/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
+import { compactValue } from '../verdict/remembered-values.js';
+import { protocolChecksOf } from '../../protocols/checkers.js';
 
 type CertificateNames = {
   /** Returns the label for a node id, or for the proposer id in a ballot (see `nodeOf`). */
@@ -27,22 +19,15 @@ type CertificateNames = {
   readonly operation: (operation: string) => string;
 };
 
-type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
-  /**
-   * Converts the proposer id in a ballot to a node id. In a replicated log, a node's proposer id grows by 100 each time
-   * the node is removed and added again. So the proposer ids 3, 103 and 203 all belong to node 3.
-   */
-  nodeOf(node: NodeId): NodeId;
-};
-
 function certificateNamesOf(configuration: ClusterLayout): CertificateNames {
   const clientLabel = (node: NodeId): string => labelOf(configuration, node);
-  const { nodeOf, ...reading } = wordingByProtocol[protocolOf(configuration)];
+  const { certificates } = protocolChecksOf(configuration);
   return {
-    nodeLabel: (node) => clientLabel(nodeOf(node)),
+    nodeLabel: (node) => clientLabel(certificates?.nodeOf?.(node) ?? node),
     clientLabel,
     ballotText: ballotFormatterOf(configuration),
-    ...reading,
+    value: certificates?.valueText ?? compactValue,
+    operation: certificates?.operationText ?? compactValue,
   };
 }
 
@@ -81,7 +66,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   if (proposal === null) return `${highest}. Its proposer has promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
-  const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
+  const value = certificateNamesOf(configuration).value(proposal.value);
   return `${highest}. In this ballot, the value ${value} was accepted by ${votes} ${of}${unknown}`;
 }
 
@@ -164,25 +149,7 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
 }
 
 export const decidedText = ({ proposal }: Certificate, configuration: ClusterLayout): string =>
-  wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-
-// Operations are quoted, since they are often several words, as in: r2 accepted "delete A".
-const logWording: ProtocolWording = {
-  nodeOf: nodeOfMemberId,
-  value: (value) => formatBatch(value, ({ operation }) => `"${shortOperation(operation)}"`),
-  operation: (operation) => `"${compactValue(operation)}"`,
-};
-const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
-  decrees: { ...logWording, nodeOf: (node) => node, value: (value) => valueWords(compactValue(value)) },
-  log: logWording,
-  broadcast: {
-    nodeOf: nodeOfMemberId,
-    value: (value) => formatBatch(value, ({ operation }) => `"${textOfBytes(shortOperation(operation))}"`),
-    operation: (operation) => `"${compactValue(textOfBytes(operation))}"`,
-  },
-  guests: logWording,
-  course: logWording,
-};
+  certificateNamesOf(configuration).value(proposal.value);
 
 const decreeOrSlotWord = ({ commands }: Certificate): string => (commands === undefined ? 'decree' : 'slot');
 

@@ -14,22 +14,21 @@ import {
   formatBallot,
   higherBallot,
 } from '../../paxos/ballot.js';
-import { selectByProtocol, type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { CausalOrder } from '../verdict/causal.js';
 import {
   type ClientSubmission,
   type DecreeEvents,
-  DecreeEventsFold,
   LatestDecrees,
   type LearnedDecision,
   type ProposalEvents,
   type ReceivedPromise,
   type Vote,
   type VoterSet,
+  type BatchedCall,
 } from './decree-events.js';
-import { type ClientCall, SlotEventsFold } from './slot-events.js';
+import { protocolChecksOf } from '../../protocols/checkers.js';
+import type { CertificateFold } from '../protocol-checks.js';
 
 /** The reason why the value was proposed in a given ballot. */
 export type ProposalOrigin = {
@@ -61,8 +60,8 @@ export type Certificate = VoterSet & {
   readonly request: ClientSubmission | null;
   /** Nodes that learned the decision, in the order in which they learned it. */
   readonly knowers: readonly LearnedDecision[];
-  /** The commands in a slot of a log. `call` is the client's request, or null if no record shows it. */
-  readonly commands?: readonly { readonly operation: string; readonly call: ClientCall | null }[];
+  /** The commands in a slot of a log. */
+  readonly commands?: readonly BatchedCall[];
 };
 
 /** The progress of an undecided decree in its highest ballot. */
@@ -75,34 +74,26 @@ export type DecreeProgress = VoterSet & {
 };
 
 export class DecisionCertifier {
-  #events: DecreeEventsFold | SlotEventsFold;
+  #latest: LatestDecrees;
+  /** Null before the `run` record, and for a protocol whose decisions we cannot explain. */
+  #fold: CertificateFold | null = null;
   readonly #order = new CausalOrder({
-    deliver: (record, senderLost) => this.#events.observeRecord(record, senderLost),
+    deliver: (record, senderLost) => this.#fold?.observeRecord(record, senderLost),
     // Ignores gaps in the trace. A certificate shows whatever records exist; reporting the gaps is the checker's job.
     onGap: () => {},
     onMissingCause: () => {},
   });
-  #configuration: ClusterLayout | null = null;
 
   /** Old decrees are forgotten, except for `keptDecree`. */
   constructor(private readonly keptDecree: Decree | null) {
-    this.#events = new DecreeEventsFold(new LatestDecrees(keptDecree));
+    this.#latest = new LatestDecrees(keptDecree);
   }
 
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       const { configuration } = record.preset;
-      this.#configuration = configuration;
-      const latest = new LatestDecrees(this.keptDecree);
-      const ofSlots = (log: LogSettings): SlotEventsFold => new SlotEventsFold(latest, log);
-      this.#events = selectByProtocol<DecreeEventsFold | SlotEventsFold>(configuration, {
-        decrees: () => new DecreeEventsFold(latest, new Set(configuration.acceptors)),
-        log: ofSlots,
-        broadcast: ofSlots,
-        // Placeholders: we do not explain the decisions of the user's own programs.
-        guests: () => new DecreeEventsFold(latest),
-        course: () => new DecreeEventsFold(latest),
-      });
+      this.#latest = new LatestDecrees(this.keptDecree);
+      this.#fold = protocolChecksOf(configuration).certificates?.createFold(this.#latest, configuration) ?? null;
     }
     this.#order.fold(record);
     if (record.kind === 'end') this.#order.endTrace();
@@ -111,7 +102,7 @@ export class DecisionCertifier {
   /** Returns the latest decree with a known decision, or null. */
   lastDecided(): Decree | null {
     let last: Decree | null = null;
-    for (const { decree, learnedDecisions } of this.#events.latest.allEvents()) {
+    for (const { decree, learnedDecisions } of this.#latest.allEvents()) {
       if (learnedDecisions.length > 0 && (last === null || decree > last)) last = decree;
     }
     return last;
@@ -120,7 +111,7 @@ export class DecisionCertifier {
   /** Returns the lowest decree with two decided values, or null. */
   firstConflictingDecree(): Decree | null {
     let lowest: Decree | null = null;
-    for (const { decree, learnedDecisions } of this.#events.latest.allEvents()) {
+    for (const { decree, learnedDecisions } of this.#latest.allEvents()) {
       const isContested = learnedDecisions.some(
         ({ proposal }) => proposal.value !== learnedDecisions[0]?.proposal.value,
       );
@@ -135,7 +126,7 @@ export class DecisionCertifier {
    * quorum has accepted follow.
    */
   certificatesOf(decree: Decree): readonly Certificate[] {
-    const events = this.#events.latest.eventsOf(decree);
+    const events = this.#latest.eventsOf(decree);
     if (events === null || events.learnedDecisions.length === 0) return [];
     const learned = events.learnedDecisions.map(({ proposal }) => proposal.value);
     return [...new Set([...learned, ...this.#valuesFromVotes(events)])].flatMap(
@@ -148,7 +139,7 @@ export class DecisionCertifier {
    * decision.
    */
   certificatesFromVotes(decree: Decree): readonly Certificate[] {
-    const events = this.#events.latest.eventsOf(decree);
+    const events = this.#latest.eventsOf(decree);
     if (events === null || events.learnedDecisions.length > 0) return [];
     return this.#valuesFromVotes(events).flatMap((value) => this.#certificate(events, value) ?? []);
   }
@@ -161,7 +152,7 @@ export class DecisionCertifier {
   }
 
   progressOf(decree: Decree): DecreeProgress | null {
-    const events = this.#events.latest.eventsOf(decree);
+    const events = this.#latest.eventsOf(decree);
     if (events === null) return null;
     const begun = [...events.ballots.values(), ...[...events.proposals.values()].map(({ proposal }) => proposal)];
     const ballot = begun.map((each) => each.ballot).reduce<Ballot | null>(higherBallot, null);
@@ -177,11 +168,9 @@ export class DecisionCertifier {
   }
 
   #votersOf(decree: Decree): VoterSet {
-    if (this.#events instanceof SlotEventsFold) return this.#events.votersOf(decree);
-    const configuration = this.#configuration;
-    if (configuration === null)
+    if (this.#fold === null)
       throw new Error('cannot read the recording: it does not begin with the line that describes the run');
-    return { acceptors: configuration.acceptors, quorum: singleDecreeQuorums(configuration) };
+    return this.#fold.votersOf(decree);
   }
 
   #certificate(events: DecreeEvents, value: string): Certificate | null {
@@ -192,7 +181,7 @@ export class DecisionCertifier {
     if (chosen === undefined) return null;
     const chain = adoptionChainOf(events, chosen);
     const request = requestOf(events, value, chain);
-    const ofLog = this.#events instanceof SlotEventsFold ? { commands: this.#events.callsOf(value) } : {};
+    const commands = this.#fold?.callsOf?.(value);
     const submissions = events.submissions.filter((submission) => submission.value === value).sort(byTime);
     return {
       decree: events.decree,
@@ -204,7 +193,7 @@ export class DecisionCertifier {
       submission: submissions.find(({ client }) => client === request?.client) ?? submissions[0] ?? null,
       request,
       knowers,
-      ...ofLog,
+      ...(commands === undefined ? {} : { commands }),
     };
   }
 }

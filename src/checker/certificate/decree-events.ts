@@ -9,12 +9,10 @@ import {
   compareBallots,
   formatBallot,
 } from '../../paxos/ballot.js';
-import type { Input } from '../../paxos/effect.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
-import type { Message } from '../../paxos/message.js';
-import type { NodeRecord, StepRecord } from '../../schema/trace.js';
+import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../collections/update.js';
-import { readDisk, readEffect, type StepEvent } from '../../views/trace/step-events.js';
+import type { StepEvent } from '../../views/trace/step-events.js';
 
 /** The voters of a decree or slot, and the sizes of their quorums. */
 export type VoterSet = { readonly acceptors: readonly NodeId[]; readonly quorum: QuorumSizes };
@@ -26,6 +24,16 @@ export type ClientSubmission = {
   readonly value: string;
   readonly atMs: number;
 };
+
+/** A command that a client sent. */
+export type ClientCall = {
+  readonly client: NodeId;
+  readonly operation: string;
+  readonly atMs: number;
+};
+
+/** An operation in a slot of a log. `call` is the client's request, or null if no record shows it. */
+export type BatchedCall = { readonly operation: string; readonly call: ClientCall | null };
 
 /** A promise that a proposer received for its ballot. */
 export type ReceivedPromise = { readonly acceptor: NodeId; readonly report: Proposal | null };
@@ -189,100 +197,5 @@ export class LatestDecrees {
 
   recordLearned({ decree, proposal, counted }: StepEvent & { type: 'learned' }, { node, atMs }: StepRecord): void {
     this.getOrAdd(decree)?.recordLearnedDecision({ node, proposal, how: counted ? 'counted' : 'told', atMs });
-  }
-}
-
-export class DecreeEventsFold {
-  constructor(
-    readonly latest: LatestDecrees,
-    readonly acceptors: ReadonlySet<NodeId> = new Set(),
-  ) {}
-
-  observeRecord(record: NodeRecord, senderLost: boolean): void {
-    if (record.kind !== 'step') return;
-    if (record.input.type === 'boot') this.#boot(record, record.input);
-    if (record.input.type === 'message') this.#message(record, record.input, senderLost);
-    for (const effect of record.effects) this.#event(record, readEffect(effect));
-  }
-
-  #boot(record: StepRecord, { recovered, canVote }: Extract<Input, { type: 'boot' }>): void {
-    const { node, atMs } = record;
-    for (const { promises } of this.latest.allEvents()) promises.restart(node);
-    for (const event of readDisk(recovered)) {
-      if (!('decree' in event) || event.decree === null) continue;
-      const events = this.latest.getOrAdd(event.decree);
-      if (events !== null && canVote) this.#promiseOrVote(events, record, event, true);
-      if (event.type === 'saved-decisions')
-        events?.recordLearnedDecision({ node, proposal: event.proposal, how: 'recovered', atMs });
-    }
-  }
-
-  #promiseOrVote(events: DecreeEvents, { node, atMs }: StepRecord, event: StepEvent, isRecovered: boolean): void {
-    if (!this.acceptors.has(node)) return;
-    if (event.type === 'accepted' && event.decree !== null) {
-      const vote = { acceptor: node, atMs, ...events.promises.beforeVoteOf(node), heardBy: null };
-      events.recordVote(event.proposal, isRecovered ? { ...vote, isRecovered } : vote);
-    }
-    if (event.type === 'promised' || event.type === 'accepted') events.promises.record(node, event.ballot);
-  }
-
-  #message(record: StepRecord, input: Extract<Input, { type: 'message' }>, senderLost: boolean): void {
-    const { from, message } = input;
-    if (!('decree' in message)) return;
-    const events = this.latest.getOrAdd(message.decree);
-    if (events === null) return;
-    if (message.type === 'promise' && message.ballot.node === record.node) {
-      const ballot = events.ballot(message.ballot);
-      const isHeard = ballot.promises.some(({ acceptor }) => acceptor === from);
-      if (!isHeard) ballot.promises.push({ acceptor: from, report: message.accepted });
-    }
-    if (message.type === 'request') {
-      events.recordRequest({ client: from, proposer: record.node, value: message.value, atMs: record.atMs });
-    }
-    if (senderLost) inferLostReport(events, record, from, message, this.acceptors);
-  }
-
-  #event(record: StepRecord, event: StepEvent): void {
-    const { node, atMs } = record;
-    // Record sent promises, too: a broken acceptor may send one that it never wrote to disk.
-    if (event.type === 'send' && event.message.type === 'promise' && this.acceptors.has(node))
-      this.latest.getOrAdd(event.message.decree)?.promises.record(node, event.message.ballot);
-    if (!('decree' in event) || event.decree === null) return;
-    const events = this.latest.getOrAdd(event.decree);
-    if (events === null) return;
-    switch (event.type) {
-      case 'submit':
-        events.recordSubmission({ client: node, proposer: event.proposer, value: event.value, atMs });
-        break;
-      case 'began-round':
-        events.ballot({ round: event.round, node });
-        break;
-      case 'promised':
-      case 'accepted':
-        this.#promiseOrVote(events, record, event, false);
-        break;
-      case 'propose': {
-        const promises = [...events.ballot(event.proposal.ballot).promises];
-        events.proposal(event.proposal).phaseTwoStart ??= { atMs, adoptedFrom: event.adoptedFrom, promises };
-        break;
-      }
-      case 'learned':
-        this.latest.recordLearned(event, record);
-        break;
-    }
-  }
-}
-
-/** Reconstructs a client's request or an acceptor's vote from its message, if the sender's trace record is lost. */
-function inferLostReport(
-  events: DecreeEvents,
-  { node, atMs }: StepRecord,
-  from: NodeId,
-  message: Message,
-  acceptors: ReadonlySet<NodeId>,
-): void {
-  if (message.type === 'request') events.recordSubmission({ client: from, proposer: node, value: message.value, atMs });
-  if (message.type === 'accepted' && acceptors.has(from)) {
-    events.recordVote(message.proposal, { acceptor: from, atMs, promised: null, heardBy: node });
   }
 }

@@ -3,7 +3,6 @@
  * suffices for a property. docs/checker.md maps them to the invariants of "Paxos Made Moderately Complex".
  */
 import type { AppName } from '../../paxos/settings/app.js';
-import { hasCodeOf } from '../../protocols/log/core/state-machine.js';
 import type { TraceLevel } from '../../schema/preset.js';
 
 type PropertyDescription = {
@@ -150,9 +149,9 @@ export const broadcastPropertySentences = createPropertySentences(
   ({ sentence, broadcastSentence }) => broadcastSentence ?? sentence,
 );
 
-export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {
+export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName, hasAppCode = true): boolean {
   const { needsOnlyDecisions, needsAppCode = false, apps } = propertyOf(name);
-  if (needsAppCode && !hasCodeOf(app)) return false;
+  if (needsAppCode && !hasAppCode) return false;
   if (level === 'counters' || (level === 'decisions' && !needsOnlyDecisions)) return false;
   return apps === undefined || apps.includes(app);
 }

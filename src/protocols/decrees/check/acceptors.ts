@@ -10,9 +10,12 @@ import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } 
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
-
-/** A ballot or proposal, and the record that shows it. */
-export type ValueWithEvidence<Thing> = { readonly value: Thing; readonly origin: EvidenceRecord };
+import {
+  type ValueWithEvidence,
+  higherPromise,
+  compactValue,
+  ballotKey,
+} from '../../../checker/verdict/remembered-values.js';
 
 /** What the records show about an acceptor in one decree. */
 export type AcceptorHistory = {
@@ -77,8 +80,6 @@ export type DecreeHistory = {
 
 const liveDecreesMax = 512;
 const retiredDecreesMax = 100_000;
-/** `compactValue` shortens values that are longer than this. */
-const compactValueLength = 64;
 
 export class DecreeHistories {
   readonly #live = new Map<Decree, DecreeHistory>();
@@ -131,23 +132,6 @@ export class DecreeHistories {
     keepNewest(this.#retired, retiredDecreesMax);
   }
 }
-
-/**
- * Shortens a long value to a prefix, its length and its hash. The result can still be used to compare values, barring a
- * hash collision.
- */
-export function compactValue(value: string): string {
-  if (value.length <= compactValueLength) return value;
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < value.length; index++) hash = Math.imul(hash ^ value.charCodeAt(index), 0x01000193);
-  return `${value.slice(0, compactValueLength)}... (${value.length} characters, ${(hash >>> 0).toString(16)})`;
-}
-
-/**
- * Converts a ballot to one number. Different ballots give different numbers, since ids are below 2^21 and rounds below
- * 2^32.
- */
-export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + ballot.node;
 
 // Checks two properties of an acceptor.
 //
@@ -327,14 +311,6 @@ function raiseAcceptedProposal(acceptor: AcceptorHistory, proposal: Proposal, or
 
 const isLowerBallot = (a: Proposal | null, b: Proposal): boolean =>
   a === null || compareBallots(a.ballot, b.ballot) < 0;
-
-export function higherPromise(
-  a: ValueWithEvidence<Ballot> | null,
-  b: ValueWithEvidence<Ballot> | null,
-): ValueWithEvidence<Ballot> | null {
-  if (a === null || b === null) return a ?? b;
-  return compareBallots(a.value, b.value) >= 0 ? a : b;
-}
 
 function diskText(
   violations: Violations,

@@ -12,16 +12,10 @@ import {
   type Violations,
 } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
-import {
-  type AcceptorHistory,
-  type BallotHistory,
-  ballotKey,
-  compactValue,
-  type DecreeHistory,
-  type ValueWithEvidence,
-} from './acceptors.js';
+import type { AcceptorHistory, BallotHistory, DecreeHistory } from './acceptors.js';
 import type { Message } from '../../../paxos/message.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
+import { type ValueWithEvidence, compactValue, ballotKey } from '../../../checker/verdict/remembered-values.js';
 
 /** Checks a node's decision. The node may have counted the votes itself, received the result, or read it from disk. */
 export function judgeDecision(

@@ -11,9 +11,10 @@ import { ClientChecker } from './clients.js';
 import { readProtocolEvents, readStep } from '../../slots/check/step-reader.js';
 import { KeyHistories } from './key-histories.js';
 import { logPropertyNames } from '../../../checker/verdict/log-property-names.js';
-import { latestSnapshotState } from '../../slots/check/recovery.js';
 import { LogReplay } from './replay.js';
 import { SlotRunChecker } from '../../slots/check/slot-run-checker.js';
+import { type AppliedState, readSnapshot, takeSnapshot } from '../core/snapshots/snapshot-transfer.js';
+import type { PersistRecord } from '../../../paxos/effect.js';
 
 export const createLogChecker = (violations: Violations, preset: Preset, log: LogSettings): SlotRunChecker =>
   new ReplicaLogChecker(violations, preset, log).runChecker;
@@ -43,6 +44,8 @@ class ReplicaLogChecker {
       preset,
       logSettings,
       isBroadcast: false,
+      hasAppCode: hasCodeOf(this.#app),
+      recomputeDigest: (text) => takeSnapshot(readSnapshot(this.#app, text)).digest,
       properties: logPropertyNames,
       nodesText: `${this.#replicaNodes.size} replicas`,
       isClient: (node) => !this.#replicaNodes.has(node),
@@ -163,5 +166,17 @@ class ReplicaLogChecker {
         atMs,
       });
     }
+  }
+}
+
+/** Returns the state of the latest snapshot; null if there is no readable one. */
+function latestSnapshotState(written: readonly PersistRecord[], app: AppName): AppliedState | null {
+  const plain = written.flatMap<PersistRecord>((record) => (record.type === 'checkpoint' ? record.records : [record]));
+  const snapshot = plain.findLast((record) => record.type === 'log-snapshot');
+  if (snapshot?.type !== 'log-snapshot') return null;
+  try {
+    return readSnapshot(app, snapshot.text);
+  } catch {
+    return null; // The snapshot cannot be read, so the state is unknown.
   }
 }

@@ -11,7 +11,7 @@ import {
   evidence,
   quorumAnswersText,
 } from '../../../checker/verdict/violations.js';
-import { higherPromise, type ValueWithEvidence } from '../../decrees/check/acceptors.js';
+import { type ValueWithEvidence, higherPromise } from '../../../checker/verdict/remembered-values.js';
 
 /** The state that an acceptor reported as persisted. After a restart, we check that this state is still on disk. */
 export type DurableState = {

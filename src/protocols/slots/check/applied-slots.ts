@@ -6,8 +6,6 @@
  * - Snapshots: a snapshot at slot 10 covers slots 0 to 9. A replica drops only slots that its snapshot covers.
  */
 import type { NodeId, Slot } from '../../../paxos/ballot.js';
-import type { AppName } from '../../../paxos/settings/app.js';
-import { readSnapshot, type Snapshot, takeSnapshot } from '../../log/core/snapshots/snapshot-transfer.js';
 import { digestOfText, extendHistoryHash, isDigestOf } from '../../../paxos/encoding/digest.js';
 import {
   type Violations,
@@ -17,9 +15,10 @@ import {
   batchOrDigestText,
   determinismHint,
 } from '../../../checker/verdict/violations.js';
-import type { ValueWithEvidence } from '../../decrees/check/acceptors.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from './slots.js';
 import { keepNewest } from '../../../collections/update.js';
+import type { ValueWithEvidence } from '../../../checker/verdict/remembered-values.js';
+import type { AppName } from '../../../paxos/settings/app.js';
 
 type ReplicaPosition = {
   /** The slot that the replica applies next. */
@@ -39,6 +38,9 @@ export type ReportedSnapshot = {
 /** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
+/** Reads a snapshot, and returns the digest that this version gives to its state. Throws if the text is unreadable. */
+export type RecomputeDigest = (snapshotText: string) => number;
+
 /** Number of recent snapshots that we keep, to compare them with other replicas' snapshots of the same slot. */
 const reportedStatesMax = 16;
 
@@ -52,6 +54,7 @@ export class AppliedSlots {
     private readonly violations: Violations,
     private readonly slots: SlotLedger,
     private readonly app: AppName,
+    private readonly recomputeDigest?: RecomputeDigest,
   ) {}
 
   /**
@@ -136,12 +139,15 @@ export class AppliedSlots {
   }
 
   /** Records the state that the checker computed by executing the decided log up to this slot. */
-  recordReplayedState({ slot, digest }: Snapshot, origin: EvidenceRecord): void {
+  recordReplayedState({ slot, digest }: Pick<ReportedSnapshot, 'slot' | 'digest'>, origin: EvidenceRecord): void {
     this.#judgeState(slot, { value: { digest, text: null }, origin: { ...compactEvidence(origin), node: null } });
   }
 
   /** Records the snapshot that a node found on its disk when it started. */
-  recordDiskSnapshot({ slot, digest, text }: Snapshot, origin: EvidenceRecord): void {
+  recordDiskSnapshot(
+    { slot, digest, text }: Pick<ReportedSnapshot, 'slot' | 'digest' | 'text'>,
+    origin: EvidenceRecord,
+  ): void {
     this.#judgeState(slot, { value: { digest, text }, origin });
   }
 
@@ -169,8 +175,8 @@ export class AppliedSlots {
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's
     // format before comparing them.
-    const today = digestInThisVersion(this.app, known);
-    if (today !== null && today === digestInThisVersion(this.app, told)) return;
+    const today = digestInThisVersion(this.recomputeDigest, known);
+    if (today !== null && today === digestInThisVersion(this.recomputeDigest, told)) return;
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
       const snapshot =
         origin.node === null
@@ -301,13 +307,13 @@ const hexDigest = (digest: number): string => digest.toString(16).padStart(8, '0
  * Returns null if the snapshot's text is missing or cannot be parsed.
  */
 function digestInThisVersion(
-  app: AppName,
+  recomputeDigest: RecomputeDigest | undefined,
   { value: { digest, text }, origin }: ValueWithEvidence<ReportedState>,
 ): number | null {
   if (origin.node === null) return digest;
   if (text === null) return null;
   try {
-    return takeSnapshot(readSnapshot(app, text)).digest;
+    return recomputeDigest?.(text) ?? null;
   } catch {
     return null;
   }

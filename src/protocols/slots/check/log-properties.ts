@@ -21,7 +21,7 @@ import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
 import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
 import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';
 import { PhaseOne } from './phase-one.js';
-import { AppliedSlots, type ReportedSnapshot } from './applied-slots.js';
+import { AppliedSlots, type ReportedSnapshot, type RecomputeDigest } from './applied-slots.js';
 
 /** Some checks must wait for more trace records. These checks are retried once per this many records. */
 const reportsPerReview = 16;
@@ -35,6 +35,8 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
+  /** Absent in a protocol without snapshots. */
+  readonly recomputeDigest?: RecomputeDigest | undefined;
   /**
    * Called when a slot's value is chosen. May be called again for the same slot: if we learn of a membership change
    * late, we recount the votes.
@@ -58,7 +60,7 @@ export class LogProperties {
   readonly #log: LogSettings;
   #toReview = reportsPerReview;
 
-  constructor({ violations, clocks, logSettings, isBroadcast, chosen }: LogPropertiesOptions) {
+  constructor({ violations, clocks, logSettings, isBroadcast, recomputeDigest, chosen }: LogPropertiesOptions) {
     this.violations = violations;
     this.isBroadcast = isBroadcast;
     this.#window = isBroadcast ? Number.POSITIVE_INFINITY : logSettings.window;
@@ -77,7 +79,7 @@ export class LogProperties {
       this.chosenValues,
     );
     this.#log = logSettings;
-    this.appliedSlots = new AppliedSlots(violations, this.slots, logSettings.app);
+    this.appliedSlots = new AppliedSlots(violations, this.slots, logSettings.app, recomputeDigest);
     this.phaseOne = new PhaseOne(violations, this.configurations);
     this.promiseCrossCheck = new PromiseCrossCheck(violations, this.reportTimes);
     this.chosenValues.markConfigurationsKnownBelow(this.#window);

@@ -13,12 +13,12 @@ import {
   type Violations,
   batchOrDigestText,
 } from '../../../checker/verdict/violations.js';
-import { ballotKey } from '../../decrees/check/acceptors.js';
 import { type Acceptor, type Acceptors, type Configurations, countMemberVotes, isMemberOf } from './acceptors.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
+import { ballotKey } from '../../../checker/verdict/remembered-values.js';
 
 /** The longest time by which a node may delay reporting a promise or vote. Its other records may arrive sooner. */
 const eventReportDelayMaxMs = 1_000;

@@ -18,9 +18,9 @@ import {
   batchOrDigestText,
   slotProposalText,
 } from '../../../checker/verdict/violations.js';
-import { ballotKey } from '../../decrees/check/acceptors.js';
 import { type Acceptor, type Configurations, isMemberOf } from './acceptors.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
+import { ballotKey } from '../../../checker/verdict/remembered-values.js';
 
 type SlotPromise = LogMessage & { type: 'slot-promise' };
 

@@ -5,8 +5,6 @@
 import { type Ballot, type Proposal, compareBallots, higherBallot } from '../../../paxos/ballot.js';
 import type { Input, PersistRecord } from '../../../paxos/effect.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
-import type { AppName } from '../../../paxos/settings/app.js';
-import { type AppliedState, readSnapshot } from '../../log/core/snapshots/snapshot-transfer.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import {
   evidence,
@@ -87,18 +85,6 @@ function addRecord(held: DiskContent, record: PersistRecord): void {
       held.snapshotBelow = record.slot;
       held.latestSnapshot = record;
       break;
-  }
-}
-
-/** Returns the state of the latest snapshot; null if there is no readable one. */
-export function latestSnapshotState(written: readonly PersistRecord[], app: AppName): AppliedState | null {
-  const plain = written.flatMap<PersistRecord>((record) => (record.type === 'checkpoint' ? record.records : [record]));
-  const snapshot = plain.findLast((record) => record.type === 'log-snapshot');
-  if (snapshot?.type !== 'log-snapshot') return null;
-  try {
-    return readSnapshot(app, snapshot.text);
-  } catch {
-    return null; // The snapshot cannot be read, so the state is unknown.
   }
 }
 

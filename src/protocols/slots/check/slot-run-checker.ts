@@ -22,6 +22,7 @@ import type { SlotHistory } from './slots.js';
 import { paces } from '../../../faults/pace.js';
 import type { FaultSettings } from '../../../faults/settings.js';
 import { breaksPaxos } from '../../../faults/grammar/node-fault-kinds.js';
+import type { RecomputeDigest } from './applied-slots.js';
 
 type ProtocolChecker = {
   /**
@@ -48,6 +49,9 @@ type SlotRunCheckerOptions = {
   readonly logSettings: LogSettings;
   readonly isBroadcast: boolean;
   readonly properties: readonly LogPropertyName[];
+  /** False if the replicas run a user's state machine that this process has not loaded. */
+  readonly hasAppCode?: boolean;
+  readonly recomputeDigest?: RecomputeDigest;
   /** Describes the nodes that serve the clients, such as "3 replicas". */
   readonly nodesText: string;
   readonly isClient: (node: NodeId) => boolean;
@@ -91,6 +95,8 @@ export class SlotRunChecker {
     logSettings,
     isBroadcast,
     properties,
+    hasAppCode,
+    recomputeDigest,
     nodesText,
     isClient,
     chosen,
@@ -102,10 +108,17 @@ export class SlotRunChecker {
     this.#protocolChecker = protocolChecker;
     this.#level = trace;
     this.#ignoresUnwatchedPast = ignoresEventsBeforeTrace;
-    this.checked = properties.filter((name) => isChecked(name, trace, logSettings.app));
-    this.notChecked = properties.filter((name) => !isChecked(name, trace, logSettings.app));
+    this.checked = properties.filter((name) => isChecked(name, trace, logSettings.app, hasAppCode));
+    this.notChecked = properties.filter((name) => !isChecked(name, trace, logSettings.app, hasAppCode));
     const told = chosen === undefined ? {} : { chosen };
-    this.logProperties = new LogProperties({ violations, clocks: this.clocks, logSettings, isBroadcast, ...told });
+    this.logProperties = new LogProperties({
+      violations,
+      clocks: this.clocks,
+      logSettings,
+      isBroadcast,
+      recomputeDigest,
+      ...told,
+    });
     this.#faultFreeTime = new FaultFreeTime(preset, isClient);
     this.#progress = new ProgressChecker(violations, this.#faultFreeTime, {
       nodesText,

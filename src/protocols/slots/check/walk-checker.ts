@@ -4,14 +4,22 @@
  * such a moment. `StepChecker` has fewer rules, and judges all of it.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
-import { createEndRecord, type ProcessRecord, type TraceRecord } from '../../../schema/trace.js';
-import { disksLeftOverIn } from '../../../schema/walk-records.js';
+import { createEndRecord, type ProcessRecord, type TraceRecord, type RunStartRecord } from '../../../schema/trace.js';
+import { disksLeftOverIn, walkProgram } from '../../../schema/walk-records.js';
 import type { SlotRunChecker } from './slot-run-checker.js';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import { evidence, type Violations } from '../../../checker/verdict/violations.js';
 import { StepChecker, type StepFinding } from './step-checker.js';
+import type { RunChecker } from '../../../checker/protocol-checks.js';
 
-export class WalkChecker {
+/** Returns the checker for a run: `checker` itself, unless the run is a random walk. */
+export const allowingForWalks = (
+  checker: SlotRunChecker,
+  { program }: RunStartRecord,
+  isBroadcast: boolean,
+): RunChecker => (program === walkProgram ? new WalkChecker(checker, isBroadcast) : checker);
+
+class WalkChecker {
   readonly violations: Violations;
   readonly checked: readonly PropertyName[];
   readonly notChecked: readonly PropertyName[];

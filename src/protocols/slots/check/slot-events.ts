@@ -11,30 +11,25 @@ import {
   compareBallots,
   decreeNumber,
   formatBallot,
-} from '../../paxos/ballot.js';
-import type { Input } from '../../paxos/effect.js';
-import type { Message } from '../../paxos/message.js';
-import { commandsOf } from '../../paxos/encoding/command.js';
-import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import type { LogSettings } from '../../paxos/settings/log-settings.js';
-import type { NodeRecord, StepRecord } from '../../schema/trace.js';
+} from '../../../paxos/ballot.js';
+import type { Input } from '../../../paxos/effect.js';
+import type { Message } from '../../../paxos/message.js';
+import { commandsOf } from '../../../paxos/encoding/command.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
 import {
   type DecreeEvents,
   HighestPromises,
   type LatestDecrees,
   type ReceivedPromise,
   type VoterSet,
-} from './decree-events.js';
-import { diskContentOf } from '../../protocols/slots/check/recovery.js';
-import { getOrAdd, keepNewest } from '../../collections/update.js';
-import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
-
-/** A command that a client sent. */
-export type ClientCall = {
-  readonly client: NodeId;
-  readonly operation: string;
-  readonly atMs: number;
-};
+  type BatchedCall,
+  type ClientCall,
+} from '../../../checker/certificate/decree-events.js';
+import { diskContentOf } from './recovery.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
+import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 
 type PromiseReport = {
   readonly acceptor: NodeId;
@@ -54,7 +49,7 @@ export class SlotEventsFold {
   readonly #calls = new Map<string, ClientCall>();
 
   constructor(
-    readonly latest: LatestDecrees,
+    private readonly latest: LatestDecrees,
     private readonly log: LogSettings,
   ) {}
 
@@ -66,7 +61,7 @@ export class SlotEventsFold {
   }
 
   /** Pairs each operation in the batch with the client's request. `call` is null if the trace lacks the request. */
-  callsOf(batch: string): readonly { readonly operation: string; readonly call: ClientCall | null }[] {
+  callsOf(batch: string): readonly BatchedCall[] {
     return (commandsOf(batch) ?? []).map(({ session, sequence, operation }) => {
       return { operation, call: this.#calls.get(`${session}.${sequence}`) ?? null };
     });

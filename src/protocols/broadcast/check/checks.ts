@@ -1,0 +1,26 @@
+/** What the atomic broadcast gives to the checker. */
+import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
+import { nodeOfMemberId } from '../../../paxos/members.js';
+import { formatBatch, shortOperation } from '../../../views/words/log-words.js';
+import { compactValue } from '../../../checker/verdict/remembered-values.js';
+import type { ProtocolChecks } from '../../../checker/protocol-checks.js';
+import { logSettingsOf, multicastSettingsOf } from '../../../paxos/layout.js';
+import { SlotEventsFold } from '../../slots/check/slot-events.js';
+import { allowingForWalks } from '../../slots/check/walk-checker.js';
+import { createBroadcastChecker } from './broadcast-checker.js';
+import { BroadcastObstacles } from './obstacles.js';
+
+export const broadcastChecks: ProtocolChecks = {
+  createChecker(violations, run) {
+    const { preset } = run;
+    const [log, multicast] = [logSettingsOf(preset.configuration), multicastSettingsOf(preset.configuration)];
+    return allowingForWalks(createBroadcastChecker(violations, preset, log, multicast), run, true);
+  },
+  createObstacleFinder: () => new BroadcastObstacles(),
+  certificates: {
+    createFold: (latest, layout) => new SlotEventsFold(latest, logSettingsOf(layout)),
+    nodeOf: nodeOfMemberId,
+    valueText: (value) => formatBatch(value, ({ operation }) => `"${textOfBytes(shortOperation(operation))}"`),
+    operationText: (operation) => `"${compactValue(textOfBytes(operation))}"`,
+  },
+};

@@ -1,0 +1,18 @@
+/** The registry of checkers. */
+import type { ProtocolChecks } from '../checker/protocol-checks.js';
+import { courseChecks, guestsChecks } from '../guests/check/checks.js';
+import type { ClusterLayout } from '../paxos/layout.js';
+import { broadcastChecks } from './broadcast/check/checks.js';
+import { decreesChecks } from './decrees/check/checks.js';
+import { type Protocol, protocolOf } from './layouts.js';
+import { logChecks } from './log/check/checks.js';
+
+const protocolChecks: { readonly [Name in Protocol]: ProtocolChecks } = {
+  decrees: decreesChecks,
+  log: logChecks,
+  broadcast: broadcastChecks,
+  guests: guestsChecks,
+  course: courseChecks,
+};
+
+export const protocolChecksOf = (layout: ClusterLayout): ProtocolChecks => protocolChecks[protocolOf(layout)];
