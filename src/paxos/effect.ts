@@ -179,6 +179,10 @@ type OwnProtocolEffect =
   | { readonly type: 'state'; readonly text: string }
   /** The time and the random numbers that the step read. `clockMs` is null if it did not look at the clock. */
   | { readonly type: 'read'; readonly clockMs: number | null; readonly randoms: readonly number[] }
+  /** The name that the user gave to the `lane-due` timer that this step sets. */
+  | { readonly type: 'timer-named'; readonly lane: number; readonly name: string }
+  /** The pending timers of this name still fire, but the node does not learn of it. */
+  | { readonly type: 'timer-cancelled'; readonly name: string }
   /** Something in the user's code does not work as it seems to. */
   | { readonly type: 'warning'; readonly text: string };
 

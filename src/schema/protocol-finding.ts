@@ -2,6 +2,15 @@
  * What a run of a user's own protocol writes into its trace besides the steps. With these findings, a recording gets
  * the same verdict without the user's file.
  */
+import type { NodeId } from '../paxos/ballot.js';
+
+/** Names a step of the trace. */
+export type StepPlace = {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly sequence: number;
+  readonly atMs: number;
+};
 
 export type ProtocolFinding =
   /** What the file asks for: the names of its invariants, whether it has a goal, and the number of its requests. */
@@ -15,7 +24,31 @@ export type ProtocolFinding =
   /** The time for the goal is up. If `isHealed` is false, a fault was still in force. */
   | { readonly type: 'goal-missed'; readonly isHealed: boolean }
   /** The run reached a limit of size after the nodes had done their work, so it was not watched as long as others. */
-  | { readonly type: 'ended-early'; readonly unit: RunSizeUnit; readonly limit: number };
+  | { readonly type: 'ended-early'; readonly unit: RunSizeUnit; readonly limit: number }
+  /** An invariant did not hold after `step`. Each entry of `states` is a node's state, and the step that led to it. */
+  | {
+      readonly type: 'invariant-broken';
+      readonly invariant: string;
+      readonly step: StepPlace;
+      readonly states: readonly { readonly step: StepPlace; readonly state: string }[];
+    }
+  /** The goal is not reached, for a reason that the protocol need not answer for. */
+  | { readonly type: 'goal-excused'; readonly cause: GoalExcuse }
+  /**
+   * A copy of a node was given the same inputs, and did something else in `step`. `node` and `copy` are the first
+   * effects that differ; null if there was no further effect.
+   */
+  | {
+      readonly type: 'not-deterministic';
+      readonly step: StepPlace;
+      readonly node: string | null;
+      readonly copy: string | null;
+    }
+  /** The process stood still in the middle of the user's code, so the copies of the nodes had to be given up. */
+  | { readonly type: 'check-interrupted' };
+
+export const goalExcuses = ['typed-request', 'lost-disk', 'run-ended'] as const;
+export type GoalExcuse = (typeof goalExcuses)[number];
 
 export const runSizeUnits = ['events', 'messages and timers', 'characters'] as const;
 export type RunSizeUnit = (typeof runSizeUnits)[number];

@@ -32,7 +32,15 @@ import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 
 /** Effects that are not printed. A message is printed when it arrives, not when it is sent. */
-const unprintedEffects: readonly Effect['type'][] = ['send', 'persist', 'set-timer', 'read', 'warning'];
+const unprintedEffects: readonly Effect['type'][] = [
+  'send',
+  'persist',
+  'set-timer',
+  'timer-named',
+  'timer-cancelled',
+  'read',
+  'warning',
+];
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
 

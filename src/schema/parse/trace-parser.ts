@@ -21,7 +21,7 @@ import { faultGroups, faultRules, messageKey, nodeFaultEventShapes } from './fau
 import { type FastValidator, compileValidator } from './quick-check.js';
 import { pace, port, recordedPreset as preset, workload } from './recorded-preset.js';
 import { toCurrentRecord, type ReleasedRecord, releasedNamesOf, type WithReleasedNames } from '../released-names.js';
-import { runSizeUnits } from '../protocol-finding.js';
+import { goalExcuses, runSizeUnits } from '../protocol-finding.js';
 import { runCost } from '../run-cost.js';
 import type { TraceRecord } from '../trace.js';
 import type { PersistRecord } from '../../paxos/effect.js';
@@ -155,6 +155,8 @@ const effect = v.variant('type', [
   v.object({ type: v.literal('print'), text, isStray: v.boolean() }),
   v.object({ type: v.literal('state'), text }),
   v.object({ type: v.literal('read'), clockMs: v.nullable(v.number()), randoms: listOf(v.number()) }),
+  v.object({ type: v.literal('timer-named'), lane: count, name: text }),
+  v.object({ type: v.literal('timer-cancelled'), name: text }),
   v.object({ type: v.literal('warning'), text }),
   v.object({ type: v.literal('scout'), ballot, from: slot }),
   v.object({ type: v.literal('adopted'), ballot, from: slot, promises: nodes }),
@@ -185,11 +187,26 @@ const protocolEvent = v.variant('type', [
   v.object({ type: v.literal('configured'), configuration: memberConfiguration }),
 ]);
 
+const milliseconds = v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER));
+const headerFields = { incarnation, sequence: count, atMs: milliseconds };
+const nodeHeaderFields = { ...headerFields, node };
+const supervisorHeaderFields = { ...headerFields, node: v.null() };
+
+const stepPlace = v.object(nodeHeaderFields);
 const finding = v.variant('type', [
   v.object({ type: v.literal('checks'), invariants: listOf(text), hasGoal: v.boolean(), requests: count }),
   v.object({ type: v.literal('goal-reached') }),
   v.object({ type: v.literal('goal-missed'), isHealed: v.boolean() }),
   v.object({ type: v.literal('ended-early'), unit: v.picklist(runSizeUnits), limit: count }),
+  v.object({
+    type: v.literal('invariant-broken'),
+    invariant: text,
+    step: stepPlace,
+    states: listOf(v.object({ step: stepPlace, state: text })),
+  }),
+  v.object({ type: v.literal('goal-excused'), cause: v.picklist(goalExcuses) }),
+  v.object({ type: v.literal('not-deterministic'), step: stepPlace, node: v.nullable(text), copy: v.nullable(text) }),
+  v.object({ type: v.literal('check-interrupted') }),
 ]);
 
 const settings = v.object({ seed: uint32, rules: faultRules, groups: v.optional(faultGroups, []) });
@@ -211,11 +228,6 @@ const processEvent = v.variant('type', [
   v.object({ type: v.literal('found'), port, disk: hex64, clock: v.exactOptional(text) }),
   v.object({ type: v.literal('unheard'), how: v.picklist(['not yet', 'left', 'lost']) }),
 ]);
-
-const milliseconds = v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER));
-const headerFields = { incarnation, sequence: count, atMs: milliseconds };
-const nodeHeaderFields = { ...headerFields, node };
-const supervisorHeaderFields = { ...headerFields, node: v.null() };
 
 /**
  * The schema of one line of a recording. We also generate a published schema from it, for people whose own programs

@@ -24,7 +24,7 @@ import {
   writeUint32,
   writeUint8,
 } from './bytes.js';
-import { createCodec } from './codec.js';
+import { createCodec, encodings } from './codec.js';
 import { type DatagramMessage, messageTable, messageTraits } from './messages.js';
 import { groupOf } from '../../paxos/settings/groups.js';
 import type { Bugs } from '../../paxos/bugs.js';
@@ -74,10 +74,17 @@ const headerBytes = 52;
 const messageKeyOffset = headerBytes - 9;
 export const messageTypeOffset = headerBytes - 1;
 
-const codec = createCodec<DatagramMessage>(messageTable);
+/** The longest JSON text, in UTF-8 bytes, that fits into a datagram behind the header and its own length. */
+export const jsonBytesMax = datagramBytesMax - headerBytes - 2;
+
+/** The messages of a user's own protocol have no row in the table of messages, since they have no fixed meaning. */
+const codec = createCodec<Message>({
+  ...messageTable,
+  json: { codes: { 128: { body: encodings.textUpTo(jsonBytesMax) } } },
+});
 
 type MultipartMessage = Extract<DatagramMessage, { readonly parts: number }>;
-const isPartOutOfRange = (message: DatagramMessage): message is MultipartMessage =>
+const isPartOutOfRange = (message: Message): message is MultipartMessage =>
   (message.type === 'slot-promise' || message.type === 'snapshot') && message.part >= message.parts;
 
 /** Encodes a datagram. If the message does not fit, throws a RangeError that gives its size and the limit. */
@@ -105,8 +112,6 @@ function writeHeaderStart(writer: ByteWriter, header: Omit<DatagramHeader, 'type
 
 /** Writes the type and the message. Throws a RangeError if the message does not fit into a datagram. */
 function writeDatagramBody(writer: ByteWriter, message: Message): void {
-  if (message.type === 'json')
-    throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
   if (isPartOutOfRange(message))
     throw new RangeError(
       `part ${message.part} does not exist: the last part of the message is part ${message.parts - 1}`,

@@ -81,7 +81,7 @@ type MessageTraits = { readonly [Name in Protocol]?: MessageRoles } & {
   readonly shownAs?: string;
 };
 
-/** Messages that can be in a datagram. Messages of hosted programs are never in a datagram. */
+/** The messages of our own protocols. */
 export type DatagramMessage = Exclude<Message, HostedMessage>;
 
 export const messageTable = {

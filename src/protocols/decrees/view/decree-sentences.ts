@@ -198,6 +198,8 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'print':
     case 'state':
     case 'read':
+    case 'timer-named':
+    case 'timer-cancelled':
     case 'warning':
       return null; // These effects need no sentence of their own.
     default:

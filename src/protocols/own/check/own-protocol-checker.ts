@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
+import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { cutOffReasonOf, type FindingRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
 import { findingText, stateWords } from '../view/own-protocol-words.js';
 import type { Evidence, PropertyName } from '../../../checker/verdict/verdict.js';
@@ -76,10 +77,8 @@ export class OwnProtocolChecker {
     const step = { origin, state: this.#states.get(node)?.state ?? '{}' };
     for (const effect of effects) {
       if (effect.type === 'decide') this.#decision(step, effect.decree, effect.proposal.value);
-      else if (effect.type === 'print' && effect.isStray) {
-        const cause = evidenceWithState(step, `${this.#label(origin)} took the step that caused this violation`);
-        this.#addViolation('invariants', effect.text.slice(brokenInvariantPrefix.length), cause);
-      }
+      else if (effect.type === 'print' && effect.isStray)
+        this.#addViolation('invariants', effect.text.slice(brokenInvariantPrefix.length), this.#causeOfViolation(step));
     }
   }
 
@@ -106,14 +105,27 @@ export class OwnProtocolChecker {
     }
     const text = findingText(finding, record.atMs);
     if (text === null || finding.type === 'goal-reached') return;
-    if (finding.type === 'goal-missed' && finding.isHealed)
-      this.#addViolation('progress', text, evidence(record, 'the run ended without the goal'));
-    else this.violations.limits = [...this.violations.limits, text];
+    if (finding.type === 'invariant-broken') this.#invariantBroken(finding);
+    else if (finding.type === 'not-deterministic' || finding.type === 'check-interrupted')
+      this.violations.addUnknownReason(text);
+    else if (finding.type === 'goal-missed' && finding.isHealed)
+      this.#addViolation('progress', text, evidence(record, 'the time for the goal was up'));
+    else if (!this.violations.limits.includes(text)) this.violations.limits = [...this.violations.limits, text];
+  }
+
+  #invariantBroken({ invariant, step, states }: ProtocolFinding & { type: 'invariant-broken' }): void {
+    const all = states.map(({ step: origin, state }) => ({ origin, state }));
+    const state = all.find(({ origin }) => origin.node === step.node)?.state ?? '{}';
+    this.#addViolation('invariants', invariant, this.#causeOfViolation({ origin: step, state }), all);
+  }
+
+  #causeOfViolation(step: StepWithState): Evidence {
+    return evidenceWithState(step, `${this.#label(step.origin)} took the step that caused this violation`);
   }
 
   /** Adds a violation whose evidence shows the states of the other nodes before its last step. */
-  #addViolation(property: PropertyName, text: string, last: Evidence): void {
-    const others = [...this.#states.values()].filter(({ origin }) => origin.node !== last.node);
+  #addViolation(property: PropertyName, text: string, last: Evidence, states = [...this.#states.values()]): void {
+    const others = states.filter(({ origin }) => origin.node !== last.node);
     const [first = evidence(this.#start ?? last, 'the run began'), ...more] = others
       .slice(-otherStatesShownMax)
       .map(({ origin, state }) => evidence(origin, `${this.#label(origin)} reached the state ${stateWords(state)}`));
@@ -122,7 +134,7 @@ export class OwnProtocolChecker {
   }
 
   #label({ node }: Pick<EvidenceRecord, 'node'>): string {
-    return node === null ? 'the simulator' : this.violations.label(node);
+    return node === null ? 'the supervisor' : this.violations.label(node);
   }
 }
 

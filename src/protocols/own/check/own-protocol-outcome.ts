@@ -19,12 +19,15 @@ export class OwnProtocolOutcome {
       const { finding } = record;
       if (finding.type === 'checks') this.#checks = finding;
       else if (finding.type === 'goal-reached') this.#isGoalReached = true;
+      else if (finding.type === 'goal-missed') this.#isGoalReached = false;
     }
     if (record.kind === 'end') this.#isCutOff = cutOffReasonOf(record) !== null;
     if (record.kind !== 'step') return;
-    for (const { type } of record.effects) {
-      if (type === 'decide') this.#decidedNodes.add(record.node);
-      if (type === 'respond') this.#answerCount++;
+    for (const effect of record.effects) {
+      if (effect.type === 'decide') this.#decidedNodes.add(record.node);
+      // The file's requests are answered in order. A restarted client repeats them, and typed ones have higher ids.
+      if (effect.type === 'respond' && effect.sequence === this.#answerCount && effect.sequence < this.#checks.requests)
+        this.#answerCount++;
     }
   }
 

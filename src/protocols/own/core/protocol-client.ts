@@ -1,6 +1,6 @@
 /**
  * The client of a user's protocol. It sends one request at a time. Until the answer comes, it repeats the request to
- * one node after the other, so it needs to know nothing about leaders.
+ * one node after the other, so it needs to know nothing about leaders. Typed requests wait behind those of the file.
  */
 import { nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
@@ -15,38 +15,58 @@ export const answerBody = (id: number, answerJson: string): string =>
   `{"type":"answer","id":${id},"answer":${answerJson}}`;
 
 const retryMs = 100;
+/** A restarted client repeats the file's requests under their old ids. Typed ones get ids that are new to the nodes. */
+const typedIdsPerStart = 1_000_000;
 
 export function createProtocolClient(requests: readonly unknown[], nodeCount: number): Machine {
-  /** The id of the open request, which is its index. */
-  let id = 0;
+  /** The open request comes first. */
+  const waiting = requests.map((request, id) => ({ id, request }));
+  let nextTypedId = requests.length;
   let asked = 0;
   let attempt = 0;
   const send = (): Effect[] => {
-    const body = JSON.stringify({ type: 'request', id, request: requests[id] } satisfies RequestBody);
+    const body = JSON.stringify({ type: 'request', ...waiting[0] });
     return [
       { type: 'send', to: [nodeId(asked)], message: { type: 'json', body } },
       { type: 'set-timer', timer: { type: 'operation-retry', attempt: ++attempt }, minMs: retryMs, maxMs: retryMs },
     ];
   };
-  const begin = (): Effect[] =>
-    id < requests.length
-      ? [{ type: 'invoke', session: 0, sequence: id, operation: shownText(requests[id]) }, ...send()]
-      : [];
+  const begin = (): Effect[] => {
+    const [open] = waiting;
+    if (open === undefined) return [];
+    return [{ type: 'invoke', session: 0, sequence: open.id, operation: shownText(open.request) }, ...send()];
+  };
   return {
     step(input) {
-      if (input.type === 'boot') return begin();
-      if (id === requests.length) return [];
+      if (input.type === 'boot') {
+        nextTypedId += (input.incarnation - 1) * typedIdsPerStart;
+        return begin();
+      }
+      if (input.type === 'propose')
+        return waiting.push({ id: nextTypedId++, request: typedRequest(input.value, requests) }) === 1 ? begin() : [];
+      if (waiting.length === 0) return [];
       if (input.type === 'timer' && input.timer.type === 'operation-retry' && input.timer.attempt === attempt) {
         asked = (asked + 1) % nodeCount;
         return send();
       }
       if (input.type !== 'message' || input.message.type !== 'json') return [];
-      const body: AnswerBody = JSON.parse(input.message.body);
-      if (body.id !== id) return [];
+      const { id, answer }: AnswerBody = JSON.parse(input.message.body);
+      if (id !== waiting[0]?.id) return [];
+      waiting.shift();
       asked = input.from;
-      return [{ type: 'respond', session: 0, sequence: id++, result: shownText(body.answer) }, ...begin()];
+      return [{ type: 'respond', session: 0, sequence: id, result: shownText(answer) }, ...begin()];
     },
   };
+}
+
+/** A typed line stays a string if the file's requests are strings, or if it is no JSON. */
+function typedRequest(line: string, requests: readonly unknown[]): unknown {
+  if (requests.length > 0 && requests.every((request) => typeof request === 'string')) return line;
+  try {
+    return JSON.parse(line);
+  } catch {
+    return line;
+  }
 }
 
 const shownText = (value: unknown): string =>

@@ -108,7 +108,7 @@ export class ProtocolMachine implements Machine {
       return [brokenRule(`${yours} must return an array of actions${limit}. ${example}`)];
     }
     try {
-      return returned.map((effect) => this.#translator.translate(effect)).filter((effect) => effect !== null);
+      return returned.flatMap((effect) => this.#translator.translate(effect) ?? []);
     } catch (error) {
       return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
     }

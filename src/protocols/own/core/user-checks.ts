@@ -22,16 +22,22 @@ export class UserChecks {
     this.hasGoal = goalOf(protocol) !== null;
   }
 
-  /** Returns an effect for each violated invariant. One that returns `undefined` holds. */
+  /** Returns an effect for each violated invariant. */
   evaluateInvariants(nodes: readonly UserNode[]): { readonly broken: Effect[]; readonly failure: string | null } {
-    const broken: Effect[] = [];
+    const { broken, failure } = this.brokenInvariants(nodes);
+    return { broken: broken.map(brokenRule), failure };
+  }
+
+  /** Returns the names of the violated invariants. One that returns `undefined` holds. */
+  brokenInvariants(nodes: readonly UserNode[]): { readonly broken: string[]; readonly failure: string | null } {
+    const broken: string[] = [];
     for (const [sentence, holds] of Object.entries(this.protocol.invariants ?? {})) {
       const name = `invariant "${sentence}"`;
       const { result, failure } = this.#evaluate(name, holds, nodes);
       if (failure !== null) return { broken, failure };
       if (typeof result === 'string')
         this.warn(`your ${name} returned a text, which counts as "holds"; return false to report a violation`);
-      else if (result !== undefined && !result) broken.push(brokenRule(sentence));
+      else if (result !== undefined && !result) broken.push(sentence);
     }
     return { broken, failure: null };
   }

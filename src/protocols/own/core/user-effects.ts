@@ -31,7 +31,7 @@ export class EffectTranslator {
   }
 
   /** Throws an error with one sentence if the effect is invalid. */
-  translate(effect: unknown): Effect | null {
+  translate(effect: unknown): Effect | readonly Effect[] | null {
     const given = (typeof effect === 'object' && effect !== null ? effect : {}) as UserEffect;
     const kinds = effectKinds.filter((kind) => kind in given);
     const [kind, ignored] = kinds;
@@ -49,9 +49,7 @@ export class EffectTranslator {
       case 'log':
         return { type: 'print', text: recordableText(String(given.log)), isStray: false };
       case 'cancel':
-        for (const [number, name] of this.#timerNames)
-          if (name === String(given.cancel)) this.#timerNames.delete(number);
-        return null;
+        return this.#cancelTimers(String(given.cancel));
       case 'answer':
         return this.#answer(given.answer, given.to);
       default:
@@ -77,13 +75,22 @@ export class EffectTranslator {
     return to.length === 0 ? null : { type: 'send', to, message: { type: 'json', body } };
   }
 
-  #setTimer(name: string, afterMs: unknown): Effect {
+  #setTimer(name: string, afterMs: unknown): readonly Effect[] {
     const ms = Math.ceil(Number(afterMs));
     if (!(Number(afterMs) >= 0 && Number.isSafeInteger(ms)))
       throw new Error(`the timer "${name}" needs a delay ("afterMs") of 0 ms or more, not ${String(afterMs)}`);
     const lane = this.#timerCount++;
     this.#timerNames.set(lane, name);
-    return { type: 'set-timer', timer: { type: 'lane-due', lane }, minMs: ms, maxMs: ms };
+    return [
+      { type: 'set-timer', timer: { type: 'lane-due', lane }, minMs: ms, maxMs: ms },
+      { type: 'timer-named', lane, name: recordableText(name) },
+    ];
+  }
+
+  #cancelTimers(cancelled: string): Effect | null {
+    const countBefore = this.#timerNames.size;
+    for (const [number, name] of this.#timerNames) if (name === cancelled) this.#timerNames.delete(number);
+    return this.#timerNames.size < countBefore ? { type: 'timer-cancelled', name: recordableText(cancelled) } : null;
   }
 
   #save(data: unknown): Effect {

@@ -1,6 +1,6 @@
 /** Words for the findings and states in a run of a user's own protocol. */
 import type { Effect } from '../../../paxos/effect.js';
-import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
+import { type GoalExcuse, goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { formatThousands } from '../../../views/words/words.js';
 
 /** Returns a sentence about the finding, or null if it is not worth one. */
@@ -16,8 +16,30 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
         : 'the goal was not reached, but the faults never ended';
     case 'ended-early':
       return `the nodes had done their work, but were watched no further: ${limitText(finding, atMs)}`;
+    case 'invariant-broken':
+      return `the invariant "${finding.invariant}" does not hold`;
+    case 'goal-excused':
+      return goalExcuseTexts[finding.cause];
+    case 'not-deterministic': {
+      const { step, node, copy } = finding;
+      return (
+        `the protocol is not deterministic, so its invariants and its goal cannot be judged. At ` +
+        `${(step.atMs / 1000).toFixed(3)} s, step ${step.sequence} of n${step.node} gave ${node ?? 'nothing more'}, ` +
+        `but a copy of n${step.node} with the same inputs gave ${copy ?? 'nothing more'}. ${determinismAdvice}`
+      );
+    }
+    case 'check-interrupted':
+      return 'paxos-tui was held up in the middle of your code, so invariants and goal are judged no further';
   }
 }
+
+const determinismAdvice = 'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
+
+const goalExcuseTexts: { readonly [Cause in GoalExcuse]: string } = {
+  'typed-request': 'the goal is not reached. That is no violation, since the run has a request that the file lacks',
+  'lost-disk': 'the goal is not reached. That is no violation, since a node has lost data that it had saved',
+  'run-ended': 'the run ended before the goal was reached, and before its time was up',
+};
 
 export const limitText = ({ unit, limit }: { readonly unit: string; readonly limit: number }, atMs: number): string =>
   `at ${(atMs / 1000).toFixed(3)} s the simulation reached its limit of ${formatThousands(limit)} ${unit}`;

@@ -255,6 +255,8 @@ export function describeEffect(
       return `prints ${effect.text}`;
     case 'state':
     case 'read':
+    case 'timer-named':
+    case 'timer-cancelled':
     case 'warning':
       return effect.type; // Only a user's own protocol has these effects, and no scenario runs one.
     default:

@@ -1,0 +1,189 @@
+/**
+ * Judges the invariants and the goal of a user's protocol while it runs. The nodes are other processes, so the monitor
+ * keeps a copy of each, feeds it from the trace in causal order, and evaluates the user's functions on the copies. What
+ * it finds goes into the trace, where the checker reads it.
+ *
+ * After a gap in the trace, or a step that a copy takes differently, the copies mean nothing and are given up. The
+ * checker then says `unknown`.
+ */
+import { CausalOrder } from '../../../checker/verdict/causal.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import { userCodeExitCode } from '../../../schema/control.js';
+import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
+import type { MonitorOutput, RunMonitor } from '../../../schema/run-monitor.js';
+import type { ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
+import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } from '../core/guarded-machine.js';
+import { UserChecks } from '../core/user-checks.js';
+import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
+import { recordableText } from '../core/user-values.js';
+import { FloodGauge, floodText } from './flood.js';
+import { GoalWatch } from './goal-watch.js';
+import { NodeCopy, placeOf } from './node-copy.js';
+
+export class ProtocolMonitor implements RunMonitor {
+  readonly #checks: UserChecks;
+  readonly #goal: GoalWatch | null;
+  readonly #flood = new FloodGauge();
+  readonly #order: CausalOrder;
+  /** The copy of each node's latest process. */
+  readonly #copies = new Map<NodeId, NodeCopy>();
+  /** The number of each node's latest process that has exited. Its last steps may still be waiting for their causes. */
+  readonly #exitedIncarnations = new Map<NodeId, number>();
+  readonly #running = new Set<NodeId>();
+  readonly #paused = new Set<NodeId>();
+  /** Steps in causal order, and the supervisor's records, that have not been judged yet. */
+  readonly #ready: TraceRecord[] = [];
+  /** An invariant that is broken stays so for many steps, and is reported once. */
+  readonly #broken = new Set<string>();
+  readonly #warned = new Set<string>();
+  /** Output waits here until the user's code has returned, since its readers must not be interrupted with that code. */
+  readonly #outputs: (() => void)[] = [];
+  #hasCopies = true;
+  #isCutOff = false;
+
+  constructor(
+    private readonly protocol: UserProtocol,
+    private readonly runUserCode: RunUserCode,
+    private readonly output: MonitorOutput,
+  ) {
+    this.#checks = new UserChecks(protocol, (text) => this.#warn(text));
+    this.#goal = this.#checks.hasGoal ? new GoalWatch((finding) => this.#report(finding)) : null;
+    this.#order = new CausalOrder({
+      deliver: (record) => void (record.kind === 'step' && this.#ready.push(record)),
+      onGap: () => this.#giveUpCopies(),
+      // A copy needs only the inputs of its own node, which a step records even if their sending is missing.
+      onMissingCause: () => {},
+    });
+  }
+
+  get dueAtMs(): number | null {
+    return this.#hasCopies ? (this.#goal?.dueAtMs ?? null) : null;
+  }
+
+  advance(records: readonly TraceRecord[], nowMs: number): void {
+    for (const record of records) {
+      if (this.#isCutOff) break;
+      if (record.kind === 'run') this.#begin();
+      else if (record.kind === 'step' && this.#flood.add(record)) this.#cutOff(floodText);
+      else if (record.kind === 'process' && record.event.type === 'exited' && record.event.code === userCodeExitCode)
+        this.#cutOff(record.event.stderrTail.split('\n').at(-1) ?? '');
+      if (!this.#hasCopies) continue;
+      if (record.node === null) this.#ready.push(record);
+      this.#order.fold(record);
+    }
+    this.#judgeReady();
+    if (this.#hasCopies) this.#goal?.noteTime(nowMs);
+    this.#writeOutputs();
+  }
+
+  finish(): void {
+    this.#order.endTrace();
+    this.#judgeReady();
+    if (this.#hasCopies) this.#goal?.finish();
+    this.#writeOutputs();
+  }
+
+  #begin(): void {
+    const { invariantNames: invariants, hasGoal } = this.#checks;
+    this.#report({ type: 'checks', invariants, hasGoal, requests: requestsOf(this.protocol)?.length ?? 0 });
+    for (const text of protocolWarnings(this.protocol)) this.#warn(text);
+  }
+
+  #judgeReady(): void {
+    if (this.#ready.length === 0) return;
+    const ready = this.#ready.splice(0).values();
+    const judgeNext = (): boolean => {
+      const record = this.#hasCopies ? ready.next().value : undefined;
+      if (record !== undefined) this.#judge(record);
+      return record !== undefined;
+    };
+    // The nodes have printed their lines already.
+    const end = this.runUserCode(judgeNext, userCodeLimitMs, () => {});
+    if (end === 'done') return;
+    if (end === 'starved') {
+      this.#giveUpCopies();
+      this.#report({ type: 'check-interrupted' });
+      return;
+    }
+    const [node, copy] = [...this.#copies].find(([, { machine }]) => machine.runningCall !== null) ?? [];
+    const check = { what: this.#checks.runningCheck ?? 'protocol', given: null };
+    const code = node === undefined ? check : nodeCallText(copy?.machine.runningCall ?? null, node);
+    this.#cutOff(unfinishedCallText(code, false));
+  }
+
+  #judge(record: TraceRecord): void {
+    this.#goal?.noteTime(record.atMs);
+    if (record.kind === 'process') this.#foldProcess(record);
+    if (record.kind === 'step' && record.node < this.protocol.nodes) this.#judgeStep(record);
+    this.#goal?.fold(record);
+    if (!this.#hasCopies || this.#goal?.isAsked !== true || this.#running.size === this.#paused.size) return;
+    const { isReached, failure } = this.#checks.evaluateGoal(this.#runningNodes());
+    if (failure === null) this.#goal.noteResult(isReached);
+    else this.#cutOff(failure);
+  }
+
+  #foldProcess({ subject, subjectIncarnation, event }: ProcessRecord): void {
+    if (event.type === 'paused' && this.#running.has(subject)) this.#paused.add(subject);
+    if (event.type === 'resumed' || event.type === 'exited') this.#paused.delete(subject);
+    if (event.type !== 'exited') return;
+    this.#running.delete(subject);
+    this.#exitedIncarnations.set(subject, subjectIncarnation);
+  }
+
+  #judgeStep(record: StepRecord): void {
+    const { node, incarnation } = record;
+    if (record.input.type === 'boot') {
+      this.#copies.set(node, new NodeCopy(this.protocol, node));
+      if (incarnation > (this.#exitedIncarnations.get(node) ?? 0)) this.#running.add(node);
+    }
+    const difference = this.#copies.get(node)?.repeat(record) ?? null;
+    if (difference !== null) {
+      this.#giveUpCopies();
+      this.#report(difference);
+      return;
+    }
+    const { broken, failure } = this.#checks.brokenInvariants(this.#runningNodes());
+    for (const invariant of broken.filter((each) => !this.#broken.has(each))) {
+      this.#broken.add(invariant);
+      const states = this.#runningCopies()
+        .flatMap(({ latestChange }) => latestChange ?? [])
+        .sort((a, b) => a.step.atMs - b.step.atMs);
+      const step = placeOf(record);
+      this.#report({ type: 'invariant-broken', invariant: recordableText(invariant), step, states });
+    }
+    if (failure !== null) this.#cutOff(`after a step of n${node}, ${failure}`);
+  }
+
+  /** In the order of their ids. As in a simulation, a node that is paused does not count. */
+  #runningCopies(): readonly NodeCopy[] {
+    const ids = [...this.#running].filter((node) => !this.#paused.has(node)).sort((a, b) => a - b);
+    return ids.flatMap((node) => this.#copies.get(node) ?? []);
+  }
+
+  #runningNodes(): readonly UserNode[] {
+    return this.#runningCopies().flatMap(({ machine }) => (machine.node === null ? [] : [machine.node]));
+  }
+
+  #giveUpCopies(): void {
+    this.#hasCopies = false;
+  }
+
+  #cutOff(reason: string): void {
+    this.#giveUpCopies();
+    this.#isCutOff = true;
+    this.#outputs.push(() => this.output.cutOff(reason));
+  }
+
+  #report(finding: ProtocolFinding): void {
+    this.#outputs.push(() => this.output.report(finding));
+  }
+
+  #writeOutputs(): void {
+    for (const write of this.#outputs.splice(0)) write();
+  }
+
+  #warn(text: string): void {
+    if (!this.#warned.has(text)) this.#outputs.push(() => this.output.warn(text));
+    this.#warned.add(text);
+  }
+}

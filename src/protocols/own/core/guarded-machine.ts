@@ -1,0 +1,68 @@
+/** A node of a user's protocol in a run that somebody watches. A step that never returns ends the run. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
+import type { Machine } from '../../../paxos/machine-options.js';
+import { createProtocolClient } from './protocol-client.js';
+import { clientOf, ProtocolMachine, type UserCall } from './protocol-machine.js';
+import { type NodeHost, requestsOf, type UserProtocol } from './user-protocol.js';
+import { recordableText } from './user-values.js';
+
+/**
+ * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
+ * that the interrupted call had hardly any processor time. `print` gets the lines that the code writes to the console.
+ */
+export type RunUserCode = (
+  step: () => boolean,
+  limitMs: number,
+  print: (line: string) => void,
+) => 'done' | 'endless' | 'starved';
+
+export type NodeSurroundings = {
+  readonly host: NodeHost;
+  readonly runUserCode: RunUserCode;
+  /** Called with one sentence when a step was interrupted. The node takes no further step. */
+  stop(reason: string): void;
+};
+
+/** No sensible step takes this long. */
+export const userCodeLimitMs = 3_000;
+const printedLinesMax = 100;
+
+export function createGuardedMachine(protocol: UserProtocol, self: NodeId, around: NodeSurroundings): Machine {
+  if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
+  const machine = new ProtocolMachine(protocol, self, around.host);
+  let isStopped = false;
+  return {
+    step(input) {
+      if (isStopped) return [];
+      const printed: Effect[] = [];
+      let effects: Effect[] | undefined;
+      const step = (): boolean => {
+        effects = machine.step(input);
+        return false;
+      };
+      const end = around.runUserCode(step, userCodeLimitMs, (line) => {
+        if (printed.length > printedLinesMax) return;
+        const text = printed.length < printedLinesMax ? line : `(only ${printedLinesMax} lines of a step are shown)`;
+        printed.push({ type: 'print', text: recordableText(text), isStray: false });
+      });
+      // A process that is paused in the middle of a step may finish it before the interruption strikes.
+      if (effects !== undefined) return [...printed, ...effects];
+      isStopped = true;
+      around.stop(unfinishedCallText(nodeCallText(machine.runningCall, self), end === 'starved'));
+      return [];
+    },
+  };
+}
+
+/** `what` is, for example, `message() function of n1`. */
+export type RunningCode = { readonly what: string; readonly given: string | null };
+
+export const nodeCallText = (call: UserCall | null, node: NodeId): RunningCode => ({
+  what: call === null ? `node n${node}` : `${call.name}() function of n${node}`,
+  given: call?.given ?? null,
+});
+
+export const unfinishedCallText = ({ what, given }: RunningCode, isStarved: boolean): string =>
+  `your ${what} did not return within ${userCodeLimitMs / 1000} s${given === null ? '' : ` (${given})`}. ` +
+  `Look for an endless loop${isStarved ? ', unless the process was paused or this computer is very busy' : ''}`;
