@@ -111,7 +111,7 @@ describe('the terminal is restored', () => {
 });
 
 test.each([
-  ['the dashboard', 'run2 --sim', /safe/],
+  ['the dashboard', 'run2 --sim', /SAFE/],
   ['a client', 'client --config config.txt', /trying replica 2/],
 ] as const)('closing the window ends %s with code 129, without a crash', async (_, words, isThere) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));

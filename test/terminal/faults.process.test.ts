@@ -11,7 +11,7 @@ let terminal: Terminal;
 /** Types a command. Waits for the prompt first, since keys sent together could arrive before the screen has changed. */
 async function command(text: string): Promise<void> {
   terminal.press(':');
-  await terminal.until(/^ : /m);
+  await terminal.until(/^ : *$/m);
   terminal.press(`${text}\r`);
 }
 

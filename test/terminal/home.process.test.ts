@@ -60,6 +60,8 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     terminal.press('s');
     await terminal.until(/run3 · simulation, seed 1 /);
     terminal.press('P');
+    await terminal.until(/y\/N +End this simulation/);
+    terminal.press('y');
     await isHome();
   });
 

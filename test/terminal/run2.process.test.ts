@@ -84,8 +84,10 @@ function obeysKeys(): void {
     await terminal.until(/^› {2}a3 .*loss 20%/m);
     terminal.press('L0.1\r');
     await terminal.until(/loss 10 %.* \(press B(?: for details)?\)/);
-    terminal.press('L20\r');
-    await terminal.until(/A loss must be from 0 to 100%, such as 20% or 0.2/);
+    terminal.press('L30\r');
+    await terminal.until(/loss 30 %.* \(press B(?: for details)?\)/);
+    terminal.press('L200\r');
+    await terminal.until(/A loss must be from 0 to 100/);
     terminal.press('\u001b');
     await terminal.untilNot(/Loss on all links:/);
     terminal.press('L0\r');

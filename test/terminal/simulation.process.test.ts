@@ -107,8 +107,10 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/event (\d{3,}) of \1 at \S+ s \(s: resume\)[\s\S]*Switched to the other branch/);
   });
 
-  test('S starts it again from the same seed, without a question', async () => {
+  test('S starts it again from the same seed, after a question', async () => {
     terminal.press('S');
+    await terminal.until(/y\/N +End this simulation/);
+    terminal.press('y');
     await terminal.until(/simulation, seed 6 .*19 of 19 up/);
     await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
   });

@@ -16,6 +16,7 @@ const keys = [
     'g',
     'G',
     '\t',
+    '0',
     '1',
     '2',
     '3',
@@ -57,7 +58,7 @@ const panes = /^ +SAFE +run\b[\s\S]*\n.* help$/;
  */
 async function settle(terminal: Terminal, seed: number): Promise<void> {
   terminal.press(`:\u0015\r:settled${seed}`);
-  await terminal.until(new RegExp(`^ : settled${seed} `, 'm'));
+  await terminal.until(new RegExp(`^ : settled${seed} *$`, 'm'));
   terminal.press('\u0015\r');
   await terminal.until(panes);
   await terminal.until(/^│ {2}node role .* decided +│$|^│.* ACCEPTORS .*│$|^╭.*\[5 Diagram\]/m);
@@ -117,7 +118,7 @@ describe('a recording of run in a terminal', () => {
   ])('%j while typing does nothing, and what follows it is typed', async (text) => {
     const terminal = opened();
     terminal.press(`f${text}red\u001b[200~ \u001b[31mpasted\u001b[0m\u001b[201~`);
-    await terminal.until(/^ Filter: red pasted /m);
+    await terminal.until(/^ Filter: red pasted *$/m);
     terminal.press('\u0015\r');
     await terminal.until(panes);
   });

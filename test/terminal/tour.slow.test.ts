@@ -17,7 +17,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   duel: ['jj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
   'one-dies': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'd'],
   'two-die': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'd'],
-  'no-op': [/r1 \S+ (?:follower|LEADER)/, '4', /^│ +0 .*no-op/m, 'g'],
+  'no-op': [/r1 (?:\S+ )?LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
   'new-leader': [/r0 \S+ LEADER/, 'X'],
   'new-seat': [
     /r0 \S+ LEADER/,
@@ -58,7 +58,7 @@ describe.each([
   );
 
   test('P returns to the home screen without asking about unsaved moves', async () => {
-    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|r0 \S+ LEADER)/);
+    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|r\d (?:\S+ )?LEADER)/);
     terminal.press('P');
     await terminal.until(/Enter open/);
     expect(terminal.screen()[0]).toMatch(/^ paxos-tui {2}/);
