@@ -29,7 +29,11 @@ export class DecreeBlockedReason {
   private decree = -1;
   private ballots = 0;
   private preemptions = 0;
-  private preemptedAtMs = 0;
+  /** Time since the last pre-emption as the nodes' timers count it, in milliseconds at full speed. */
+  private calmMs = 0;
+  private lastAtMs = 0;
+  /** How many of those milliseconds pass in one of the trace. */
+  private timerRate = 1;
   private rivals = new Set<NodeId>();
   /** The clients and proposers that hold a value to be decided. A node forgets that value when it exits. */
   private nodesWithValue = new Set<NodeId>();
@@ -47,10 +51,13 @@ export class DecreeBlockedReason {
   }
 
   fold(record: TraceRecord, view: ClusterView): void {
+    this.calmMs += (view.lastRecordAtMs - this.lastAtMs) * this.timerRate;
+    this.lastAtMs = view.lastRecordAtMs;
+    this.timerRate = view.clockSpeed / paces[view.pace].timeScale;
     if (this.decree !== view.decree) this.#startDecree(view.decree);
     if (record.kind === 'process' && record.event.type === 'exited') this.nodesWithValue.delete(record.subject);
     if (record.kind !== 'step') return;
-    const { node, input, effects, atMs } = record;
+    const { node, input, effects } = record;
     if (input.type === 'boot') this.nodesWithValue.delete(node);
     if (input.type === 'message' && input.message.type === 'request' && input.message.decree === this.decree) {
       if (!effects.some(({ type }) => type === 'ignored')) this.nodesWithValue.add(node);
@@ -67,7 +74,7 @@ export class DecreeBlockedReason {
       else if (event.type === 'learned') this.activityCount++;
       else if (event.type === 'preempted') {
         this.preemptions++;
-        this.preemptedAtMs = atMs;
+        this.calmMs = 0;
         this.rivals.add(node);
         this.rivals.add(event.by.node);
       }
@@ -102,8 +109,7 @@ export class DecreeBlockedReason {
   #contest(view: ClusterView): Obstacle | null {
     if (view.leader === null) return { kind: 'no-winner' };
     if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return missingValue(view);
-    const isOver = view.lastRecordAtMs - this.preemptedAtMs > duelEndsAfterMs * paces[view.pace].timeScale;
-    if (this.preemptions < duelPreemptionsMin || isOver) return null;
+    if (this.preemptions < duelPreemptionsMin || this.calmMs > duelEndsAfterMs) return null;
     return duel(view, null, this.rivals, this.ballots);
   }
 

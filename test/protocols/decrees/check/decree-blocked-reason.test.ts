@@ -138,6 +138,17 @@ describe('why nothing is decided', () => {
     );
   });
 
+  test.each([
+    [1, 'duel'],
+    [8, undefined],
+  ])('a second after the last pre-emption, with the clock at %ix, the obstacle is %s', (speed, kind) => {
+    const script = preempts(busy(presetOf(small, { pace: 'full' })), 14).supervisor({ kind: 'clock', speed });
+    const later = script.acts(a2);
+    const judge = createJudge();
+    for (const record of script.records) judge.fold(record === later ? { ...later, atMs: later.atMs + 1_000 } : record);
+    expect(judge.verdict().obstacle?.kind).toBe(kind);
+  });
+
   test('the pre-emptions of an earlier decree do not count in a new one', () => {
     const script = preempts(busy(), 14);
     expect(stuck(script.supervisor({ kind: 'decree', decree: nodeId(1) as number as typeof decree }))).toBeNull();
