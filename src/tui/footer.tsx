@@ -61,6 +61,8 @@ function NoticeAndKeys({ state, facts, notice }: Props & { readonly notice: Noti
   const look = { error: looks.bad, warning: looks.warn, info: looks.accent }[notice.tone];
   const place = noticePlaceOf(state);
   const standing = place === 'beside' ? standingHints(state, facts) : [];
+  const help = { key: '?', hint: 'help' };
+  const usedWidth = [...standing, help].reduce((width, hint) => width + keyHintWidth(hint), widthOf(notice.text) + 2);
   return (
     <Box flexDirection="column">
       <Box paddingLeft={1} columnGap={2}>
@@ -68,6 +70,11 @@ function NoticeAndKeys({ state, facts, notice }: Props & { readonly notice: Noti
           <Hint key={hint.key} hint={hint} />
         ))}
         <Paragraph text={notice.text} {...noticeSize(state)} {...look} />
+        {standing.length > 0 && usedWidth <= state.columns && (
+          <Box flexGrow={1} justifyContent="flex-end" paddingRight={1}>
+            <Hint hint={help} />
+          </Box>
+        )}
       </Box>
       {place === 'above' && <KeyHints hints={fittingKeyHints(state, facts)} columns={state.columns} />}
     </Box>

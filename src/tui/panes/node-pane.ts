@@ -2,6 +2,7 @@
 import { currentWaits } from '../../views/cluster/waits.js';
 import { type FrameTab, type FrameTitle, framedRows } from '../parts/frame.js';
 import type { Arrangement } from '../picture/arrange.js';
+import { hindrances } from '../picture/hindrance.js';
 import { visibleFlights } from '../picture/lanes.js';
 import { paintPicture } from '../picture/paint.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -38,7 +39,8 @@ export function paintPicturePane(
 ): readonly string[] {
   const picture = protocolScreenOf(facts).picture(facts);
   const lines = paintPicture(picture, arrangement, facts, state.selected);
-  const title = { ...nodePaneTitle(state, 'picture', isAlone), rightText: picture.cornerText };
+  const parts = hindrances(facts, picture).map((text) => ({ text, paint: warn }));
+  const title = { ...nodePaneTitle(state, 'picture', isAlone), parts, rightText: picture.cornerText };
   return framedRows(
     title,
     Array.from({ length: rows - 2 }, (_, row) => lines[row] ?? ''),

@@ -14,7 +14,8 @@ import type { LookName } from '../terminal/look.js';
 import { type Card, type CardRow, type MessageLabel, type Span, span } from './model.js';
 
 /** What a protocol says about a node. `cardOf` adds the name, and the state of the process. */
-export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> & Partial<Pick<Card, 'standing' | 'isLeader'>>;
+export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> &
+  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader'>>;
 
 const presences: { readonly [State in ProcessState]: Card['presence'] } = {
   up: 'up',

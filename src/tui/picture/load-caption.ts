@@ -1,7 +1,7 @@
 /** The row under the cards of a cluster that answers requests: small charts of throughput and latency. */
 import { latencyText, rateText, sparkline } from '../parts/load-pane.js';
 import type { RunFacts } from '../state/facts.js';
-import { unicodeGlyphs } from '../terminal/look.js';
+import { type LookName, unicodeGlyphs } from '../terminal/look.js';
 import { type Span, span } from './model.js';
 
 export function loadCaptions({ traffic, elapsedMs, cluster }: RunFacts): readonly (readonly Span[])[] {
@@ -10,13 +10,23 @@ export function loadCaptions({ traffic, elapsedMs, cluster }: RunFacts): readonl
   const unknown = level === 'steps' ? [] : [span(`   trace=${level}: values and single messages are unknown`, 'dim')];
   const withCharts = (count: number): readonly Span[] => {
     const seconds = traffic.lastSeconds(elapsedMs, count);
-    const chart = (values: readonly number[]): string => sparkline(values, count, unicodeGlyphs).padStart(count);
+    // A second without answers is a faint line, which shows how far the chart reaches.
+    const chart = (values: readonly number[], look: LookName): readonly Span[] =>
+      [...sparkline(values, count, unicodeGlyphs).padStart(count)].map((bar) =>
+        bar === ' ' ? span('_', 'faint') : span(bar, look),
+      );
     return [
       span('answers/s ', 'dim'),
-      span(chart(seconds.map(({ answered }) => answered)), 'good'),
+      ...chart(
+        seconds.map(({ answered }) => answered),
+        'good',
+      ),
       span(` ${rateText(operationsPerSecond)}`.padEnd(8)),
       span(' latency ', 'dim'),
-      span(chart(seconds.map((second) => second.p50Us ?? 0)), 'warn'),
+      ...chart(
+        seconds.map((second) => second.p50Us ?? 0),
+        'warn',
+      ),
       span(` ${p50Us === null ? '–' : latencyText(p50Us)}`),
     ];
   };

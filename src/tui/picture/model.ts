@@ -1,5 +1,5 @@
 /**
- * The picture of a cluster, as data. A protocol makes it from the trace and a moment (see `protocols/*-cards.ts`). The
+ * The picture of a cluster, as data. A protocol makes it from the trace and a moment (in its `screen/cards.ts`). The
  * other files of this folder name no protocol: `arrange.ts` finds a place for each card, `lanes.ts` puts the messages
  * on lanes, and `paint.ts` draws the result.
  */
@@ -29,6 +29,8 @@ export type Card = {
   readonly trouble: Span | null;
   /** The node's part at the moment, such as "leader" or "phase 2". */
   readonly standing: Span | null;
+  /** Stands before `standing` on a card of one row, if there is room: a proposer's ballot, say. */
+  readonly tag?: string;
   /** Whether the node talks to all others of its group. Its messages are drawn on their lanes, where they are apart. */
   readonly isLeader: boolean;
   readonly rows: readonly CardRow[];
@@ -72,6 +74,8 @@ export type CellLog = {
   readonly firstNumber: number;
   /** One above the highest position that any node has filled. */
   readonly end: number;
+  /** One above the highest position that any node knows to be decided. */
+  readonly decidedEnd: number;
   readonly cellWidth: number;
   cellAt(node: NodeId, position: number): LogCell;
 };
@@ -87,5 +91,7 @@ export type Picture = {
   readonly captions: readonly (readonly Span[])[];
   /** A few words for the corner of the frame. */
   readonly cornerText: string;
+  /** Whether the protocol needs a leader, and has none. */
+  readonly lacksLeader?: boolean;
   labelOf(message: Message): MessageLabel;
 };

@@ -54,16 +54,17 @@ function paintStanding(grid: Grid, lane: Lane, track: Track): void {
     putLabel(grid, track, lane, 0, [[span(`${heldCount} held`, 'warn')], [span(`${heldCount}h`, 'warn')]]);
   if (cutPeers.length === 0) return;
   const bar = [span('┃', 'bad')];
-  const texts = cutPeers === 'all' ? ['cut'] : [`cut ${cutPeers.join(' ')}`, cutPeers.join(' '), 'cut'];
+  const peers = cutPeers === 'all' ? '' : cutPeers.join(' ');
+  const way = lane.direction === 'in' ? 'from' : 'to';
+  const texts = cutPeers === 'all' ? ['cut'] : [`cut ${way} ${peers}`, `cut ${peers}`, peers, 'cut'];
   const forms = [...texts.map((text) => [span(`┃${text}`, 'bad')]), bar];
-  // The bar stands at the far end from the card, which leaves one stretch of the lane for messages.
-  const place = lane.direction === 'in' ? 0 : 1;
+  // The bar stands at the end of the lane, so that messages run into it and none is seen beyond it.
   putLabel(
     grid,
     track,
     lane,
-    place,
-    forms.filter((form) => form === bar || spansWidth(form) <= track.width / 2),
+    1,
+    forms.filter((form) => form === bar || spansWidth(form) <= track.width * 0.6),
   );
 }
 

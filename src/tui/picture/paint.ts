@@ -53,11 +53,12 @@ function paintFramed(grid: Grid, card: Card, { x, y, width, height }: CardPlace,
     const word = ` ${truncate(text, x + width - 3 - left)} `;
     grid.put(x + width - 1 - widthOf(word), row, word, look);
   };
-  // A running node keeps its standing in the upper edge, and has its faults in the lower one.
+  // A running node has its standing in the upper edge, and its faults in the lower one. A dead one has what it was there.
   const isUp = card.presence === 'up';
-  const upper = isUp ? card.standing : card.trouble;
+  const upper = isUp ? taggedStanding(card, height === 3 ? x + width - 3 - afterName : 0) : card.trouble;
+  const lower = isUp ? card.trouble : card.presence === 'dead' && card.isLeader ? span('was leader', 'dim') : null;
   if (upper !== null) putWord(upper, y, afterName);
-  if (isUp && card.trouble !== null) putWord(card.trouble, y + height - 1, x + 1);
+  if (lower !== null) putWord(lower, y + height - 1, x + 1);
   const rows = fittingRows(card, height - 2);
   const labelWidth = rows.length === 1 ? 0 : Math.max(...rows.map(({ label }) => widthOf(label)));
   for (let index = 0; index < height - 2; index++) {
@@ -67,6 +68,12 @@ function paintFramed(grid: Grid, card: Card, { x, y, width, height }: CardPlace,
     if (row !== undefined)
       grid.putSpans(x + 2, y + 1 + index, rowSpans(row, labelWidth, width - 4), width - 4, staleLook(card));
   }
+}
+
+function taggedStanding({ standing, tag = '' }: Card, room: number): Span | null {
+  if (standing === null) return null;
+  const text = `${tag} ${standing.text}`.trim();
+  return widthOf(text) <= room ? span(text, standing.look) : standing;
 }
 
 /** What a dead node knew is still shown, but in grey. */
@@ -136,8 +143,9 @@ function bar({ leftRatio, leftMs }: Extract<CardRow, { type: 'timer' }>, room: n
 function paintLog(grid: Grid, picture: Picture, log: CellLog, place: LogPlace, { cards }: Arrangement): void {
   const { x, count, isBeside } = place;
   const { cellWidth } = log;
-  // The newest position is the last but one, so that the next one is seen to be empty.
-  const first = Math.max(0, log.end + (count > 4 ? 1 : 0) - count);
+  // The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
+  // undecided, they leave half of the cells to the newest decisions.
+  const first = Math.max(0, Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2)));
   const allCards = picture.groups.flatMap((group) => group.cards);
   for (let index = 0; isBeside && index < count; index++) {
     const number = `${log.firstNumber + first + index}`;

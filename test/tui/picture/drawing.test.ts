@@ -6,6 +6,7 @@ import { nodeId } from '../../../src/paxos/ballot.js';
 import { mergeLikeLines } from '../../../src/tui/panes/event-log-pane.js';
 import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { arrange } from '../../../src/tui/picture/arrange.js';
+import { hindrances } from '../../../src/tui/picture/hindrance.js';
 import { paintPicture } from '../../../src/tui/picture/paint.js';
 import { protocolScreenOf } from '../../../src/protocols/screens.js';
 import { Store } from '../../../src/tui/store.js';
@@ -67,6 +68,18 @@ describe('without colours, the picture shows', () => {
       { untilMs: 24_000, requests: [[20_000, { type: 'kill', node: nodeId(0) }]] },
       /election ━+─/,
     ],
+    [
+      'a dead leader as such',
+      'replicas',
+      { untilMs: 21_000, requests: [[20_000, { type: 'kill', node: nodeId(0) }]] },
+      /r0 ─+ killed ╮(?:.*\n){4}.*─ was leader ╯/,
+    ],
+    [
+      'no message beyond the bar of a cut link',
+      'run3',
+      { untilMs: 1_600, requests: [[1_200, rule({ to: a2, lossRatio: 1 })]] },
+      /╭ a2 .*\n.*prepare 1\.p0 [▶✕][ ·]*┃cut │/,
+    ],
     ['the newest values of the learners', 'multicast', { untilMs: 30_000 }, /learned 200[\s\S]*✓ all learned/],
     [
       'rates, if the trace has no messages',
@@ -85,6 +98,18 @@ describe('without colours, the picture shows', () => {
       (await textOf('run3', { untilMs: 1_350 }, laterMs)).match(/^.*prepare 1\.p0 ▶/m)?.[0].length ?? 0;
     expect(await columnAfter(200)).toBeGreaterThan(await columnAfter(0));
   });
+});
+
+test.each<[string, Plan['requests'], readonly string[]]>([
+  ['replicas', [], []],
+  ['replicas', [[20_000, { type: 'kill', node: nodeId(0) }]], ['waits for a leader']],
+  ['replicas', [0, 1].map((id) => [20_000, { type: 'kill', node: nodeId(id) }]), ['no quorum: has 1 of 3, needs 2']],
+  ['run3', [1, 2].map((id) => [1_000, { type: 'kill', node: nodeId(id) }]), ['no quorum: has 1 of 3, needs 2']],
+  ['run3', [[9_000, { type: 'loss', node: null, lossRatio: 0.3 }]], ['all links lose 30 %']],
+  ['run3', [[9_000, { type: 'faults', rules: [], groups: [[nodeId(1)], [a2, nodeId(3)]] }]], ['partition a1 | a2 a3']],
+])('after %s with %j, the frame says %j', async (preset, requests = [], words) => {
+  const facts = factsOf(feedOf(await recordsOf(preset, { untilMs: 23_000, requests })));
+  expect(hindrances(facts, protocolScreenOf(facts).picture(facts))).toEqual(words);
 });
 
 test.each([

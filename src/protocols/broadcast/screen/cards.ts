@@ -17,7 +17,15 @@ import {
 } from '../../../tui/picture/cards.js';
 import { type CardGroup, type CellLog, type Picture, type Span, span } from '../../../tui/picture/model.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
-import { decidedSlotsText, isLeading, leadingRow, leadingStanding, slotMessageLabel } from '../../log/screen/cards.js';
+import {
+  decidedSlotsText,
+  diedAsLeader,
+  isLeading,
+  lacksLeader,
+  leadingRow,
+  leadingStanding,
+  slotMessageLabel,
+} from '../../log/screen/cards.js';
 
 type Content = (node: NodeView, facts: RunFacts) => CardContent;
 
@@ -26,6 +34,7 @@ export const broadcastPicture = (facts: RunFacts): Picture => ({
   log: printedValues(facts),
   captions: checkCaptions(facts),
   cornerText: decidedSlotsText(facts),
+  lacksLeader: lacksLeader(facts),
   labelOf: (message) => slotMessageLabel(message, facts),
 });
 
@@ -61,11 +70,13 @@ export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Co
 export function printedValues(facts: RunFacts): CellLog | null {
   const learners = nodesWithRole(facts, 'learner');
   if (learners.length === 0 || facts.cluster.learnedValues?.hasLearnedLines !== true) return null;
+  const end = Math.max(...learners.map((node) => progressOf(node, facts).lineCount));
   return {
     title: 'line',
     firstNumber: 1,
     nodes: learners.map(({ node }) => node),
-    end: Math.max(...learners.map((node) => progressOf(node, facts).lineCount)),
+    end,
+    decidedEnd: end,
     cellWidth: 7,
     cellAt(node, index) {
       const progress = progressOf({ node }, facts);
@@ -103,7 +114,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const decided = textRow('decided', span(value == null ? `slot ${slot}` : batchWords(value), 'good'));
   return {
     standing: leadingStanding(node) ?? span('standby', 'dim'),
-    isLeader: node.isLeader,
+    isLeader: node.isLeader || diedAsLeader(node, facts),
     rows: [minor(ballot), ...(busy === null ? [] : [busy]), ...(slot === null ? [] : [decided])],
     summary: busy ?? (slot === null ? ballot : decided),
     brief: node.ballot === null ? nothing : span(ballotText(node.ballot, facts)),

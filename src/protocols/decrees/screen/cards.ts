@@ -145,6 +145,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const meter = { preparing: promises, accepting: votes }[ballotPhase];
   return {
     standing: phaseStandings[ballotPhase] ?? null,
+    tag: ballotText(ballot, facts),
     rows: [
       textRow('ballot', span(ballotText(ballot, facts))),
       minor(textRow('value', span(value, 'voted'))),

@@ -3,7 +3,13 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Message } from '../../../paxos/message.js';
 import { isSlotMessage } from '../../../schema/wire/messages.js';
 import { ballotText, formatBallotIn, logRoleText, logViewOf } from '../../../views/cluster/node-cells.js';
-import { currentConfiguration, type NodeView, type ReplicaView, slotsBehind } from '../../../views/trace/node-view.js';
+import {
+  currentConfiguration,
+  isAlive,
+  type NodeView,
+  type ReplicaView,
+  slotsBehind,
+} from '../../../views/trace/node-view.js';
 import { batchWords, resultWords, shortOperation } from '../../../views/words/log-words.js';
 import { slotMessageParts } from '../../../views/words/message-words.js';
 import { plainResult } from '../../../views/words/recorded-words.js';
@@ -46,17 +52,23 @@ export function logPicture(facts: RunFacts): Picture {
       firstNumber: 0,
       nodes: replicas.map(({ node }) => node),
       end: Math.max(-1, ...tops) + 1,
+      decidedEnd: (logViewOf(facts).lastDecidedSlot ?? -1) + 1,
       cellWidth: 8,
       cellAt: (node, slot) => slotCell(node, slot, facts),
     },
     captions: loadCaptions(facts),
     cornerText: decidedSlotsText(facts),
+    lacksLeader: lacksLeader(facts),
     labelOf: (message) => slotMessageLabel(message, facts),
   };
 }
 
 export const decidedSlotsText = (facts: RunFacts): string =>
   `${formatCount((logViewOf(facts).lastDecidedSlot ?? -1) + 1, 'slot')} decided`;
+
+/** Below the trace level `decisions`, nodes do not say who leads. */
+export const lacksLeader = ({ cluster, endReason }: RunFacts): boolean =>
+  cluster.leader === null && endReason === null && cluster.preset?.trace !== 'counters';
 
 function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
   const replica = facts.cluster.nodes.get(node)?.replica;
@@ -95,7 +107,7 @@ function replicaContent(node: NodeView, facts: RunFacts): CardContent {
     leadingRow(node, facts) ?? (awaited === '' ? timerRow(node, facts) : textRow('awaits', span(awaited, 'warn')));
   return {
     standing: replicaStanding(node, replica, facts),
-    isLeader: isLeading(node),
+    isLeader: isLeading(node) || diedAsLeader(node, facts),
     rows: [minor(textRow('promised', span(ballotText(node.promisedBallot, facts)))), busy ?? executed, decided],
     summary: busy ?? decided,
     brief: lastAppliedSlot === null ? nothing : span(`0..${lastAppliedSlot}`, 'good'),
@@ -110,6 +122,12 @@ function replicaStanding(node: NodeView, replica: ReplicaView, facts: RunFacts):
 
 export const isLeading = ({ replica }: NodeView): boolean =>
   replica?.state === 'leading' || replica?.state === 'scouting';
+
+/** Whether the node is down, and no other has led since. */
+export function diedAsLeader(node: NodeView, facts: RunFacts): boolean {
+  const { ballot } = logViewOf(facts);
+  return !isAlive(node) && ballot?.node === node.node;
+}
 
 /** The standing of a node that leads, believes so, or wants to; null for the others. */
 export function leadingStanding({ isLeader, replica }: NodeView): Span | null {
