@@ -107,17 +107,14 @@ describe('why', () => {
   });
 });
 
-test.each([
-  ['decisions', 'safety holds: no property was violated'],
-  ['counters', 'safety was not checked: only statistics were recorded, not the events themselves'],
-] as const)('check reports what it could not verify at trace level %s', async (trace, closing) => {
+test.each(['decisions', 'counters'] as const)('check says what it could not verify at level %s', async (trace) => {
   const { code, stdout } = await runHere('check', toldBy(trace));
-  expect(code).toBe(0);
+  expect(code).toBe(4);
   expect(stdout).toContain(
     `\nthis recording (trace=${trace}) has too little detail to list the decided values. ` +
       'To record every step, run again with --set trace=steps\n',
   );
-  expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
+  expect(stdout.trimEnd().split('\n').at(-1)).toBe('safety is unknown: nothing was checked');
 });
 
 describe('export', () => {
