@@ -6,6 +6,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
+  awaitRunningApp,
   clientNodeOptions,
   findRunningApp,
   type LoadedCluster,
@@ -26,8 +27,6 @@ export type OwnLogClient = {
   propose(operation: string, requestId: string): void;
   close(): Promise<void>;
 };
-
-const lookIntervalMs = 100;
 
 export async function startLogClient(
   cluster: LoadedCluster,
@@ -63,17 +62,16 @@ export async function startLogClient(
     if (found === null || unconfirmed === null) return;
     const refused = found === logSettings.app ? null : unconfirmed;
     unconfirmed = null;
-    clearInterval(looking);
+    stopLooking();
     if (refused !== null) node = node.then((guess) => guess.close()).then(() => start(found));
     for (const { operation, requestId } of refused ?? []) send(operation, requestId);
     resolveApp(found);
   }
-  const look = (): void => settle(findRunningApp({ ports, hosts: multiHostSettings?.hosts }));
-  const looking = setInterval(look, lookIntervalMs).unref();
-  if (isAppGiven) settle(logSettings.app);
-  else look();
+  const places = { ports, hosts: multiHostSettings?.hosts };
+  const stopLooking = awaitRunningApp(places, settle);
+  settle(isAppGiven ? logSettings.app : findRunningApp(places));
   await node.catch((error: unknown) => {
-    clearInterval(looking);
+    stopLooking();
     throw error;
   });
 
@@ -84,7 +82,7 @@ export async function startLogClient(
       send(operation, requestId);
     },
     async close() {
-      clearInterval(looking);
+      stopLooking();
       await (await node).close();
     },
   };

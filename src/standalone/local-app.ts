@@ -54,6 +54,19 @@ export function withRunningApp<Cluster extends ReplicaAddresses & { readonly log
   return { ...cluster, logSettings: { ...cluster.logSettings, app } };
 }
 
+const lookIntervalMs = 100;
+
+/** Calls `onFound` once, as soon as a replica runs on this host. Returns a function that ends the wait. */
+export function awaitRunningApp(places: ReplicaAddresses, onFound: (app: AppName) => void): () => void {
+  const looking = setInterval(() => {
+    const app = findRunningApp(places);
+    if (app === null) return;
+    clearInterval(looking);
+    onFound(app);
+  }, lookIntervalMs).unref();
+  return () => clearInterval(looking);
+}
+
 export function findRunningApp(places: ReplicaAddresses): AppName | null {
   const stem = appFilePrefix(places);
   const texts = discoveryFolders().flatMap((folder) => readAppFiles(folder, stem));

@@ -13,7 +13,7 @@ import type { AttachStandaloneOptions, DashboardContext } from './open-session.j
 
 // Exports for a replicated log: loading the cluster's file and secret key, and starting replicas and clients.
 export { type LoadedCluster, loadClusterWithKey } from './cluster-key.js';
-export { findRunningApp, recordRunningApp } from './local-app.js';
+export { awaitRunningApp, findRunningApp, recordRunningApp } from './local-app.js';
 export {
   clientNodeOptions,
   standaloneLayout,

@@ -32,6 +32,7 @@ function listen() {
     onFailover: (silent, to) => told.push(`from ${silent} to ${to}`),
     onRefused: (reason) => told.push(reason),
     onBackgroundAnswer: (operation, result) => told.push(`${operation} = ${result}`),
+    onAppChanged: () => {},
     onDatagramRefused: ({ reason, address }) => told.push(`${reason} ${address}`),
   });
   return {

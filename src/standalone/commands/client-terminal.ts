@@ -50,6 +50,11 @@ export async function runInteractiveClient(
     onFailover: (from, to) =>
       promptOutput.print(promptOutput.dim(`replica ${from} does not answer; trying replica ${to} instead`)),
     onDatagramRefused: (record) => promptOutput.print(promptOutput.dim(refusedDatagramText(record))),
+    onAppChanged() {
+      followed?.stop();
+      input.setPrompt(promptOf(client));
+      promptOutput.print(`the replicas run the app ${client.app}, so this is a ${client.app} client from here on`);
+    },
   });
   const guard = guardTerminal(installation);
   const interruption = watchForInterruption();
@@ -57,7 +62,7 @@ export async function runInteractiveClient(
   const input = createInterface({
     input: process.stdin,
     output: process.stdout,
-    prompt: `${client.chatName ?? client.app}> `,
+    prompt: promptOf(client),
     historySize: 1_000,
     removeHistoryDuplicates: true,
     completer: (line: string) =>
@@ -103,6 +108,8 @@ export async function runInteractiveClient(
   await guard.dismiss();
   return code;
 }
+
+const promptOf = ({ chatName, app }: StandaloneClient): string => `${chatName ?? app}> `;
 
 function greetingLines(client: StandaloneClient): readonly string[] {
   const { app, configFile } = client;

@@ -48,6 +48,7 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
     onRefused: (reason) => onOutcome({ type: 'refused', text: reason }),
     onFailover: (from, to) => printNotice(`replica ${from} does not answer; trying replica ${to} instead`),
     onBackgroundAnswer: () => {},
+    onAppChanged: () => {},
     onDatagramRefused: (record) => printNotice(refusedDatagramText(record)),
   });
   const interruption = watchForInterruption();

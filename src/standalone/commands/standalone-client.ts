@@ -3,12 +3,14 @@ import { randomBytes } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { noFault } from '../../faults/settings.js';
 import {
+  awaitRunningApp,
   clientNodeOptions,
   type LoadedCluster,
   type StandaloneNode,
   type StandaloneNodeOptions,
   startStandaloneNode,
 } from '../standalone.js';
+import { WorkerFailure } from '../../node/process/exit-codes.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { startApp, endSessionCommand } from '../../protocols/log/core/state-machine.js';
@@ -59,36 +61,78 @@ export type StandaloneClient = {
 const sessionEndTimeoutMs = 500;
 const defaultTimeoutMs = 60_000;
 
+/**
+ * Replicas refuse a client that expects another app. Without --app, the client's app is a guess until it gets an answer
+ * or a replica runs on this host. If the guess was wrong, a new node starts, and gets the lines that were typed so far.
+ */
 export async function openClient(
   options: RunOptions & ClientOptions,
   cluster: LoadedCluster,
   hasTerminal: boolean,
   listener: ClientListener,
 ): Promise<StandaloneClient> {
-  const { app } = cluster.logSettings;
-  const stateMachine = startApp(app, null);
+  let { app } = cluster.logSettings;
+  let stateMachine = startApp(app, null);
+  /** The lines that no replica can have taken, if the guess is wrong. Null once the app is known. */
+  let unconfirmed: string[] | null = options.app === undefined ? [] : null;
+  let restarted: Promise<void> | null = null;
   const requestLog = createClientRequestLog(
     () => performance.now(),
-    { isRead: stateMachine.isRead, isBackground: isChatPoll },
+    { isRead: (operation) => stateMachine.isRead(operation), isBackground: isChatPoll },
     listener,
   );
-  const node = await startStandaloneNode(nodeOptionsOf(cluster, requestLog, options));
-  const chatName = app === 'chat' ? chatNameOf(options) : null;
+  const start = (appName: AppName): Promise<StandaloneNode> => {
+    const logSettings = { ...cluster.logSettings, app: appName };
+    const nodeOptions = nodeOptionsOf({ ...cluster, logSettings }, options, (record) => {
+      if (restarted === null && record.kind === 'step' && record.input.type === 'message') unconfirmed = null;
+      requestLog.observe(record);
+    });
+    return startStandaloneNode(nodeOptions);
+  };
+  /** Null during a restart. */
+  let node: StandaloneNode | null = await start(app);
+  const chatName = (): string | null => (app === 'chat' ? chatNameOf(options) : null);
+  const submitLine = (line: string): void => {
+    unconfirmed?.push(line);
+    const { type, text } = app === 'chat' ? parseChatLine(line) : { type: 'operation', text: line };
+    node?.propose(type === 'operation' ? text : `${chatName()}: ${text}`, null);
+  };
+  const restartWith = async (found: AppName): Promise<void> => {
+    const guessed = node;
+    node = null;
+    await guessed?.close();
+    node = await start(found);
+    const lines = unconfirmed ?? [];
+    [app, stateMachine, unconfirmed] = [found, startApp(found, null), null];
+    requestLog.forgetRequests();
+    listener.onAppChanged();
+    for (const line of lines) submitLine(line);
+  };
+  const hosts = cluster.multiHostSettings?.hosts ?? null;
+  const stopLooking = awaitRunningApp({ ports: cluster.ports, hosts }, (found) => {
+    if (found === app) unconfirmed = null;
+    else if (unconfirmed !== null) restarted = restartWith(found).catch(exitWithFailure);
+  });
   const timeoutMs = options.timeout === undefined ? (hasTerminal ? null : defaultTimeoutMs) : options.timeout * 1_000;
   return {
-    app,
+    get app() {
+      return app;
+    },
+    get chatName() {
+      return chatName();
+    },
     replicas: cluster.ports,
-    hosts: cluster.multiHostSettings?.hosts ?? null,
+    hosts,
     configFile: options.config ?? '',
     requestLog,
     timeoutMs,
-    chatName,
-    submitLine(line) {
-      const { type, text } = chatName === null ? { type: 'operation', text: line } : parseChatLine(line);
-      node.propose(type === 'operation' ? text : `${chatName}: ${text}`, null);
+    submitLine,
+    submitInBackground: (operation) => node?.propose(operation, null),
+    async close() {
+      stopLooking();
+      await restarted;
+      if (node !== null) await closeClient(node, requestLog);
     },
-    submitInBackground: (operation) => node.propose(operation, null),
-    close: () => closeClient(node, requestLog),
   };
 }
 
@@ -105,21 +149,24 @@ function chatNameOf({ name, id }: ClientOptions): string {
 
 function nodeOptionsOf(
   cluster: LoadedCluster,
-  conversation: ClientRequestLog,
   { seed, port = 0, loss = 0 }: RunOptions & ClientOptions,
+  report: StandaloneNodeOptions['report'],
 ): StandaloneNodeOptions {
   return {
     ...clientNodeOptions(cluster),
     seed: seed === undefined ? randomBytes(4).readUInt32LE() : Number(seed),
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     ownPort: port,
-    report: (record) => conversation.observe(record),
+    report,
     note: printNotice,
-    fail: (failure) => {
-      printNotice(failure.message);
-      exitAfterFlush(failure.code);
-    },
+    fail: exitWithFailure,
   };
+}
+
+function exitWithFailure(failure: unknown): void {
+  if (!(failure instanceof WorkerFailure)) throw failure;
+  printNotice(failure.message);
+  exitAfterFlush(failure.code);
 }
 
 async function closeClient(node: StandaloneNode, conversation: ClientRequestLog): Promise<void> {
@@ -165,6 +212,8 @@ export type ClientListener = {
   onBackgroundAnswer(operation: string, result: string): void;
   /** Called when the client refuses a datagram, at most once per reason. */
   onDatagramRefused(record: RefusedDatagramRecord): void;
+  /** Called if the replicas turn out to run another app than the client had guessed. */
+  onAppChanged(): void;
 };
 
 type PendingRequest = { readonly operation: string; readonly sentAtMs: number };
@@ -182,6 +231,8 @@ export type ClientRequestLog = {
   readonly hasBackgroundRequest: boolean;
   /** Resolves when no request is waiting. */
   whenIdle(): Promise<void>;
+  /** Drops the requests of a node that has been replaced. */
+  forgetRequests(): void;
 };
 
 /**
@@ -265,6 +316,9 @@ export function createClientRequestLog(
     },
     get hasBackgroundRequest() {
       return backgroundOperations.size > 0;
+    },
+    forgetRequests() {
+      for (const each of [pendingRequests, backgroundOperations, silent]) each.clear();
     },
     whenIdle: () => (pendingRequests.size === 0 ? Promise.resolve() : new Promise((resolve) => quiet.push(resolve))),
   };
