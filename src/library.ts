@@ -3,15 +3,18 @@
  */
 import { fileURLToPath } from 'node:url';
 import { connectClient } from './library/client.js';
+import { startOwnedCluster } from './library/cluster/start-cluster.js';
 import type * as Library from './library/paxos-tui.js';
 import { PaxosError } from './library/paxos-error.js';
 import { simulatePreset } from './library/simulate.js';
 
+const packageFolder = fileURLToPath(new URL('..', import.meta.url));
 const presetsFolder = fileURLToPath(new URL('../presets', import.meta.url));
 
 const connect: typeof Library.connect = (options = {}) => connectClient(options, presetsFolder);
 const simulate: typeof Library.simulate = (options) =>
   // Only the caller's types know the classes of the user's nodes.
   simulatePreset(options as Library.SimulateOptions, presetsFolder) as Library.Run<never>;
+const startCluster: typeof Library.startCluster = (options = {}) => startOwnedCluster(options, packageFolder);
 
-export { connect, PaxosError, simulate };
+export { connect, PaxosError, simulate, startCluster };

@@ -14,12 +14,12 @@ import type { Effect } from '../paxos/effect.js';
 import { warnOfUnusedFields } from './warnings.js';
 
 const requestFields = ['timeoutMs', 'signal'] as const;
-const defaultTimeoutMs = 30_000;
+export const defaultTimeoutMs = 30_000;
 /**
  * The longest delay that `setTimeout` supports, about 24 days. With a longer delay, such as Infinity, the timer would
  * fire at once.
  */
-const timeoutMaxMs = 2 ** 31 - 1;
+export const timeoutMaxMs = 2 ** 31 - 1;
 /** Maximum time to wait until the replicas have removed this client's session. */
 const sessionEndTimeoutMs = 500;
 
@@ -38,7 +38,7 @@ export async function connectClient(options: ConnectOptions, presetsFolder: stri
   }
 }
 
-class ClusterClient implements Client {
+export class ClusterClient implements Client {
   #closed: Promise<void> | null = null;
 
   constructor(
@@ -128,7 +128,7 @@ const shortened = (text: string): string => (text.length > 60 ? `${text.slice(0,
 
 type PendingRequest = { readonly text: string; resolve(result: string): void; reject(error: PaxosError): void };
 
-class PendingRequests {
+export class PendingRequests {
   readonly #pending = new Map<string, PendingRequest>();
   /** A random id, which distinguishes the requests of this client from the requests of all other clients. */
   readonly #clientId = crypto.randomUUID();
@@ -219,6 +219,14 @@ type AnswerListener = {
 
 /** A request that was handed to a client node. `requestId` is null for requests that our program did not send. */
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
+
+const answerEffects: readonly Effect['type'][] = ['invoke', 'respond', 'decide'];
+
+/** Whether `PendingRequests.observe` needs the record. */
+export const concernsRequests = (record: TraceRecord): boolean =>
+  record.kind === 'step'
+    ? record.input.type === 'propose' || record.effects.some(({ type }) => answerEffects.includes(type))
+    : record.kind === 'refused' || record.kind === 'process';
 
 class AnswerFinder {
   /** Requests that the cluster's client nodes have queued but not yet started, oldest first. */

@@ -17,6 +17,12 @@ export function simulate<State, Node extends ProtocolNode = ProtocolNode>(
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 
+/**
+ * Starts a cluster of real processes, and resolves once they run. The cluster ends with `stop()`, or else with your
+ * process or thread, which it does not keep alive. Rejects with a `TypeError` if an option is invalid.
+ */
+export function startCluster(options?: ClusterOptions): Promise<Cluster>;
+
 export interface SimulateOptions<State = unknown, Node extends ProtocolNode = ProtocolNode> {
   /**
    * One of three things: a preset's name (such as `run2`), the path of a cluster file, or a preset object. Default:
@@ -154,7 +160,7 @@ export interface Violation {
   /** The name of the property, such as `agreement`. docs/checker.md explains each property. */
   readonly property: string;
   readonly text: string;
-  /** The steps that prove the violation. `atMs` is in virtual time. `node` is null for the cluster as a whole. */
+  /** The steps that prove the violation. `atMs` counts from the start. `node` is null for the cluster as a whole. */
   readonly evidence: readonly { readonly atMs: number; readonly node: string | null; readonly text: string }[];
 }
 
@@ -219,6 +225,62 @@ export interface Client {
   delete(key: string, options?: RequestOptions): Promise<boolean>;
   /** Closes the connection, so that your process can exit. Pending requests are rejected. */
   close(): Promise<void>;
+}
+
+export interface ClusterOptions {
+  /**
+   * A preset's name, the path of a cluster file, or a preset object. Its clients and its planned faults act as written.
+   * Default: three replicas of a key-value store, which get only your requests.
+   */
+  readonly preset?: string | object;
+  /** `kv`, `chat`, `bank`, `register`, or the path of a state machine. One idle client replaces those of the preset. */
+  readonly app?: string;
+  /** Changes to the preset, as with `--set`: `{ f: 2, loss: '10%' }` */
+  readonly set?: { readonly [key: string]: unknown };
+  /** The seed of faults and timers. Real processes do not repeat a run exactly. Default: random */
+  readonly seed?: number;
+  /** The file that gets the recording when the cluster ends, even without `stop()`. */
+  readonly record?: string;
+}
+
+/** A node's name, such as `r0`, or its id. */
+export type NodeName = string | number;
+
+/** A running cluster. A call that it cannot carry out, such as killing a dead node, rejects with a `PaxosError`. */
+export interface Cluster {
+  /** Sends requests through a client node of the cluster. It needs no `close()`. */
+  readonly client: Client;
+  /** The names of all nodes, including the clients. */
+  readonly nodes: readonly string[];
+  readonly seed: number;
+  /** The address for `paxos-tui attach`. */
+  readonly url: string;
+  /** Waits for a leader that runs, and that no partition separates from its quorum. Default timeout: 30000 */
+  leader(options?: { readonly timeoutMs?: number }): Promise<string>;
+  /** Sends SIGKILL. Resolves when the process has exited. */
+  kill(node: NodeName): Promise<void>;
+  /** Starts the node anew, after killing it if it runs. `wipe` empties its disk. Resolves when the node is up. */
+  restart(node: NodeName, options?: { readonly wipe?: boolean }): Promise<void>;
+  /** Sends SIGSTOP. */
+  pause(node: NodeName): Promise<void>;
+  resume(node: NodeName): Promise<void>;
+  /**
+   * Cuts the network between the groups, and replaces an earlier partition. A node in no group reaches all nodes. A
+   * single group is cut off from all other nodes.
+   */
+  partition(...groups: readonly (NodeName | readonly NodeName[])[]): Promise<void>;
+  /** Ends the partition. */
+  heal(): Promise<void>;
+  /** Loses this ratio of all messages (0 to 1), or of those from and to `node`. */
+  setLoss(ratio: number, node?: NodeName): Promise<void>;
+  /** Ends all processes and removes their disks. A second call gives the same result. */
+  stop(): Promise<FinishedRun>;
+}
+
+export interface FinishedRun {
+  readonly seed: number;
+  /** The verdict on the whole run, as `paxos-tui check` gives it for the recording. */
+  readonly verdict: Verdict;
 }
 
 /** The reason why a request has no answer. */

@@ -3,7 +3,7 @@
  * tarball installed. PAXOS_TUI_NODE_RELEASES can list more Node.js releases to test.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createSocket } from 'node:dgram';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -82,6 +82,25 @@ test('client.mjs', async () => {
   expectCommentedOutput(folder, 'client.mjs', text);
 });
 
+test('cluster.test.mjs passes under vitest, with threads and with forks, and under node:test', async () => {
+  symlinkSync(path.join(root, 'node_modules/vitest'), path.join(folder, 'node_modules/vitest'));
+  const forNode = exampleOf('cluster.test.mjs').replace(
+    "import { expect, test } from 'vitest';",
+    `import { equal } from 'node:assert/strict';
+    import { test } from 'node:test';
+    const expect = (found) => ({ toBe: (wanted) => equal(found, wanted) });`,
+  );
+  writeFileSync(path.join(folder, 'cluster-node.mjs'), forNode);
+  const vitest = `'${process.execPath}' node_modules/vitest/vitest.mjs run cluster.test.mjs --pool`;
+  const commands = [...nodes.values()].map((node) => `'${node}' --test cluster-node.mjs`);
+  for (const command of [`${vitest} threads`, `${vitest} forks`, ...commands]) {
+    const program = start([], { cwd: folder, shell: `NO_COLOR=1 ${command}` });
+    expect(await program.exit, program.stdout() + program.stderr()).toMatchObject({ code: 0 });
+    expect(program.stdout()).toMatch(/Tests +1 passed|pass 1\n/);
+    await program.nothingLeft();
+  }
+});
+
 test('set-value.mjs', async () => {
   const hosts = ['PROPOSERS 1', 'ACCEPTORS 1', 'LEARNERS 1'];
   for (const kind of ['con', 'con', 'con', 'cli']) hosts.push(`localhost ${await freePort()} ${kind}`);
@@ -119,10 +138,17 @@ test('paxos.mjs holds under all faults, and is caught if it counts refusals as v
   expect(runIn(folder, process.execPath, 'find.mjs')).toMatch(/^agreement: n\d decided \S+, and n\d decided \S+\n$/);
 });
 
+const typedClusterExample = (): string =>
+  exampleOf('cluster.test.mjs').replace(
+    "import { expect, test } from 'vitest';",
+    "import { test } from 'node:test';\ndeclare function expect<Value>(found: Value): { toBe(wanted: Value): void };",
+  );
+
 test('the examples pass strict type checking, and a TypeScript example runs', () => {
   const typed = path.join(folder, 'typed');
   cpSync(path.join(import.meta.dirname, 'fixtures'), typed, { recursive: true });
   for (const name of ['simulate', 'client']) writeFileSync(path.join(typed, `${name}.mts`), exampleOf(`${name}.mjs`));
+  writeFileSync(path.join(typed, 'cluster.mts'), typedClusterExample());
   const compilerOptions = {
     ...{ strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true, skipLibCheck: false },
     ...{ module: 'nodenext', target: 'es2023', types: ['node'], typeRoots: [path.join(root, 'node_modules/@types')] },
@@ -139,7 +165,7 @@ test('the examples pass strict type checking, and a TypeScript example runs', ()
 
 test('require() loads the library, which starts nothing and contains neither Ink nor React', () => {
   const program = "const library = require('paxos-tui'); console.log(Object.keys(library).sort().join(' '));";
-  for (const node of nodes.values()) expect(runIn(folder, node, '-e', program)).toBe('PaxosError connect simulate\n');
+  for (const node of nodes.values()) expect(runIn(folder, node, '-e', program)).toBe('PaxosError connect simulate startCluster\n');
   const library = readFileSync(path.join(folder, 'node_modules/paxos-tui/dist/library.cjs'), 'utf8');
   expect(library).not.toMatch(/node_modules\/(ink|react)\//);
 });

@@ -1,0 +1,195 @@
+/** A live cluster whose functions return once they have taken effect, and which judges its own trace. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createJudge } from '../../checker/judge.js';
+import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
+import { findNamedNode, noSuchNodeText, parseNodes } from '../../faults/grammar/fault-grammar.js';
+import { arePartitioned } from '../../faults/rules.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { labelOf } from '../../paxos/configuration.js';
+import type { Preset } from '../../schema/preset.js';
+import type { SessionRequest } from '../../schema/session.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { createClusterView } from '../../views/cluster/cluster-view.js';
+import { type ClusterView, currentConfiguration, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { PaxosError } from '../paxos-error.js';
+import type { FinishedRun } from '../paxos-tui.js';
+import { toVerdict } from '../verdict.js';
+import type { ClusterCalls, ClusterPlan, StartedCluster } from './calls.js';
+import { readPlan } from './read-plan.js';
+
+type RecordsListener = (records: readonly TraceRecord[]) => void;
+
+/** A process starts or exits within a second. Only a stuck one takes this long, even on a busy machine. */
+const processTimeoutMs = 60_000;
+
+/** Resolves once the workers are spawned. */
+export async function startDrivenCluster(plan: ClusterPlan, onRecords: RecordsListener): Promise<DrivenCluster> {
+  const { preset, pace } = readPlan(plan);
+  const pathOf = (file: string): string => join(plan.packageFolder, file);
+  const started = await startCluster(preset, {
+    workerPath: pathOf('dist/worker.cjs'),
+    guardPath: pathOf('dist/guard.sh'),
+    programVersion: JSON.parse(readFileSync(pathOf('package.json'), 'utf8')).version,
+    pace,
+  });
+  if (!started.ok) throw new PaxosError(started.reason, false);
+  if (plan.record !== null) started.cluster.keepTrace(plan.record);
+  return new DrivenCluster(preset, started.cluster, onRecords);
+}
+
+export class DrivenCluster implements ClusterCalls {
+  readonly #view = createClusterView();
+  readonly #judge = createJudge();
+  /** Each of these is called when the view has changed. */
+  readonly #waiting = new Set<() => void>();
+  #stopped: Promise<FinishedRun> | null = null;
+
+  constructor(
+    private readonly preset: Preset,
+    private readonly session: OwnedClusterSession,
+    onRecords: RecordsListener,
+  ) {
+    session.subscribe((records) => {
+      for (const record of records) {
+        this.#judge.fold(record);
+        this.#view.fold(record);
+      }
+      onRecords(records);
+      for (const look of this.#waiting) look();
+    });
+  }
+
+  async ready(): Promise<StartedCluster> {
+    const start = await this.session.ready;
+    if (!start.ok) throw new PaxosError(start.reason, false);
+    const isStarting = (): boolean => this.#nodes().some(({ processState }) => processState === 'starting');
+    await this.#until('all nodes to start', processTimeoutMs, () => this.#view.upNodesCount > 0 && !isStarting());
+    return { preset: this.preset, url: this.session.url };
+  }
+
+  async leader(timeoutMs: number): Promise<string> {
+    const find = () => workingLeaderOf(this.#view);
+    return (await this.#until('a leader that runs and is not cut off from its quorum', timeoutMs, find)).label;
+  }
+
+  async kill(name: string): Promise<void> {
+    const { node, label, pid } = this.#nodeNamed(name);
+    await this.#request({ type: 'kill', node });
+    await this.#until(`${label} to exit`, processTimeoutMs, () => this.#nodeNamed(label).pid !== pid);
+  }
+
+  async restart(name: string, wipe: boolean): Promise<void> {
+    const { node, label } = this.#nodeNamed(name);
+    await this.#request({ type: 'restart', node, wipe });
+    await this.#until(`${label} to start`, processTimeoutMs, () => this.#nodeNamed(label).processState !== 'starting');
+    const started = this.#nodeNamed(label);
+    if (!isAlive(started)) throw new PaxosError(`${label} did not start: ${started.exitReason}`, false);
+  }
+
+  pause(name: string): Promise<void> {
+    return this.#request({ type: 'pause', node: this.#nodeNamed(name).node });
+  }
+
+  resume(name: string): Promise<void> {
+    return this.#request({ type: 'resume', node: this.#nodeNamed(name).node });
+  }
+
+  /** A single group is cut off from all other nodes. No group heals the partition. */
+  partition(namedGroups: readonly (readonly string[])[]): Promise<void> {
+    const groups = namedGroups.map((names) => {
+      const parsed = parseNodes(names, this.#nodes());
+      if (!parsed.ok) throw new TypeError(parsed.reason);
+      return parsed.value;
+    });
+    const others = [...this.#view.nodes.keys()].filter((node) => !groups.flat().includes(node));
+    const isIsolation = groups.length === 1 && others.length > 0;
+    return this.#request({ type: 'partition', groups: isIsolation ? [...groups, others] : groups });
+  }
+
+  setLoss(lossRatio: number, name: string | null): Promise<void> {
+    return this.#request({ type: 'loss', lossRatio, node: name === null ? null : this.#nodeNamed(name).node });
+  }
+
+  /** Prefers a client without work of its own, so that the request does not queue behind those of the preset. */
+  propose(value: string, requestId: string, proposer: NodeId | null): Promise<void> {
+    const { trace = 'steps', clients } = this.preset;
+    if (trace !== 'steps')
+      throw new PaxosError(
+        `the preset records only some events ("trace: ${trace}"); start it with set: { trace: 'steps' }`,
+        false,
+      );
+    const idle = clients.find(
+      ({ node, value: planned, values, workload }) =>
+        planned === null && (values ?? workload) === undefined && this.#view.nodes.get(node)?.processState === 'up',
+    );
+    return this.#request({ type: 'propose', value, proposer, client: idle?.node ?? null, requestId });
+  }
+
+  nextDecree(): Promise<void> {
+    return this.#request({ type: 'next-decree' });
+  }
+
+  stop(): Promise<FinishedRun> {
+    this.#stopped ??= this.#stop();
+    return this.#stopped;
+  }
+
+  async #stop(): Promise<FinishedRun> {
+    await this.session.close();
+    const problem = this.session.recordingProblem();
+    if (problem !== null) throw new PaxosError(problem, false);
+    const { seed, configuration } = this.preset;
+    return { seed, verdict: toVerdict(this.#judge.finish().verdict, (node) => labelOf(configuration, node)) };
+  }
+
+  #nodes(): readonly NodeView[] {
+    return [...this.#view.nodes.values()];
+  }
+
+  #nodeNamed(name: string): NodeView {
+    const found = findNamedNode(this.#nodes(), name);
+    if (found === undefined) throw new TypeError(noSuchNodeText(name, this.#nodes()));
+    return found;
+  }
+
+  async #request(request: SessionRequest): Promise<void> {
+    const answer = await this.session.request(request);
+    if (!answer.ok) throw new PaxosError(answer.reason, false);
+  }
+
+  /** Resolves with the first result of `find` that is neither null nor false. `what` names it in an error. */
+  #until<Found>(what: string, timeoutMs: number, find: () => Found | null | false): Promise<Found> {
+    return new Promise((resolve, reject) => {
+      const settle = (found: Found | null | false, failure: string): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(look);
+        if (found === null || found === false) reject(new PaxosError(failure, false));
+        else resolve(found);
+      };
+      const late = (): void => {
+        const states = this.#nodes().map(({ label, processState }) => `${label} ${processState}`);
+        settle(null, `waited ${timeoutMs / 1_000} s in vain for ${what} (${states.join(', ')})`);
+      };
+      const look = (): void => {
+        const found = find();
+        const isOver = this.#view.endReason !== null;
+        if (isOver || (found !== null && found !== false))
+          settle(found, `the cluster was stopped during the wait for ${what}`);
+      };
+      const timer = setTimeout(late, timeoutMs);
+      this.#waiting.add(look);
+      look();
+    });
+  }
+}
+
+/** A leader that is paused or cut off still believes that it leads, but the others are about to replace it. */
+function workingLeaderOf({ leader, nodes, logView, faultSettings }: ClusterView): NodeView | null {
+  const found = leader === null ? undefined : nodes.get(leader);
+  if (found?.processState !== 'up') return null;
+  const voters = logView === null ? null : currentConfiguration(logView);
+  if (voters === null) return found;
+  const reached = voters.members.filter(({ node }) => !arePartitioned(faultSettings?.groups ?? [], found.node, node));
+  return reached.length >= voters.quorums.phase2 ? found : null;
+}

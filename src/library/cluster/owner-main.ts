@@ -1,0 +1,43 @@
+/** The process that owns a test's cluster. It answers the test's calls, and ends the cluster when the test is gone. */
+import { errorMessageOf } from '../../paxos/user-error.js';
+import { concernsRequests } from '../client.js';
+import { PaxosError } from '../paxos-error.js';
+import type { Call, ClusterPlan, OwnerMessage, StartedCluster } from './calls.js';
+import { type DrivenCluster, startDrivenCluster } from './driven-cluster.js';
+
+let starting: Promise<DrivenCluster> | null = null;
+
+// If sending fails, the test is gone, and 'disconnect' follows.
+const tell = (message: OwnerMessage): void => void process.send?.(message, () => {});
+
+process.on('message', ({ id, name, input }: Call) => {
+  carryOut(name, input).then(
+    (value) => tell({ type: 'returned', id, value }),
+    (error: unknown) =>
+      tell({ type: 'thrown', id, reason: errorMessageOf(error), isBadInput: error instanceof TypeError }),
+  );
+});
+// The system closes the channel however the test ends. If we are killed ourselves, the guard of the run cleans up.
+process.once('disconnect', () => void leave());
+process.once('SIGTERM', () => void leave());
+
+async function carryOut(name: Call['name'], input: Call['input']): Promise<unknown> {
+  if (name === 'start') return start(input[0] as ClusterPlan);
+  const cluster = await starting;
+  if (cluster === null) throw new PaxosError('the cluster has not been started', false);
+  return Reflect.apply(cluster[name], cluster, input);
+}
+
+async function start(plan: ClusterPlan): Promise<StartedCluster> {
+  starting = startDrivenCluster(plan, (all) => {
+    const records = all.filter(concernsRequests);
+    if (records.length > 0) tell({ type: 'records', records });
+  });
+  return (await starting).ready();
+}
+
+async function leave(): Promise<never> {
+  // Nobody is left to hear of a failure. The guard removes whatever remains.
+  await starting?.then((cluster) => cluster.stop()).catch(() => {});
+  process.exit(0);
+}
