@@ -165,7 +165,8 @@ test('the examples pass strict type checking, and a TypeScript example runs', ()
 
 test('require() loads the library, which starts nothing and contains neither Ink nor React', () => {
   const program = "const library = require('paxos-tui'); console.log(Object.keys(library).sort().join(' '));";
-  for (const node of nodes.values()) expect(runIn(folder, node, '-e', program)).toBe('PaxosError connect simulate startCluster\n');
+  for (const node of nodes.values())
+    expect(runIn(folder, node, '-e', program)).toBe('PaxosError connect simulate startCluster\n');
   const library = readFileSync(path.join(folder, 'node_modules/paxos-tui/dist/library.cjs'), 'utf8');
   expect(library).not.toMatch(/node_modules\/(ink|react)\//);
 });

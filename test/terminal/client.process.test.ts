@@ -93,3 +93,17 @@ test('without replicas the client reports its retries, and exits on ctrl-c', asy
   await terminal.until(/^exited without an answer to 1 request; the cluster may still execute it$/m);
   expect(await terminal.exited).toBe(130);
 });
+
+test('a client that starts before the replicas changes to their app, and sends what was typed', async () => {
+  const terminal = openClient('--name', 'Ann');
+  await terminal.until(/^Ann>/m);
+  terminal.press('put apple 5\r');
+  await terminal.until(/^replica 0 does not answer/m);
+  startReplicas('kv');
+  await terminal.until(/^the replicas run the app kv/m);
+  await terminal.until(/^ok {3}\(replica \d answered "put apple 5"[\s\S]*^kv> ?$/m);
+  terminal.press('get apple\r');
+  await terminal.until(/^5 {3}\(replica \d answered "get apple"/m);
+  terminal.press('\u0004');
+  expect(await terminal.exited).toBe(0);
+});
