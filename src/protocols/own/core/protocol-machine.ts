@@ -4,7 +4,7 @@
  * readings in a trace suffice to take the same steps again.
  */
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
-import type { Effect, Input } from '../../../paxos/effect.js';
+import type { Effect, Input, Timer } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
@@ -64,6 +64,11 @@ export class ProtocolMachine implements Machine {
     this.#reportedState = text;
     effects.push(...this.#warnings);
     return effects;
+  }
+
+  /** Whether a timer that the node has set, and that has not fired, is cancelled. */
+  hasCancelled(timer: Timer): boolean {
+    return timer.type === 'lane-due' && !this.#translator.hasTimer(timer.lane);
   }
 
   /** Returns what the node's `describe()` chooses, or else its plain fields. */

@@ -23,6 +23,10 @@ export class EffectTranslator {
     private readonly warn: (text: string) => void,
   ) {}
 
+  hasTimer(number: number): boolean {
+    return this.#timerNames.has(number);
+  }
+
   /** Returns the name of a timer that fires, or null if it was cancelled. */
   takeTimer(number: number): string | null {
     const name = this.#timerNames.get(number) ?? null;

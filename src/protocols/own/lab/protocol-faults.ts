@@ -1,14 +1,19 @@
 /** The faults under which a user's protocol runs. */
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
-import { type FaultRule, noFault } from '../../../faults/settings.js';
+import { type FaultRule, type FaultSettings, noFault } from '../../../faults/settings.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { NodeAction, TimedEvent } from '../../../schema/preset.js';
 import { drawFaultRules, pick } from '../../../sim/schedules/faults.js';
 import { defaultProfile } from '../../../sim/schedules/profile.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
-/** The faults of one run. `rules` are network faults that apply from the start, and `events` happen at given times. */
-export type ProtocolFaults = { readonly rules: readonly FaultRule[]; readonly events: readonly TimedEvent[] };
+export type ProtocolFaults = {
+  /** Network faults that apply from the start until the last change to the faults. */
+  readonly rules: readonly FaultRule[];
+  readonly events: readonly TimedEvent[];
+  /** Network faults that never end. */
+  readonly lasting?: Pick<FaultSettings, 'rules' | 'groups'>;
+};
 
 export const noFaults: ProtocolFaults = { rules: [], events: [] };
 
@@ -59,11 +64,13 @@ function drawFaultWithEnd(random: Random, nodes: readonly NodeId[]): readonly Ti
   ];
 }
 
-export function* withOneFaultLess({ rules, events }: ProtocolFaults): Generator<ProtocolFaults> {
-  if (rules.length > 0) yield { rules: [], events };
+export function* withOneFaultLess(faults: ProtocolFaults): Generator<ProtocolFaults> {
+  const { rules, events } = faults;
+  if (rules.length > 0) yield { ...faults, rules: [] };
   for (const [index, rule] of rules.entries()) {
     for (const part of ['lossRatio', 'duplicateRatio', 'delayMaxMs', 'reorderRatio', 'burst'] as const)
-      if (rule[part] !== noFault[part]) yield { rules: rules.with(index, { ...rule, [part]: noFault[part] }), events };
+      if (rule[part] !== noFault[part])
+        yield { ...faults, rules: rules.with(index, { ...rule, [part]: noFault[part] }) };
   }
-  for (const index of events.keys()) yield { rules, events: events.toSpliced(index, 1) };
+  for (const index of events.keys()) yield { ...faults, events: events.toSpliced(index, 1) };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs a user's protocol in virtual time, and finds the fewest faults that break it. Whatever only the user's code can
- * tell goes into the trace, so the verdict follows from the recording alone.
+ * Runs a user's protocol in virtual time, and judges it. Whatever only the user's code can tell goes into the trace, so
+ * the verdict follows from the recording alone.
  */
 import { OwnProtocolOutcome } from '../check/own-protocol-outcome.js';
 import { createJudge } from '../../../checker/judge.js';
@@ -15,11 +15,13 @@ import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-fin
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { limitText } from '../view/own-protocol-words.js';
 import { isDown, isUp } from '../../../sim/world/nodes.js';
-import { createWorld, loopbackPace, type World } from '../../../sim/world/world.js';
 import { createProtocolClient } from '../core/protocol-client.js';
-import { lastFaultMsOf, type ProtocolFaults, withOneFaultLess } from './protocol-faults.js';
+import { ManualStage } from './manual-stage.js';
+import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
+import { createTimedStage, type Obstacle, type Stage, type StageOptions } from './stage.js';
+import { walkAtRandom } from './walk.js';
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 
@@ -41,7 +43,11 @@ export type ProtocolRun = {
   readonly outcome: ExpectationState;
   readonly configuration: ClusterLayout;
   readonly faults: ProtocolFaults;
+  readonly lastFaultMs: number;
+  /** What stood in the nodes' way at the end. */
+  readonly obstacles: readonly Obstacle[];
   readonly records: readonly TraceRecord[];
+  readonly events: number;
   /** Each node's state at the end; null for a node that is down. */
   readonly states: readonly unknown[];
   readonly hasDecision: boolean;
@@ -57,11 +63,26 @@ const afterWorkMs = 1_000;
 const stepLimitMs = 3_000;
 const patientStepLimitMs = 15_000;
 
-/** Runs until the first violation, until nothing is left to happen, or until a while after the work is done. */
-export function runProtocol(setup: ProtocolSetup, faults: ProtocolFaults): ProtocolRun {
-  const runner = new ProtocolRunner(setup, faults);
+export const runProtocol = (setup: ProtocolSetup, faults: ProtocolFaults): ProtocolRun =>
+  runOnStage(setup, (options) => createTimedStage(options, faults), faults);
+
+/** Takes a random walk, and then lets the nodes finish their work. */
+export function walkProtocol(setup: ProtocolSetup): ProtocolRun {
+  const { protocol, seed } = setup;
+  return runOnStage(
+    setup,
+    (options) =>
+      new ManualStage(options, (stage) => walkAtRandom(stage, seed, membersOf(protocol), clientOf(protocol)), true),
+  );
+}
+
+type CreateStage = (options: StageOptions) => Stage;
+
+/** Runs until the first violation, until nothing is left to happen, or until the work is done. */
+export function runOnStage(setup: ProtocolSetup, createStage: CreateStage, faults = noFaults): ProtocolRun {
+  const runner = new ProtocolRunner(setup, createStage, faults);
   if (runner.run(stepLimitMs) !== 'starved') return runner.finish();
-  const patient = new ProtocolRunner(setup, faults);
+  const patient = new ProtocolRunner(setup, createStage, faults);
   patient.run(patientStepLimitMs);
   return patient.finish();
 }
@@ -75,27 +96,26 @@ class ProtocolRunner {
   readonly #warnings: Set<string>;
   readonly #checks: UserChecks;
   readonly #preset: Preset;
-  readonly #lastFaultMs: number;
+  readonly #startCounts = new Map<NodeId, number>();
   /** Null while the nodes start for the first time. */
-  #world: World | null = null;
+  #stage: Stage | null = null;
   #supervisorSequence = 0;
   /** When the latest timer that has been set is due. */
   #latestTimerMs = 0;
-  #endMs: number;
-  #isWorkDone = false;
+  /** When the run ends; null until the nodes have done their work. */
+  #afterWorkEndMs: number | null = null;
   #cutOffReason: string | null = null;
   #states: readonly unknown[];
 
   constructor(
     private readonly setup: ProtocolSetup,
+    private readonly createStage: CreateStage,
     private readonly faults: ProtocolFaults,
   ) {
     const { protocol, name, seed } = setup;
     this.#warnings = new Set(protocolWarnings(protocol));
     this.#checks = new UserChecks(protocol, (text) => this.#warnings.add(text));
     this.#preset = presetOf(protocol, name, seed, faults);
-    this.#lastFaultMs = lastFaultMsOf(faults);
-    this.#endMs = this.#lastFaultMs + goalWithinMs;
     this.#states = Array.from({ length: protocol.nodes }, () => null);
   }
 
@@ -124,7 +144,10 @@ class ProtocolRunner {
       outcome: this.#outcome.state(),
       configuration: this.#preset.configuration,
       faults: this.faults,
+      lastFaultMs: this.#stage?.lastFaultMs() ?? 0,
+      obstacles: this.#stage?.obstacles() ?? [],
       records: this.#records,
+      events: this.#stage?.eventCount() ?? 0,
       states: this.#states,
       hasDecision: this.#outcome.hasDecision,
       isCutOff: reason !== null,
@@ -134,18 +157,24 @@ class ProtocolRunner {
 
   /** Runs one event. Returns false once the run is over. */
   #advance(): boolean {
-    this.#world ??= this.#startWorld();
-    const world = this.#world;
-    if (this.#isRunning()) this.#noteProgress();
-    if (this.#isRunning() && (world.nextAtMs() ?? Number.POSITIVE_INFINITY) <= this.#endMs) {
-      const excess = this.#size.excess(world.eventCount());
-      if (excess === null) return world.advance();
-      if (this.#isWorkDone) this.#report({ type: 'ended-early', ...excess });
+    this.#stage ??= this.#startStage();
+    const stage = this.#stage;
+    if (this.#isRunning()) this.#noteProgress(stage);
+    const endMs = Math.min(stage.lastFaultMs() + goalWithinMs, this.#afterWorkEndMs ?? Number.POSITIVE_INFINITY);
+    const nextAtMs = stage.nextAtMs();
+    if (this.#isRunning() && nextAtMs !== null && nextAtMs <= endMs) {
+      const excess = this.#size.excess(stage.eventCount());
+      if (excess === null) {
+        stage.advance();
+        return true;
+      }
+      if (this.#afterWorkEndMs !== null) this.#report({ type: 'ended-early', ...excess });
       else this.#cutOffReason = `${limitText(excess, this.#nowMs())}. Use fewer nodes, or let them send less`;
     }
-    if (this.#isRunning() && this.#outcome.isGoalOpen) this.#report({ type: 'goal-missed', isHealed: isHealed(world) });
+    if (this.#isRunning() && this.#outcome.isGoalOpen)
+      this.#report({ type: 'goal-missed', isHealed: stage.obstacles().length === 0 });
     this.#states = [...this.#states.keys()].map((id) =>
-      isDown(world.nodes, nodeId(id)) ? null : (this.#machines.get(nodeId(id))?.state() ?? null),
+      isDown(stage.nodes, nodeId(id)) ? null : (this.#machines.get(nodeId(id))?.state() ?? null),
     );
     return false;
   }
@@ -154,25 +183,25 @@ class ProtocolRunner {
     return this.#cutOffReason === null && this.#judge.verdictVersion() === 0;
   }
 
-  #startWorld(): World {
-    const world = createWorld({
+  #startStage(): Stage {
+    return this.createStage({
       preset: this.#preset,
       seed: this.setup.seed,
       onRecord: (record) => this.#onRecord(record),
-      pace: loopbackPace,
       // A node may send a message to itself. We pass that message through the network too, so that it is delayed like
       // any other. Otherwise an endless chain of such messages would freeze virtual time.
       isSentToSelf: () => true,
       createMachine: ({ self }) => this.#createMachine(self),
+      isCancelled: (node, timer) => this.#machines.get(node)?.hasCancelled(timer) ?? false,
     });
-    if (this.faults.rules.length > 0) world.schedule(this.#lastFaultMs, () => world.setFaults([], []));
-    return world;
   }
 
   #createMachine(self: NodeId): Machine {
     const { protocol, seed } = this.setup;
     if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
-    const random = seededRandom(hashNumbers(seed, 0x5eed, self, this.#supervisorSequence));
+    const start = (this.#startCounts.get(self) ?? 0) + 1;
+    this.#startCounts.set(self, start);
+    const random = seededRandom(hashNumbers(seed, 0x5eed, self, start));
     const machine = new ProtocolMachine(protocol, self, {
       now: () => this.#nowMs(),
       random: () => random.next() / 2 ** 32,
@@ -182,17 +211,17 @@ class ProtocolRunner {
   }
 
   /** Once the faults are over, looks whether the nodes have done their work, and if so sets the end of the run. */
-  #noteProgress(): void {
-    const nowMs = this.#nowMs();
-    const isFaultDue = nowMs <= this.#lastFaultMs && (this.#world?.nextAtMs() ?? Number.NaN) <= this.#lastFaultMs;
-    if (this.#isWorkDone || (isFaultDue && this.#lastFaultMs > 0)) return;
+  #noteProgress(stage: Stage): void {
+    const [nowMs, lastFaultMs] = [stage.nowMs(), stage.lastFaultMs()];
+    const isFaultDue = nowMs <= lastFaultMs && (stage.nextAtMs() ?? Number.NaN) <= lastFaultMs;
+    if (this.#afterWorkEndMs !== null || (isFaultDue && lastFaultMs > 0)) return;
     if (this.#outcome.isGoalOpen) {
       const result = this.#checks.evaluateGoal(this.#runningNodes());
       if (result.failure !== null) this.#cutOffReason = result.failure;
       else if (result.isReached) this.#report({ type: 'goal-reached' });
     }
-    this.#isWorkDone = this.#outcome.isWorkDone;
-    if (this.#isWorkDone) this.#endMs = Math.min(this.#endMs, Math.max(nowMs + afterWorkMs, this.#latestTimerMs));
+    if (this.#outcome.isWorkDone)
+      this.#afterWorkEndMs = stage.watchesAfterWork ? Math.max(nowMs + afterWorkMs, this.#latestTimerMs) : nowMs;
   }
 
   #onRecord(record: TraceRecord): void {
@@ -218,7 +247,7 @@ class ProtocolRunner {
   #runningNodes(): readonly UserNode[] {
     const running: UserNode[] = [];
     for (const [id, { node }] of this.#machines)
-      if (node !== null && (this.#world === null || isUp(this.#world.nodes, id))) running.push(node);
+      if (node !== null && (this.#stage === null || isUp(this.#stage.nodes, id))) running.push(node);
     return running;
   }
 
@@ -235,7 +264,7 @@ class ProtocolRunner {
   }
 
   #nowMs(): number {
-    return this.#world?.nowMs() ?? 0;
+    return this.#stage?.nowMs() ?? 0;
   }
 }
 
@@ -244,19 +273,19 @@ function stepText({ node, input }: StepRecord): string {
   return input.type === 'timer' ? `a timer of n${node} fired` : `n${node} started`;
 }
 
-/** Whether every node runs, and every message arrives. */
-function isHealed(world: World): boolean {
-  const { rules, groups } = world.faults();
-  const isEveryNodeUp = [...world.nodes.byProcessKey.values()].every(({ state }) => state === 'up');
-  return isEveryNodeUp && rules.length === 0 && groups.length === 0;
-}
+const membersOf = ({ nodes }: UserProtocol): NodeId[] => Array.from({ length: nodes }, (_, id) => nodeId(id));
 
 /**
  * Returns the preset (the description of the cluster and its faults) to store in the recording. It contains none of the
  * user's code.
  */
-function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, events }: ProtocolFaults): Preset {
-  const nodes = Array.from({ length: protocol.nodes }, (_, id) => nodeId(id));
+function presetOf(
+  protocol: UserProtocol,
+  name: string,
+  seed: number,
+  { rules, events, lasting }: ProtocolFaults,
+): Preset {
+  const nodes = membersOf(protocol);
   const client = clientOf(protocol);
   const clients = client === null ? [] : [client];
   const guests: HostedSettings = { workload: 'protocol', nodes, services: [] };
@@ -266,40 +295,14 @@ function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, e
       title: 'a protocol of your own',
       teaches: 'This run shows how your protocol behaves under the chosen faults.',
       seed,
-      rules,
+      rules: [...rules, ...(lasting?.rules ?? [])],
       events,
     },
     configuration: {
       ...{ proposers: [], acceptors: [], learners: [], clients, guests },
       names: [...nodes.map((node) => `n${node}`), ...clients.map((node) => `c${node}`)],
     },
-    ...{ clients: [], ports: [], storage: 'disk', pace: 'normal', groups: [], crashes: [] },
+    ...{ clients: [], ports: [], storage: 'disk', pace: 'normal', groups: lasting?.groups ?? [], crashes: [] },
     expect: { outcome: 'answered', withinMs: goalWithinMs },
   };
-}
-
-const notRepeatedWarning =
-  'the violation did not happen again with the same seed, so the protocol is not deterministic. ' +
-  'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
-
-/**
- * Takes a run that violates a property, and removes one fault after the other while the violation stays. If the
- * violation does not even repeat, returns the given run with a warning.
- */
-export function shrinkFaults(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun {
-  const property = violating.verdict.violations[0]?.property;
-  const isAlike = ({ verdict }: ProtocolRun): boolean => verdict.violations[0]?.property === property;
-  if (!isAlike(runProtocol(setup, violating.faults)))
-    return { ...violating, warnings: [...violating.warnings, notRepeatedWarning] };
-  let run = violating;
-  for (let isSmaller = true; isSmaller; ) {
-    isSmaller = false;
-    for (const fewer of withOneFaultLess(run.faults)) {
-      const tried = runProtocol(setup, fewer);
-      if (!isAlike(tried)) continue;
-      [run, isSmaller] = [tried, true];
-      break;
-    }
-  }
-  return run;
 }

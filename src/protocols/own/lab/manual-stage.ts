@@ -1,0 +1,186 @@
+/**
+ * A stage without a clock of its own: nothing happens until a director delivers a message, fires a timer or restarts a
+ * node. Whatever it does could also happen to real processes that are slow enough. A timer may fire late, but never
+ * early, and the timers of one node keep their order.
+ */
+import { createHeap } from '../../../collections/heap.js';
+import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { Timer } from '../../../paxos/effect.js';
+import { goalWithinMs } from '../../../schema/protocol-finding.js';
+import {
+  completeSync,
+  createNodes,
+  deliverDatagram,
+  expireTimer,
+  restartNode,
+  type SimulatedNodes,
+  startAllNodes,
+} from '../../../sim/world/nodes.js';
+import type { Datagram } from '../../../sim/world/process.js';
+import { loopbackPace } from '../../../sim/world/world.js';
+import type { Obstacle, Stage, StageOptions } from './stage.js';
+
+/** Yields after each event that it causes. Once it returns, the faults are over. */
+export type Director = (stage: ManualStage) => Iterator<void, void>;
+
+type PendingTimer = {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly timer: Timer;
+  readonly afterMs: number;
+  readonly dueAtMs: number;
+};
+
+/** A longer timer never fires at a director's wish. Otherwise a timeout that doubles would outgrow the clock. */
+const firedAfterMsMax = 60_000;
+/** A node may count many ticks, or ignore many old timers, before it acts. */
+const silentTimersMax = 100;
+/** Many timeouts in a row may make nodes wait so long that they have too few tries left to reach their goal. */
+const fairTimeoutMs = goalWithinMs / 10;
+
+export class ManualStage implements Stage {
+  readonly nodes: SimulatedNodes;
+  readonly watchesAfterWork = false;
+  /** What the nodes have sent since the director last emptied this list. */
+  readonly sent: Datagram[] = [];
+  /** Each node's timers, in the order in which they are due. */
+  readonly #timers = new Map<NodeId, PendingTimer[]>();
+  readonly #unsynced: { readonly node: NodeId; readonly incarnation: number }[] = [];
+  /** The events after the faults, when messages and timers come on time. */
+  readonly #calm = createHeap<Datagram | PendingTimer>();
+  readonly #random: Random;
+  readonly #moves: Iterator<void, void>;
+  #nowMs = 0;
+  #eventCount = 0;
+  #lastFaultMs = Number.POSITIVE_INFINITY;
+  #longestTimeoutMs = 0;
+
+  /** Without `calmsDown`, the run ends with the director's last move. */
+  constructor(
+    private readonly options: StageOptions,
+    director: Director,
+    private readonly calmsDown: boolean,
+  ) {
+    this.#random = seededRandom(hashNumbers(options.seed, 0xca13));
+    this.nodes = createNodes(options, {
+      nowMs: () => this.#nowMs,
+      sendDatagram: (datagram) => this.#send(datagram),
+      setTimer: (node, incarnation, timer, afterMs) =>
+        this.#setTimer({ node, incarnation, timer, afterMs, dueAtMs: this.#nowMs + afterMs }),
+      startSync: (node, incarnation) => this.#unsynced.push({ node, incarnation }),
+      drawSession: () => 0,
+    });
+    startAllNodes(this.nodes);
+    this.#sync();
+    this.#moves = director(this);
+  }
+
+  nowMs = (): number => this.#nowMs;
+  eventCount = (): number => this.#eventCount;
+  lastFaultMs = (): number => this.#lastFaultMs;
+  nextAtMs = (): number | null => (this.#isCalm() ? this.#calm.nextAtMs() : this.#nowMs);
+  obstacles = (): readonly Obstacle[] =>
+    this.calmsDown && this.#longestTimeoutMs <= fairTimeoutMs ? [] : [{ kind: 'long-timeouts' }];
+
+  advance(): void {
+    if (!this.#isCalm()) {
+      if (this.#moves.next().done === true) this.#calmDown();
+      return;
+    }
+    const next = this.#calm.pop();
+    if (next === null) return;
+    this.#nowMs = next.atMs;
+    if ('timer' in next.item) this.#fire(next.item);
+    else this.#deliver(next.item);
+  }
+
+  /** Lets time pass, in which nothing happens. */
+  waitUntil(atMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, atMs);
+  }
+
+  deliver(datagram: Datagram): void {
+    this.#nowMs++;
+    this.#deliver(datagram);
+  }
+
+  /** Fires the node's next timer, and with `untilSent` those after it, until the node sends something. */
+  *fireTimers(node: NodeId, untilSent: boolean): Generator<void, void> {
+    const timers = this.#timersOf(node);
+    const sentBefore = this.sent.length;
+    for (let left = untilSent ? silentTimersMax : 1; left > 0 && this.sent.length === sentBefore; ) {
+      const [next] = timers;
+      if (next === undefined || next.afterMs > firedAfterMsMax) return;
+      timers.shift();
+      if (this.options.isCancelled(node, next.timer)) continue;
+      left--;
+      this.waitUntil(next.dueAtMs);
+      this.#fire(next);
+      yield;
+    }
+  }
+
+  /** Kills the node, and starts it again on its disk. */
+  restart(node: NodeId): void {
+    this.#nowMs++;
+    this.#timers.delete(node);
+    restartNode(this.nodes, node, false, true);
+    this.#endEvent();
+  }
+
+  #isCalm(): boolean {
+    return this.#lastFaultMs !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Whatever the director has not delivered is lost. */
+  #calmDown(): void {
+    this.#lastFaultMs = this.#nowMs;
+    if (!this.calmsDown) return;
+    for (const pending of [...this.#timers.values()].flat())
+      if (!this.options.isCancelled(pending.node, pending.timer)) this.#setTimer(pending);
+  }
+
+  #send(datagram: Datagram): void {
+    const { baseDelayMinMs, baseDelayMaxMs } = loopbackPace;
+    if (this.#isCalm()) this.#calm.push(this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs), datagram);
+    else this.sent.push(datagram);
+  }
+
+  #setTimer(pending: PendingTimer): void {
+    if (this.#isCalm()) {
+      this.#longestTimeoutMs = Math.max(this.#longestTimeoutMs, pending.afterMs);
+      this.#calm.push(Math.max(this.#nowMs, pending.dueAtMs), pending);
+      return;
+    }
+    const timers = this.#timersOf(pending.node);
+    timers.splice(timers.findLastIndex(({ dueAtMs }) => dueAtMs <= pending.dueAtMs) + 1, 0, pending);
+  }
+
+  #timersOf(node: NodeId): PendingTimer[] {
+    const timers = this.#timers.get(node) ?? [];
+    this.#timers.set(node, timers);
+    return timers;
+  }
+
+  #deliver(datagram: Datagram): void {
+    deliverDatagram(this.nodes, datagram, null);
+    this.#endEvent();
+  }
+
+  #fire({ node, incarnation, timer }: PendingTimer): void {
+    expireTimer(this.nodes, node, incarnation, timer);
+    this.#endEvent();
+  }
+
+  #endEvent(): void {
+    this.#eventCount++;
+    this.#sync();
+  }
+
+  /** Disks take no time. A crash during a write is the same as one just before or after the step. */
+  #sync(): void {
+    for (let next = this.#unsynced.shift(); next !== undefined; next = this.#unsynced.shift())
+      completeSync(this.nodes, next.node, next.incarnation);
+  }
+}

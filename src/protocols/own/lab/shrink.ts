@@ -1,0 +1,97 @@
+/** Makes a run that violates a property small enough to follow: by fewer faults, or by fewer steps. */
+import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
+import { ManualStage } from './manual-stage.js';
+import { type Move, movesOf, playMoves } from './moves.js';
+import { withOneFaultLess } from './protocol-faults.js';
+import { type ProtocolRun, type ProtocolSetup, runOnStage, runProtocol } from './run-protocol.js';
+
+export const notRepeatedWarning =
+  'the violation did not happen again with the same seed, so the protocol is not deterministic. ' +
+  'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
+
+/** Whether both runs violate the same property, and if that is one of the user's invariants, the same invariant. */
+function isAlike({ protocol }: ProtocolSetup, one: ProtocolRun, other: ProtocolRun): boolean {
+  const [a, b] = [one, other].map(({ verdict }) => verdict.violations[0]);
+  if (a === undefined || a.property !== b?.property) return false;
+  return a.text === b.text || [a, b].every(({ text }) => !Object.hasOwn(protocol.invariants ?? {}, text));
+}
+
+/**
+ * Removes one fault after the other while the violation stays. If the violation does not even repeat, returns the
+ * given run with a warning.
+ */
+export function shrinkFaults(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun {
+  if (!isAlike(setup, violating, runProtocol(setup, violating.faults)))
+    return { ...violating, warnings: [...violating.warnings, notRepeatedWarning] };
+  let run = violating;
+  for (let isSmaller = true; isSmaller; ) {
+    isSmaller = false;
+    for (const fewer of withOneFaultLess(run.faults)) {
+      const tried = runProtocol(setup, fewer);
+      if (!isAlike(setup, violating, tried)) continue;
+      [run, isSmaller] = [tried, true];
+      break;
+    }
+  }
+  return run;
+}
+
+/** Bounds the work of shrinking to some seconds. */
+const eventsSpentMax = 600_000;
+/** The cost of starting a run, in events. */
+const eventsPerStart = 20;
+/** For a list of this length, it is cheap to try every pair of moves. */
+const pairedMovesMax = 60;
+const windowLengthMax = 6;
+
+/**
+ * Plays the steps of the run again by hand, and leaves out all that the violation does not need. Returns null if the
+ * violation does not happen that way, because it depends on timing or on a lost disk.
+ */
+export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun | null {
+  // A stall shows only in the calm after the faults, which is played anew each time.
+  const isStall = violating.verdict.violations[0]?.property === 'progress';
+  const best: { run: ProtocolRun | null; moves: readonly Move[] } = { run: null, moves: [] };
+  let eventsSpent = 0;
+  const keepsViolation = (moves: readonly Move[]): boolean => {
+    if (eventsSpent > eventsSpentMax) return false;
+    const played: Move[] = [];
+    const run = runOnStage(
+      setup,
+      (options) => new ManualStage(options, (stage) => playMoves(stage, moves, played), isStall),
+    );
+    eventsSpent += eventsPerStart + run.events;
+    if (!isAlike(setup, violating, run)) return false;
+    [best.run, best.moves] = [run, played];
+    return true;
+  };
+  const withoutWaiting = (moves: readonly Move[]): readonly Move[] => moves.map((move) => ({ ...move, atMs: 0 }));
+  const all = movesOf(violating.records).filter(({ atMs }) => !isStall || atMs <= violating.lastFaultMs);
+  if (!keepsViolation(withoutWaiting(all)) && !keepsViolation(all)) return null;
+  for (let isShorter = true; isShorter; ) {
+    const lists = shorterLists(best.moves);
+    for (let next = lists.next(); next.done !== true; )
+      next = lists.next(keepsViolation(next.value) ? best.moves : null);
+    isShorter = false;
+    for (const fewer of withoutRelatedMoves(best.moves)) {
+      isShorter = keepsViolation(fewer);
+      if (isShorter) break;
+    }
+  }
+  if (best.moves.some(({ atMs }) => atMs > 0)) keepsViolation(withoutWaiting(best.moves));
+  return best.run;
+}
+
+/** Yields lists that lack several moves at once, since moves often make sense only together. */
+function* withoutRelatedMoves(moves: readonly Move[]): Generator<readonly Move[]> {
+  for (const { id } of moves) {
+    const consequences = new Set([id]);
+    for (const move of moves) if (move.type === 'message' && consequences.has(move.sentBy)) consequences.add(move.id);
+    if (consequences.size > 1) yield moves.filter((move) => !consequences.has(move.id));
+  }
+  for (let length = windowLengthMax; length > 1; length--)
+    for (let start = 0; start + length <= moves.length; start++) yield moves.toSpliced(start, length);
+  if (moves.length > pairedMovesMax) return;
+  for (let first = 0; first < moves.length; first++)
+    for (let second = first + 2; second < moves.length; second++) yield moves.toSpliced(second, 1).toSpliced(first, 1);
+}

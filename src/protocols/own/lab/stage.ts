@@ -1,0 +1,55 @@
+/** A stage decides what happens next to the nodes of a user's protocol. The runner around it judges what they do. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { Timer } from '../../../paxos/effect.js';
+import type { SimulatedNodes, WorldOptions } from '../../../sim/world/nodes.js';
+import { createWorld, loopbackPace } from '../../../sim/world/world.js';
+import { lastFaultMsOf, type ProtocolFaults } from './protocol-faults.js';
+
+export type Stage = {
+  readonly nodes: SimulatedNodes;
+  /** Whether the run goes on for a while after the nodes have done their work. */
+  readonly watchesAfterWork: boolean;
+  nowMs(): number;
+  eventCount(): number;
+  /** Returns the time of the next event, or null if there is none. */
+  nextAtMs(): number | null;
+  /** Runs at most one event. */
+  advance(): void;
+  /** The time of the last change to the faults; infinite as long as it is not known. */
+  lastFaultMs(): number;
+  /** Returns what still stands in the nodes' way. Only without any obstacle is a missed goal a violation. */
+  obstacles(): readonly Obstacle[];
+};
+
+export type Obstacle =
+  | { readonly kind: 'down' | 'paused'; readonly node: NodeId }
+  | { readonly kind: 'faulty-links' | 'partition' | 'long-timeouts' };
+
+export type StageOptions = WorldOptions & {
+  /** Whether the node has cancelled this timer. */
+  isCancelled(node: NodeId, timer: Timer): boolean;
+};
+
+/** Starts the nodes in a network with a clock, under faults that happen at given times. */
+export function createTimedStage(options: StageOptions, faults: ProtocolFaults): Stage {
+  const world = createWorld({ ...options, pace: loopbackPace });
+  const lastFaultMs = lastFaultMsOf(faults);
+  if (faults.rules.length > 0)
+    world.schedule(lastFaultMs, () => world.setFaults(faults.lasting?.rules ?? [], faults.lasting?.groups ?? []));
+  return {
+    nodes: world.nodes,
+    watchesAfterWork: true,
+    nowMs: world.nowMs,
+    eventCount: world.eventCount,
+    nextAtMs: world.nextAtMs,
+    advance: world.advance,
+    lastFaultMs: () => lastFaultMs,
+    obstacles: () => [
+      ...[...world.nodes.byProcessKey.values()].flatMap(({ node, state }) =>
+        state === 'up' ? [] : [{ kind: state, node }],
+      ),
+      ...(world.faults().rules.length > 0 ? [{ kind: 'faulty-links' } as const] : []),
+      ...(world.faults().groups.length > 0 ? [{ kind: 'partition' } as const] : []),
+    ],
+  };
+}
