@@ -78,6 +78,9 @@ describe('valid fault commands', () => {
       'delay 80-120ms acceptors -> proposers of accepted, promise',
       links({ kind: 'delay', minMs: 80, maxMs: 120 }, link([a2, a3, a4], [p0, p1]), ['promise', 'accepted']),
     ],
+    ['delay 2s', links({ kind: 'delay', minMs: 2_000, maxMs: 2_000 }, link(null, null))],
+    ['delay 1-2s', links({ kind: 'delay', minMs: 1_000, maxMs: 2_000 }, link(null, null))],
+    ['delay 500ms-2s', links({ kind: 'delay', minMs: 500, maxMs: 2_000 }, link(null, null))],
     ['delay 80', links({ kind: 'delay', minMs: 80, maxMs: 80 }, link(null, null))],
     [
       'burst 5%',

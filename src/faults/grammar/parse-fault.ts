@@ -164,8 +164,10 @@ function parseBurst(words: readonly string[], names: NamedNodes): ParseResult<Fa
 }
 
 function parseDelay([amount = '', ...place]: readonly string[], names: NamedNodes): ParseResult<Fault> {
-  const [, low, high = low] = /^(\d{1,6})(?:ms)?(?:-(\d{1,6}))?(?:ms)?$/.exec(amount) ?? [];
-  const [minMs, maxMs] = [Number(low), Number(high)];
+  const [, low, lowUnit, high = low, highUnit] = /^(\d{1,6})(ms|s)?(?:-(\d{1,6})(ms|s)?)?$/.exec(amount) ?? [];
+  const toMs = (count: string | undefined, unit: string | undefined): number =>
+    Number(count) * (unit === 's' ? 1000 : 1);
+  const [minMs, maxMs] = [toMs(low, lowUnit ?? highUnit), toMs(high, highUnit ?? lowUnit)];
   if (low === undefined || minMs > maxMs || maxMs > delayMaxMs) {
     return requestRejected(`Write a delay as 100ms or 80-120ms; the longest allowed is ${delayMaxMs}ms.`);
   }
