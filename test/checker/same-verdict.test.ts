@@ -41,8 +41,8 @@ async function checkFile(): Promise<Summary> {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   try {
     const code = await checkRecording(file, options);
-    const { state, properties }: CheckReport = JSON.parse(String(write.mock.calls.at(-1)?.[0]));
-    expect(code).toBe(exitCodeByState[state]);
+    const { state, properties, trace, cutShort }: CheckReport = JSON.parse(String(write.mock.calls.at(-1)?.[0]));
+    expect(code).toBe(trace === 'counters' && !cutShort ? 0 : exitCodeByState[state]);
     return { state, violated: properties.flatMap((each) => (each.state === 'violated' ? each.property : [])).sort() };
   } finally {
     write.mockRestore();
@@ -119,8 +119,14 @@ test('a recording without its end, or without any step, is unknown', async () =>
   await expectEverywhere(ofSupervisor, { state: 'unknown', violated: [] });
 });
 
-test('a run that records only statistics is unknown', async () => {
-  expect((await judgeEveryWay(await presetChanged('replicas', ['trace=counters']), 'plain', 1)).state).toBe('unknown');
+test('a run that records only statistics is unknown, but exits 0 unless it is cut off', async () => {
+  const preset = await presetChanged('replicas', ['trace=counters']);
+  expect((await judgeEveryWay(preset, 'plain', 1)).state).toBe('unknown');
+  const exitCodeAfter = (eventsMax: number): number => {
+    const { verdict, outcome } = runPreset({ preset, seed: 1, createMachine, onRecord: () => {}, eventsMax });
+    return exitCodeOf(verdict, { expectation: { ...outcome, state: 'held' }, stuck: null });
+  };
+  expect([10_000, 40].map(exitCodeAfter)).toEqual([0, 4]);
 });
 
 test.each([

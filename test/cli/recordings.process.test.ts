@@ -107,14 +107,17 @@ describe('why', () => {
   });
 });
 
-test.each(['decisions', 'counters'] as const)('check says what it could not verify at level %s', async (trace) => {
+test.each([
+  ['decisions', 4, 'safety was not checked: no node has reported a step'],
+  ['counters', 0, 'safety was not checked: only statistics were recorded, not the events themselves'],
+] as const)('check reports what it could not verify at trace level %s', async (trace, exitCode, closing) => {
   const { code, stdout } = await runHere('check', toldBy(trace));
-  expect(code).toBe(4);
+  expect(code).toBe(exitCode);
   expect(stdout).toContain(
     `\nthis recording (trace=${trace}) has too little detail to list the decided values. ` +
       'To record every step, run again with --set trace=steps\n',
   );
-  expect(stdout.trimEnd().split('\n').at(-1)).toBe('safety is unknown: nothing was checked');
+  expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
 
 describe('export', () => {

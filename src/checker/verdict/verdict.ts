@@ -65,6 +65,11 @@ export type Verdict = {
   readonly unknown: readonly string[];
   /** Whether the only reason for an unknown verdict is that the dashboard attached late and missed earlier events. */
   readonly isOnlyUnwatched: boolean;
+  /**
+   * Set if the only reason for an unknown verdict is that the user chose to record no events (`trace: counters`), as
+   * for a measurement. The output says so, but the exit code is 0.
+   */
+  readonly isCheckSwitchedOff?: true;
   /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
   /** The timestamp (`atMs`) of the oldest `pending` record; null if there is none. */

@@ -173,11 +173,11 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
   return `${heading}: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
 }
 
-function closingText({ state, violationCount, properties, core }: CheckReport): string {
+function closingText({ state, violationCount, properties, unknown, core }: CheckReport): string {
   if (state !== 'violated' && hasReplayMismatch(core)) {
     return 'the recording cannot be trusted: a replay gave different results';
   }
-  if (properties.every((finding) => finding.state === 'not checked')) return 'safety is unknown: nothing was checked';
+  if (properties.every((finding) => finding.state === 'not checked')) return `safety was not checked: ${unknown[0]}`;
   const violations = properties.flatMap((finding) => finding.violations);
   if (state === 'violated') return violatedText(violations, violationCount);
   return state === 'holds'

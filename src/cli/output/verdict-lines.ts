@@ -12,7 +12,12 @@ export function exitCodeOf(verdict: Verdict, { expectation }: RunResult): number
   if (verdict.state === 'violated') return exitCodes.propertyViolated;
   if (expectation.state === 'unknown') return exitCodes.verdictUnknown;
   if (expectation.state !== 'held') return exitCodes.notInTime;
-  return verdict.state === 'unknown' ? exitCodes.verdictUnknown : exitCodes.success;
+  return exitCodeOfVerdict(verdict);
+}
+
+export function exitCodeOfVerdict({ state, isCheckSwitchedOff }: Verdict): number {
+  if (state === 'violated') return exitCodes.propertyViolated;
+  return state === 'holds' || isCheckSwitchedOff === true ? exitCodes.success : exitCodes.verdictUnknown;
 }
 
 /** Prints whether the run had its expected outcome. This is an early notice; `printResult` repeats it at the end. */
@@ -26,7 +31,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   const safety = {
     holds: 'safety holds: no property was violated',
     violated: violatedText(verdict.violations, verdict.violationCount),
-    unknown: `safety is unknown: ${verdict.unknown[0]}`,
+    unknown: `safety ${verdict.isCheckSwitchedOff === true ? 'was not checked' : 'is unknown'}: ${verdict.unknown[0]}`,
   }[verdict.state];
   const violations = verdict.violations.flatMap(({ property, text, evidence }) => [
     `VIOLATED ${property}: ${text}`,

@@ -26,15 +26,11 @@ import {
 } from '../output/check-report.js';
 import { RunCostFold } from '../../views/trace/run-cost.js';
 import { exitCodes } from '../basics/exit-codes.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
+import { exitCodeOfVerdict } from '../output/verdict-lines.js';
 import { readWithProgress } from '../output/read-with-progress.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
-
-const exitCodeByVerdict = {
-  holds: exitCodes.success,
-  violated: exitCodes.propertyViolated,
-  unknown: exitCodes.verdictUnknown,
-} as const;
 
 /** Checks a recording. Resolves to the exit code. */
 export async function checkRecording(file: string, options: RunOptions & { readonly junit?: true }): Promise<number> {
@@ -46,10 +42,11 @@ export async function checkRecording(file: string, options: RunOptions & { reado
   });
   if (!summary.ok) return exitWithUsageError(summary.reason);
   if (summary.missingEndRecord !== null) recordingCheck.fold(summary.missingEndRecord);
-  const report = recordingCheck.report(file, summary.recordCount, summary.missingEndRecord !== null);
+  const verdict = recordingCheck.finish();
+  const report = recordingCheck.report(verdict, file, summary.recordCount, summary.missingEndRecord !== null);
   process.stdout.write(formatReport(report, options));
   if (report.state !== 'violated' && hasReplayMismatch(report.core)) return exitCodes.coreMismatch;
-  return exitCodeByVerdict[report.state];
+  return exitCodeOfVerdict(verdict);
 }
 
 function formatReport(report: CheckReport, options: RunOptions & { readonly junit?: true }): string {
@@ -79,10 +76,13 @@ class RecordingCheck {
     recordDecisions(this.#decided, record);
   }
 
-  report(file: string, records: number, cutShort: boolean): CheckReport {
+  finish(): Verdict {
+    return this.#judge.finish().verdict;
+  }
+
+  report(verdict: Verdict, file: string, records: number, cutShort: boolean): CheckReport {
     const run = this.#run;
     if (run === null) throw new Error('the recording lacks its first line, which describes the run');
-    const { verdict } = this.#judge.finish();
     return {
       file,
       preset: run.preset.name,
