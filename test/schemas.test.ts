@@ -5,8 +5,8 @@
 import { fileURLToPath } from 'node:url';
 import { type ConversionConfig, toJsonSchema } from '@valibot/to-json-schema';
 import { describe, expect, test } from 'vitest';
-import { presetShape } from '../src/preset/shapes/shape.js';
 import { traceRecordSchema } from '../src/schema/parse/trace-parser.js';
+import { presetShape } from '../src/preset/kind.js';
 
 const fileOf = (name: string) => fileURLToPath(new URL(`../schemas/${name}.schema.json`, import.meta.url));
 

@@ -3,7 +3,6 @@ import { type BindOptions, createSocket, type Socket } from 'node:dgram';
 import type { Preset } from '../schema/preset.js';
 import { errorReason } from '../system/system-reason.js';
 import { type MulticastGroup, type GroupName, groupNames, type MulticastSettings } from '../paxos/settings/groups.js';
-import { selectByPaxosProtocol } from '../paxos/configuration.js';
 import { randomBytes } from 'node:crypto';
 
 /**
@@ -83,11 +82,7 @@ const multicastProbeAttempts = 5;
  * all datagrams arrive, otherwise an error message.
  */
 export const multicastProblem = async ({ configuration }: Preset): Promise<string | null> =>
-  selectByPaxosProtocol<Promise<string | null> | null>(configuration, {
-    decrees: () => null,
-    log: () => null,
-    broadcast: (_log, multicast) => multicastSettingsProblem(multicast),
-  });
+  configuration.multicast === undefined ? null : multicastSettingsProblem(configuration.multicast);
 
 async function multicastSettingsProblem(multicast: MulticastSettings): Promise<string | null> {
   const answers = await Promise.all(groupNames.map((name) => probeMulticastGroup(multicast.groups[name], multicast)));

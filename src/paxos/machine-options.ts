@@ -63,6 +63,8 @@ export type Machine = {
   pendingWork?(): readonly string[];
 };
 
+export type CreateMachine = (options: MachineOptions) => Machine;
+
 /** Takes pairs of a condition and a sentence, and returns the sentences whose condition is true. */
 export const trueSentences = (sentences: readonly (readonly [isSo: boolean, sentence: string])[]): readonly string[] =>
   sentences.flatMap(([isSo, sentence]) => (isSo ? [sentence] : []));

@@ -1,52 +1,42 @@
-/** Determines the protocol of a preset from its keys: single decrees, a replicated log, or an atomic broadcast. */
-import type { PaxosProtocol } from '../paxos/configuration.js';
+/** Finds the protocol of a preset, before and after it is checked. */
+import * as v from 'valibot';
+import { type Protocol, protocolOf } from '../protocols/layouts.js';
+import { protocolPresets } from '../protocols/presets.js';
+import type { Preset } from '../schema/preset.js';
+import type { MissingWorkload, ProtocolPresets } from './protocol-presets.js';
 import type { Problem } from './shapes/problem.js';
 
+type Registry = typeof protocolPresets;
+
+export type PresetFamily = Registry[keyof Registry]['family'];
+
+/** The data of a preset file of one protocol, as a user writes it. */
+export type PresetInput<Name extends keyof Registry> = v.InferInput<Registry[Name]['shape']>;
+
+type PresetKind = ProtocolPresets & { readonly family: PresetFamily };
+
 type PresetKindResult =
-  | { readonly ok: true; readonly kind: PaxosProtocol }
+  | { readonly ok: true; readonly kind: PresetKind }
   /** The preset has keys of several protocols. */
   | { readonly ok: false; readonly problem: Problem };
 
-const singleDecreeRoleKeys = ['proposers', 'acceptors', 'learners'];
-const logRoleKeys = ['replicas', 'joiners'];
-const logOnlyKeys = ['f', 'log'];
+const kindsByProtocol: { readonly [Name in Protocol]?: PresetKind } = protocolPresets;
+const kinds = Object.values(kindsByProtocol);
 
 export function presetKindOf(data: unknown): PresetKindResult {
-  const keys = objectKeysOf(data);
-  const seats = objectKeysOf((data as { readonly nodes?: unknown } | null)?.nodes);
-  const ofDecrees = seats.find((key) => singleDecreeRoleKeys.includes(key));
-  const replicas = seats.find((key) => logRoleKeys.includes(key));
-  const ofLog = keys.find((key) => logOnlyKeys.includes(key));
-  if ((data as { readonly transport?: { readonly type?: unknown } | null } | null)?.transport?.type === 'multicast') {
-    return multicastKindOf(replicas, ofLog);
+  for (const kind of kinds) {
+    const answer = kind.recognises(data);
+    if (answer !== false) return answer === true ? { ok: true, kind } : { ok: false, problem: answer };
   }
-  if (ofDecrees !== undefined && replicas !== undefined) {
-    const text =
-      `a preset cannot have both "${replicas}" and "${ofDecrees}", because each replica is already proposer, ` +
-      'acceptor and learner. Remove one of the two settings';
-    return { ok: false, problem: { path: ['nodes'], text } };
-  }
-  if (ofDecrees !== undefined && ofLog !== undefined) {
-    const text =
-      `this setting works only with replicas, but this preset has ${ofDecrees} instead. ` +
-      'Remove the setting, or use replicas, as in "nodes: {replicas: 3}"';
-    return { ok: false, problem: { path: [ofLog], text } };
-  }
-  return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
+  throw new Error('the last entry of the registry must recognise every preset');
 }
 
-function multicastKindOf(replicas: string | undefined, ofLog: string | undefined): PresetKindResult {
-  const wish = 'a preset that uses multicast must have proposers, acceptors and learners';
-  if (replicas !== undefined) return { ok: false, problem: { path: ['nodes'], text: `${wish}, not ${replicas}` } };
-  if (ofLog === undefined) return { ok: true, kind: 'broadcast' };
-  return {
-    ok: false,
-    problem: {
-      path: [ofLog],
-      text: `this setting works only with replicas, but ${wish} instead. Remove the setting`,
-    },
-  };
-}
+/**
+ * The schema that accepts a preset of any protocol. The JSON Schema for editors is generated from it. Do not validate
+ * files with it, because a union gives unclear error messages.
+ */
+export const presetShape = v.pipe(v.union(kinds.map(({ shape }) => shape).reverse()), v.title('A preset of paxos-tui'));
 
-const objectKeysOf = (value: unknown): readonly string[] =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.keys(value) : [];
+/** Detects a preset whose clients send no requests. Without a dashboard, it would wait in vain for a decision. */
+export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
+  kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null;

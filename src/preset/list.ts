@@ -1,21 +1,13 @@
 /** Lists the presets that come with the program, in the recommended order for learning. */
-import type { PaxosProtocol } from '../paxos/configuration.js';
-import { presetKindOf } from './kind.js';
+import { presetKindOf, type PresetFamily } from './kind.js';
 import { type ParsedPresets, readParsedPresets } from './parsed-presets.js';
 import { type PresetsLocation, presetNames, readBuiltInPreset } from './load.js';
-
-/** The names of the protocols in `presets --json`. */
-const presetFamilies = {
-  decrees: 'decrees',
-  log: 'log',
-  broadcast: 'multicast',
-} as const satisfies { readonly [Name in PaxosProtocol]: string };
 
 export type PresetEntry = {
   readonly name: string;
   readonly title: string;
   readonly teaches: string;
-  readonly family: (typeof presetFamilies)[PaxosProtocol];
+  readonly family: PresetFamily;
 };
 
 type OrderedPresetEntry = PresetEntry & { readonly lesson: number };
@@ -47,7 +39,7 @@ async function readPresetEntry(
     name,
     title: typeof title === 'string' ? title : 'This file is not a valid preset',
     teaches: typeof teaches === 'string' ? teaches : '',
-    family: presetFamilies[kind.ok ? kind.kind : 'decrees'],
+    family: kind.ok ? kind.kind.family : 'decrees',
     lesson: typeof lesson === 'number' ? lesson : Number.MAX_SAFE_INTEGER,
   };
 }

@@ -2,8 +2,6 @@
 import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './shapes/problem.js';
 import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
-import { logSettingNames } from '../protocols/log/preset/shape.js';
-import { sectionsByShortName } from '../protocols/broadcast/preset/shape.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 
@@ -13,7 +11,7 @@ type Override = { readonly text: string; readonly path: DataPath; readonly value
  */
 export function applyOverrides(source: UncheckedPreset, texts: readonly string[]): UncheckedPresetResult {
   const kind = presetKindOf(source.data);
-  if (texts.some((text) => text.startsWith('app=')) && kind.ok && kind.kind !== 'log')
+  if (texts.some((text) => text.startsWith('app=')) && kind.ok && kind.kind.sectionsByShortName?.has('app') !== true)
     return {
       ok: false,
       reason:
@@ -103,10 +101,7 @@ type PathAndValue = { readonly path: DataPath; readonly value: unknown };
 function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndValue {
   const [key, ...rest] = path;
   const kind = presetKindOf(data);
-  if (kind.ok && kind.kind === 'log' && typeof key === 'string' && logSettingNames.includes(key)) {
-    return { path: ['log', ...path], value };
-  }
-  const place = kind.ok && kind.kind === 'broadcast' ? sectionsByShortName.get(String(key)) : undefined;
+  const place = kind.ok ? kind.kind.sectionsByShortName?.get(String(key)) : undefined;
   if (place !== undefined) return { path: [place, ...path], value };
   const isCount = key === 'clients' && rest.length === 0 && typeof value === 'number' && value >= 0 && value <= 1_000;
   if (!isCount || !Number.isInteger(value)) return { path, value };
@@ -128,15 +123,7 @@ function expandClientCounts(data: unknown): readonly unknown[] {
   });
 }
 
-/** `f` (tolerated failures) and `nodes.replicas` both set the cluster size. Overriding one removes the other. */
 function withoutConflictingKey(data: unknown, path: DataPath): unknown {
-  if (typeof data !== 'object' || data === null || Array.isArray(data)) return data;
-  if (path.join('.') === 'nodes.replicas') {
-    const { f: _, ...others } = data as { readonly f?: unknown };
-    return others;
-  }
-  const { nodes } = data as { readonly nodes?: unknown };
-  if (path.join('.') !== 'f' || typeof nodes !== 'object' || nodes === null) return data;
-  const { replicas: _, ...others } = nodes as { readonly replicas?: unknown };
-  return { ...data, nodes: others };
+  const kind = presetKindOf(data);
+  return (kind.ok ? kind.kind.withoutConflictingKey?.(data, path) : undefined) ?? data;
 }

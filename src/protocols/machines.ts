@@ -1,16 +1,19 @@
-/**
- * Creates a node's machine (its step function) for the protocol that the cluster runs. This is the only shared file
- * that imports code of the individual protocols.
- */
-import { createSingleDecreeMachine } from './decrees/core/machine.js';
+/** The registry of machines (the step functions of nodes), for code that runs any protocol within one process. */
+import type { CreateMachine } from '../paxos/machine-options.js';
 import { createBroadcastMachine } from './broadcast/core/machine.js';
-import { selectByPaxosProtocol } from '../paxos/configuration.js';
-import type { Machine, MachineOptions } from '../paxos/machine-options.js';
+import { createSingleDecreeMachine } from './decrees/core/machine.js';
+import { type Protocol, protocolOf } from './layouts.js';
 import { createReplicaMachine } from './log/core/replica.js';
 
-export const createMachine = (options: MachineOptions): Machine =>
-  selectByPaxosProtocol(options.configuration, {
-    decrees: () => createSingleDecreeMachine(options),
-    log: (log) => createReplicaMachine(options, log),
-    broadcast: (_log, multicast) => createBroadcastMachine(options, multicast),
-  });
+const machineCreators: { readonly [Name in Protocol]?: CreateMachine } = {
+  decrees: createSingleDecreeMachine,
+  log: createReplicaMachine,
+  broadcast: createBroadcastMachine,
+};
+
+export const createMachine: CreateMachine = (options) => {
+  const create = machineCreators[protocolOf(options.configuration)];
+  if (create === undefined)
+    throw new RangeError('expected a cluster that runs the built-in Paxos, but this cluster runs user programs');
+  return create(options);
+};

@@ -6,13 +6,12 @@
 import type { NodeId } from '../paxos/ballot.js';
 import {
   allNodes,
-  selectByPaxosProtocol,
   type ClusterLayout,
   labelOf,
   multicastGroupOf,
-  type PaxosProtocol,
-  paxosProtocolOf,
   rolesOf,
+  usesMulticast,
+  consensusNodes,
 } from '../paxos/configuration.js';
 import { isNodeFault } from '../schema/node-faults.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
@@ -21,7 +20,6 @@ import { unknownNodeText } from '../faults/grammar/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from '../cluster/workers/conditions.js';
 import { type GroupName, groupOf } from '../paxos/settings/groups.js';
-import { replicasOf } from '../paxos/settings/log-settings.js';
 import type { HubToWorker } from '../schema/control.js';
 import type { ProcessEvent } from '../schema/trace.js';
 import type { HelloFrame, WorkerLink } from '../cluster/hub/hub.js';
@@ -82,13 +80,6 @@ export class StandaloneControl {
   }
 }
 
-/** The command with which a user starts a client again, for each protocol. */
-const clientStartCommands: { readonly [Name in PaxosProtocol]: string } = {
-  decrees: 'paxos-tui client --config',
-  log: 'paxos-tui client --config',
-  broadcast: 'client.sh',
-};
-
 const notReportingText = (configuration: ClusterLayout, node: NodeId): string =>
   `${labelOf(configuration, node)} is not connected to this dashboard`;
 
@@ -110,11 +101,7 @@ export class StandaloneNodes implements RequestReceivers {
     private readonly onFound: (node: NodeId, incarnation: number) => void,
   ) {
     this.#configuration = configuration;
-    this.#named = selectByPaxosProtocol<readonly NodeId[]>(configuration, {
-      decrees: () => [],
-      log: replicasOf,
-      broadcast: () => allNodes(configuration),
-    });
+    this.#named = usesMulticast(configuration) ? allNodes(configuration) : consensusNodes(configuration);
   }
 
   /** Reports each node of the configuration file as not yet connected. */
@@ -125,12 +112,7 @@ export class StandaloneNodes implements RequestReceivers {
   /** Returns the configuration, extended by any connected nodes that the configuration file does not list. */
   get configuration(): ClusterLayout {
     const others = [...this.#reportingNodes.keys()].filter((node) => !this.#named.includes(node)).sort((a, b) => a - b);
-    const withClients = (): ClusterLayout => ({ ...this.#configuration, clients: others });
-    return selectByPaxosProtocol(this.#configuration, {
-      decrees: withClients,
-      log: withClients,
-      broadcast: () => this.#withGroups(others),
-    });
+    return usesMulticast(this.#configuration) ? this.#withGroups(others) : { ...this.#configuration, clients: others };
   }
 
   #withGroups(others: readonly NodeId[]): ClusterLayout {
@@ -161,7 +143,7 @@ export class StandaloneNodes implements RequestReceivers {
   }
 
   get startClientHint(): string {
-    return `; start one with ${clientStartCommands[paxosProtocolOf(this.#configuration)]}`;
+    return `; start one with ${usesMulticast(this.#configuration) ? 'client.sh' : 'paxos-tui client --config'}`;
   }
 
   isReachable(node: NodeId): boolean {

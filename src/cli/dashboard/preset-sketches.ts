@@ -1,9 +1,9 @@
 /** Reads the nodes of the built-in presets, for the previews of the home screen. */
-import type { NodeId } from '../../paxos/ballot.js';
-import { labelOf, selectByPaxosProtocol } from '../../paxos/configuration.js';
+import { labelOf, allNodes, type Role, rolesOf } from '../../paxos/configuration.js';
 import { loadPreset, type PresetsLocation } from '../../preset/load.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ClusterSketch } from '../../tui/state/menu.js';
+import { getOrAdd } from '../../collections/update.js';
 
 export type PresetSketches = ReadonlyMap<string, ClusterSketch>;
 
@@ -21,14 +21,9 @@ export async function sketchPresets(
 }
 
 function sketchOf({ configuration }: Preset): ClusterSketch {
-  const { clients, proposers, acceptors, learners } = configuration;
-  const byRole = { client: clients, proposer: proposers, acceptor: acceptors, learner: learners };
-  const nodesByRole = selectByPaxosProtocol<Record<string, readonly NodeId[]>>(configuration, {
-    decrees: () => byRole,
-    log: () => ({ client: clients, replica: [...new Set([...proposers, ...acceptors, ...learners])] }),
-    broadcast: () => byRole,
-  });
-  return Object.entries(nodesByRole)
-    .filter(([, nodes]) => nodes.length > 0)
-    .map(([role, nodes]) => ({ role, labels: nodes.map((node) => labelOf(configuration, node)) }));
+  const labelsByRole = new Map<Role, string[]>([['client', []]]);
+  for (const node of allNodes(configuration))
+    for (const role of rolesOf(configuration, node))
+      getOrAdd(labelsByRole, role, () => []).push(labelOf(configuration, node));
+  return [...labelsByRole].filter(([, labels]) => labels.length > 0).map(([role, labels]) => ({ role, labels }));
 }

@@ -17,7 +17,6 @@ import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import type { Installation } from '../basics/installation.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
-import { missingWorkloadOf } from '../basics/missing-input.js';
 import { exitCodeWithRecording, writeRecording } from '../output/record-file.js';
 import { whyNotWritable } from '../../system/writable.js';
 import { appArguments, defaultSeed, isProtocolFile, type RunOptions, type SimOptions } from '../basics/run-options.js';
@@ -27,6 +26,7 @@ import { simulateProtocolFile } from './protocol.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { createProgressLine } from '../output/progress-line.js';
+import { missingWorkloadOf } from '../../preset/kind.js';
 
 /** Runs the command. Resolves to the exit code. */
 export async function runSimCommand(

@@ -17,7 +17,7 @@ import { overridesOf, type RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { formatList } from '../../views/words/words.js';
 import { loadPreset } from '../../preset/load.js';
-import { missingWorkloadOf } from '../basics/missing-input.js';
+import { missingWorkloadOf } from '../../preset/kind.js';
 
 /** Runs the cluster. Resolves to the exit code after all processes of the cluster have exited. */
 async function runHeadless(

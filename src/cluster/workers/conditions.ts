@@ -1,7 +1,7 @@
 /** The cluster-wide settings that can change during a run. A worker that starts later receives the current values. */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { PlanValueInput } from '../../paxos/effect.js';
-import { planValueInput, type SoleValue } from '../../protocols/decrees/core/sole-value.js';
+import { planValueInput, type SoleValue } from '../../paxos/sole-value.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { firstDecree, type Preset } from '../../schema/preset.js';

@@ -11,8 +11,8 @@ import {
   type UncheckedPresetResult,
 } from '../shapes/problem.js';
 import { readPaxosConf } from './paxos-conf.js';
-import type { SingleDecreeInput, LogInput, MulticastInput } from '../shapes/shape.js';
 import { formatQuantity } from '../../views/words/words.js';
+import type { PresetInput } from '../kind.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {
   const result = readRunScript(text);
@@ -70,7 +70,7 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
   const read = parseReplicasConfig(text, wishedF, localHostsOnlyMessage);
   if (!read.ok) return invalidFile(file, read.mistakes);
   const { toleratedFailures, ports } = read.config;
-  const data: LogInput = {
+  const data: PresetInput<'log'> = {
     title: `${formatQuantity(ports.length, 'replica')} of a chat`,
     teaches: 'This cluster runs the replicas listed in your file. The client waits for you to type messages.',
     f: toleratedFailures,
@@ -91,7 +91,7 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
   if (!read.ok) return invalidFile(file, read.mistakes);
   const { groups, interface: address } = read.conf;
   const written = (name: GroupName): string => `${groups[name].address} ${groups[name].port}`;
-  const data: MulticastInput = {
+  const data: PresetInput<'broadcast'> = {
     title: 'An atomic broadcast set up by your paxos.conf',
     teaches: 'All learners print the submitted values in the same order. The addresses come from your paxos.conf.',
     nodes: { proposers: 2, acceptors: 3, learners: 2 },
@@ -115,11 +115,11 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
 function presetOfHostsFile(
   file: string,
   hosts: HostsFile,
-  clients: SingleDecreeInput['clients'],
+  clients: PresetInput<'decrees'>['clients'],
   teaches: string,
 ): UncheckedPresetResult {
   const { proposers, acceptors, learners, processes } = hosts;
-  const data: SingleDecreeInput = {
+  const data: PresetInput<'decrees'> = {
     title: nodeCountsTitle(
       [proposers, 'proposer'],
       [acceptors, 'acceptor'],

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { paceNames } from '../../faults/pace.js';
 import { crashShape, faultRuleShape, type NodeNaming, partitionShape, plannedFaultShape } from './preset-faults.js';
-import { traceLevels } from '../../schema/preset.js';
+import { traceLevels, type Preset } from '../../schema/preset.js';
 import {
   describe,
   durationShape,
@@ -150,3 +150,11 @@ export const runTimeLimitShape = v.optional(
   durationShape(`Time limit of a run that you start with --headless. ${slowedDownNote}`),
   '10s',
 );
+
+/** What the checked data of every protocol's presets has. */
+export type CommonShape = v.InferOutput<
+  v.ObjectSchema<typeof titleFieldShapes & ReturnType<typeof runSettingFieldShapes>, undefined>
+> & {
+  readonly transport: { readonly type: string; readonly ports?: number | readonly number[] | undefined };
+  readonly expect: { readonly outcome: Preset['expect']['outcome']; readonly within: number };
+};

@@ -9,7 +9,12 @@ export type DataPath = readonly (string | number)[];
  * A mistake in a preset. `text` is the last part of the error message, for example:
  * `expected a duration such as 500ms or 2s, found "soon"`.
  */
-export type Problem = { readonly path: DataPath; readonly text: string };
+export type Problem = {
+  readonly path: DataPath;
+  readonly text: string;
+  /** Set if the key is missing. `text` then continues the key's name, without a colon. */
+  readonly isMissing?: true;
+};
 
 /**
  * A mistake in a file that is read line by line. Lines count from 1. `lineNumber` is null if no single line is wrong.
@@ -61,3 +66,9 @@ export type UncheckedPresetResult =
   | { readonly ok: true; readonly uncheckedPreset: UncheckedPreset }
   /** `reason` is one sentence that begins with the error's location, such as `mine.yaml:7`. */
   | { readonly ok: false; readonly reason: string };
+
+export const valueAtPath = (data: unknown, path: DataPath): unknown =>
+  path.reduce<unknown>(
+    (part, key) => (typeof part === 'object' && part !== null ? Reflect.get(part, key) : undefined),
+    data,
+  );

@@ -7,11 +7,14 @@
 import * as v from 'valibot';
 import { paces } from '../../faults/pace.js';
 import { quote } from './problem.js';
-import { didYouMean } from '../../views/words/nearest.js';
+import { didYouMean, nearestName } from '../../views/words/nearest.js';
 
 /** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
 export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
-  `expected ${what}, found ${quote(issue.input)}`;
+  `expected ${what}${foundText(issue.input)}`;
+
+/** Empty for a missing key, which has no value to quote. */
+const foundText = (input: unknown): string => (input === undefined ? '' : `, found ${quote(input)}`);
 
 const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
 const msPerUnit: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000 };
@@ -132,26 +135,35 @@ export function oneOfShape<const Names extends readonly string[]>(names: Names) 
 export const describe = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
   v.pipe(schema, v.description(text));
 
+type KeyMistake = { readonly kind: 'missing' } | { readonly kind: 'misspelled'; readonly meant: string };
+
+/** An issue of Valibot has only a message, so what `sectionShape` found out about a key is kept beside the issue. */
+const keyMistakes = new WeakMap<v.BaseIssue<unknown>, KeyMistake>();
+
+export const keyMistakeOf = (issue: v.BaseIssue<unknown>): KeyMistake | null => keyMistakes.get(issue) ?? null;
+
 /** A schema for a mapping. Unknown keys are errors. If a key is missing, the error describes the expected value. */
 export function sectionShape<const Entries extends v.ObjectEntries>(entries: Entries) {
   const names = Object.keys(entries);
   return v.strictObject(entries, (issue) => {
-    const mapping = `expected "key: value" pairs (the keys are ${names.join(', ')}), found `;
+    const mapping = `expected "key: value" pairs (the keys are ${names.join(', ')})`;
     const last = issue.path?.at(-1);
-    if (Array.isArray(last?.input)) return mapping + quote(last.input);
+    if (Array.isArray(last?.input)) return mapping + foundText(last.input);
     const key = String(last?.key ?? '');
     if (issue.expected === 'never') {
       const section = names.find((name) => hasKey(entries[name], key));
       if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
+      const meant = nearestName(key, names);
+      if (meant !== null) keyMistakes.set(issue, { kind: 'misspelled', meant });
       return `unknown key${didYouMean(key, names) || ` (known: ${names.join(', ')})`}`;
     }
     const entry = entries[key];
     const isMissingKey = issue.input === undefined && entry !== undefined && issue.expected === `"${key}"`;
     if (isMissingKey) {
-      const wish = String(v.safeParse(entry as v.GenericSchema, undefined).issues?.[0].message);
-      return `is missing; ${wish.replace(/, found nothing$/, '')}`;
+      keyMistakes.set(issue, { kind: 'missing' });
+      return `is missing; ${v.safeParse(entry as v.GenericSchema, undefined).issues?.[0].message}`;
     }
-    return mapping + quote(issue.input);
+    return mapping + foundText(issue.input);
   });
 }
 

@@ -2,7 +2,7 @@
  * The nodes of a simulated world: processes that start, exit, pause and restart, and their disks. This file does what
  * the supervisor does for real processes. The `SimulatedEnvironment` controls the clock, event order and randomness.
  */
-import { planValueInput, type SoleValue } from '../../protocols/decrees/core/sole-value.js';
+import { planValueInput, type SoleValue } from '../../paxos/sole-value.js';
 import { nodeIdLimit, type Decree, type NodeId } from '../../paxos/ballot.js';
 import { allNodes, layoutDigest, messagesCarryDiskIds, usesMulticast } from '../../paxos/configuration.js';
 import type { Input, Timer } from '../../paxos/effect.js';

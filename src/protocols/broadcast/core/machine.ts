@@ -64,6 +64,7 @@ import { forwardSubmitAck, handleSubmit } from './submissions.js';
 import { startDiscovery, handleProbeTimer, handleAcceptorStatus } from './discovery.js';
 import { sizeLimitsFor } from './timing.js';
 import { isSameBallot } from '../../../paxos/ballot.js';
+import { multicastSettingsOf } from '../../../paxos/layout.js';
 
 /** The whole state of a node. It is plain data, and changes only when the node takes a step. */
 export type BroadcastNode =
@@ -72,7 +73,10 @@ export type BroadcastNode =
   | { readonly role: 'acceptor'; readonly state: Acceptor }
   | { readonly role: 'learner'; readonly state: Learner };
 
-export function createBroadcastMachine(options: MachineOptions, multicast: MulticastSettings): Machine {
+export function createBroadcastMachine(
+  options: MachineOptions,
+  multicast = multicastSettingsOf(options.configuration),
+): Machine {
   const node = createBroadcastNode(options, multicast);
   const step = (input: Input): Effect[] => stepBroadcastNode(node, input);
   const pendingWork = (): readonly string[] => pendingWorkOf(node);

@@ -5,9 +5,8 @@ import type { ClusterLayout } from '../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { hashNumbers } from '../../../faults/random.js';
 import type { ClientPlan } from '../../../schema/preset.js';
-import { defaultBroadcastSettings } from './shape.js';
+import { defaultBroadcastSettings, type MulticastShape } from './shape.js';
 import type { Problem } from '../../../preset/shapes/problem.js';
-import type { MulticastShape } from '../../../preset/shapes/shape.js';
 
 /** Used if the preset gives no multicast addresses. Real addresses are chosen when the cluster starts. */
 const placeholderGroupAddress = { address: '0.0.0.0', port: 0 };

@@ -213,3 +213,5 @@ export const multicastShape = sectionShape({
     {},
   ),
 });
+
+export type MulticastShape = v.InferOutput<typeof multicastShape>;

@@ -89,6 +89,7 @@ import { completeChanges, recordFollowerStatus } from './membership/membership-c
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { forwardReply, handleCommands, handleRead, redirectOrForward, serveReads } from './requests.js';
 import { createMembership } from './membership/membership.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
 
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
@@ -107,7 +108,10 @@ export const logNodeFunctions: LogNodeFunctions = {
   step,
 };
 
-export function createReplicaMachine({ self, client, bugs = noBugs }: MachineOptions, log: LogSettings): Machine {
+export function createReplicaMachine(
+  { configuration, self, client, bugs = noBugs }: MachineOptions,
+  log = logSettingsOf(configuration),
+): Machine {
   const replicas = replicasOf(log);
   if (replicas.includes(self)) {
     const node = logNodeFunctions.create(self, log, bugs);

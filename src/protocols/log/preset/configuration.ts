@@ -8,11 +8,10 @@ import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { nodesPerRoleMax } from '../../../preset/shapes/preset-faults.js';
 import type { Problem } from '../../../preset/shapes/problem.js';
-import type { LogShape } from '../../../preset/shapes/shape.js';
 import { endSessionCommand } from '../core/state-machine.js';
 import type { Workload } from '../../../paxos/settings/workload.js';
 import type { ClientPlan } from '../../../schema/preset.js';
-import { operationsMax } from './shape.js';
+import { operationsMax, type LogShape } from './shape.js';
 
 /** Returns the nodes of a checked preset. Ids are assigned in ascending order: replicas, joining nodes, clients. */
 export function logClusterLayoutOf(shape: LogShape): ClusterLayout {

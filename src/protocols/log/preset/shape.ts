@@ -260,3 +260,5 @@ export const logShape = sectionShape({
     {},
   ),
 });
+
+export type LogShape = v.InferOutput<typeof logShape>;

@@ -1,6 +1,6 @@
 /** A decree that is opened for one value of the user. The values that the preset gives to the clients stay out of it. */
-import type { Decree, NodeId } from '../../../paxos/ballot.js';
-import type { PlanValueInput } from '../../../paxos/effect.js';
+import type { Decree, NodeId } from './ballot.js';
+import type { PlanValueInput } from './effect.js';
 
 export type SoleValue = {
   readonly decree: Decree;

@@ -1,12 +1,12 @@
-/**
- * The schema of a preset file, for all protocols: single decrees, a replicated log and an atomic broadcast. The JSON
- * Schema for editors is generated from this schema.
- */
+/** The schema of a preset of single-decree Paxos. */
 import * as v from 'valibot';
-import { titleFieldShapes, udpTransportFieldShapes, runTimeLimitShape, runSettingFieldShapes } from './common-shape.js';
-import { numericNodeNaming, nodesPerRoleMax } from './preset-faults.js';
-import { logShape } from '../../protocols/log/preset/shape.js';
-import { multicastShape } from '../../protocols/broadcast/preset/shape.js';
+import {
+  titleFieldShapes,
+  udpTransportFieldShapes,
+  runTimeLimitShape,
+  runSettingFieldShapes,
+} from '../../../preset/shapes/common-shape.js';
+import { numericNodeNaming, nodesPerRoleMax } from '../../../preset/shapes/preset-faults.js';
 import {
   clientValueShape,
   describe,
@@ -16,7 +16,7 @@ import {
   sectionShape,
   slowedDownNote,
   wholeNumberShape,
-} from './quantities.js';
+} from '../../../preset/shapes/quantities.js';
 
 const nodeCountShape = (role: string) =>
   describe(
@@ -81,19 +81,4 @@ export const singleDecreeShape = sectionShape({
   ),
 });
 
-/**
- * The schema that accepts a preset of any protocol. Do not validate files with it, because a union gives unclear error
- * messages. Use the schema of the file's protocol instead (see kind.ts).
- */
-export const presetShape = v.pipe(
-  v.union([singleDecreeShape, logShape, multicastShape]),
-  v.title('A preset of paxos-tui'),
-);
-
 export type SingleDecreeShape = v.InferOutput<typeof singleDecreeShape>;
-export type LogShape = v.InferOutput<typeof logShape>;
-export type MulticastShape = v.InferOutput<typeof multicastShape>;
-export type PresetShape = SingleDecreeShape | LogShape | MulticastShape;
-export type SingleDecreeInput = v.InferInput<typeof singleDecreeShape>;
-export type LogInput = v.InferInput<typeof logShape>;
-export type MulticastInput = v.InferInput<typeof multicastShape>;
