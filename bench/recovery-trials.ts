@@ -3,7 +3,8 @@ import type { NodeId } from '../src/paxos/ballot.js';
 import { isElectionMessage, type Message } from '../src/paxos/message.js';
 import type { Session, SessionRequest } from '../src/schema/session.js';
 import type { StepRecord } from '../src/schema/trace.js';
-import { canLearnDecision, createClusterView } from '../src/views/cluster/cluster-view.js';
+import { createClusterView } from '../src/views/cluster/cluster-view.js';
+import { canLearnDecision } from '../src/views/cluster/cluster-fold.js';
 
 /** A session, and the clock of its user. */
 export type WatchedSession = {

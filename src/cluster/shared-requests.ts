@@ -6,17 +6,16 @@ import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
 import type { HubToWorker } from '../schema/control.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
+import { applyNetworkRequest, type NetworkRequest } from '../faults/grammar/request-problems.js';
+import type { HeldMessageView } from '../views/trace/message-index.js';
+import type { RuntimeSettings } from './workers/conditions.js';
 import {
   clientDownText,
   problemOfLoad,
   problemOfProposal,
   problemOfSoleValue,
   toClientInput,
-  applyNetworkRequest,
-  type NetworkRequest,
-} from '../faults/grammar/request-problems.js';
-import type { HeldMessageView } from '../views/trace/message-index.js';
-import type { RuntimeSettings } from './workers/conditions.js';
+} from '../faults/grammar/client-requests.js';
 
 /** The interface through which we pass the user's requests on to the nodes. */
 export type RequestReceivers = {

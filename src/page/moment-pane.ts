@@ -9,9 +9,9 @@ import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../faults/grammar/fault-grammar.js';
-import { hasClientRow, type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
+import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
-import { chosenProposalIn, outcomesByProtocol } from '../views/cluster/outcome.js';
+import { chosenProposalIn } from '../views/cluster/outcome.js';
 import { formatSeconds } from '../views/words/words.js';
 import { button, create, elementById, linkTimes } from './elements.js';
 import type { RunStory } from './run-story.js';
@@ -23,7 +23,7 @@ const wholeRowsMax = 8;
 /** Shows the table of node states at `moment`, and highlights the cells that have changed since `earlier`. */
 export function showNodes(moment: PastMoment, earlier: PastMoment, selected: NodeId | null): void {
   const { cluster } = moment;
-  const { cells, clientCells, shortText } = nodeTables[cluster.protocol];
+  const { cells, clientCells, shortText } = protocolViews[cluster.protocol].nodeTable;
   const nodes = tableOrder(cluster.nodes.values());
   const isShort = (node: NodeView): boolean => nodes.length > wholeRowsMax && !prefersWholeRow(node);
   const cell = (name: string, textOf: NodeCell[1], node: NodeView, columns: number | null = null): HTMLElement => {
@@ -64,7 +64,7 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
 
 function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | 'turns' | 'traffic'>): string {
   const chosenProposal = chosenProposalIn(turns.turningPoints, cluster);
-  const outcomes = outcomesByProtocol[cluster.protocol]({ cluster, traffic, chosenProposal });
+  const outcomes = protocolViews[cluster.protocol].outcome({ cluster, traffic, chosenProposal }, false);
   return outcomes.flatMap(({ text }) => (text === '' ? [] : [text])).join(' · ');
 }
 

@@ -4,7 +4,6 @@ import type { ClusterLayout } from '../paxos/configuration.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { actingNodeNames, rowSentence } from '../views/diagram/row-text.js';
-import { explainLastRecord } from '../protocols/decrees/view/explain/explain.js';
 import { messagePhase } from '../views/words/message-words.js';
 import { isAlive } from '../views/trace/node-view.js';
 import { formatList, formatSeconds } from '../views/words/words.js';
@@ -23,6 +22,7 @@ import { button, create, elementById } from './elements.js';
 import { showCertificate, showComparison, showNodes, showVerdict } from './moment-pane.js';
 import { type PageKey, startPage } from './page-shell.js';
 import { type RunStory, runStoryOf } from './run-story.js';
+import { explainLastRecord } from '../views/sentences/explanations.js';
 
 /** A branch of the run. `firstRow` is its first row that differs from the recording. */
 type Branch = { readonly story: RunStory; readonly changes: readonly NamedChange[]; readonly firstRow: number };

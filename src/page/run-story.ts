@@ -4,10 +4,11 @@ import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { feedOptionsByKind, RecordFeed } from '../timeline/feed.js';
-import { type DiagramNames, diagramNamesOf } from '../views/diagram/row-text.js';
+import { diagramNamesOf } from '../views/diagram/row-text.js';
 import { type DiagramRow, DiagramRows, isShownAtLevel, visibleMessages } from '../views/diagram/rows.js';
 import type { MessageView } from '../views/trace/messages.js';
 import { messageKeyText } from '../views/trace/step.js';
+import type { DiagramNames } from '../views/diagram/diagram-words.js';
 
 /** A message, drawn from `sentRow` to `endRow`. An `endRow` of 3.5 means halfway between rows 3 and 4. */
 export type Arrow = {

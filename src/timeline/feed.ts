@@ -6,11 +6,12 @@ import type { TraceRecord } from '../schema/trace.js';
 import { createEventLog, type EventLog } from '../views/sentences/event-log.js';
 import { createMessagesView, type MessagesView } from '../views/trace/messages.js';
 import { Activity } from '../views/trace/activity.js';
-import { type UpdatableClusterView, createClusterView } from '../views/cluster/cluster-view.js';
+import { createClusterView } from '../views/cluster/cluster-view.js';
 import { type TurningPoints, TurningPointFold } from '../views/trace/turning-points.js';
 import { createSlotsView, type UpdatableSlotsView } from '../views/trace/slots.js';
 import { createTrafficView, type UpdatableTrafficView } from '../views/trace/traffic.js';
 import { nextLineId, Timeline, type TimelineOptions } from './timeline.js';
+import type { UpdatableClusterView } from '../views/cluster/cluster-fold.js';
 
 const eventLogLinesMax = 10_000;
 const messagesMax = 4_000;

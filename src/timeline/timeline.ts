@@ -7,7 +7,7 @@ import type { Judge } from '../checker/judge.js';
 import { subject, type Verdict, type Violation } from '../checker/verdict/verdict.js';
 import type { StoredRecords } from '../schema/session.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
-import type { EventLog, EventLogLine } from '../views/sentences/event-log.js';
+import type { EventLog } from '../views/sentences/event-log.js';
 import type { TurningPoints } from '../views/trace/turning-points.js';
 import type { MessagesView, MessageView } from '../views/trace/messages.js';
 import { isProposalOnRequest, onlyDecreeOf, quorumReplyTest, reportedDecreeOf } from './evidence.js';
@@ -27,6 +27,7 @@ import {
   PastVerdicts,
 } from './past.js';
 import { withoutCause } from '../views/trace/step.js';
+import type { EventLogLine } from '../views/sentences/sentence.js';
 
 /** The state after one event. */
 export type PastMoment = {

@@ -13,7 +13,6 @@ import type { Store } from './store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { join } from 'node:path';
 import { LineFile } from '../system/line-file.js';
-import type { EventLogLine } from '../views/sentences/event-log.js';
 import { printable } from '../views/words/printable.js';
 import { formatThousands, formatQuantity } from '../views/words/words.js';
 import { readForwards } from './state/whole-run.js';
@@ -24,6 +23,7 @@ import { listClipboardText } from './screens/fault-panel.js';
 import { plainMessageText } from './panes/message-pane.js';
 import { currentPage, plainPageText } from './screens/page.js';
 import type { WindowPage } from './state/list-window.js';
+import type { EventLogLine } from '../views/sentences/sentence.js';
 
 /** A request that this dashboard has sent. `atMs` is when it was sent, on the run's clock. */
 export type UserRequest = { readonly atMs: number; readonly request: SessionRequest };

@@ -12,11 +12,11 @@ import { slotHasWords } from './panes/slot-pane.js';
 import type { LivePane, Scroll } from './state/state.js';
 import type { Store } from './store.js';
 import { formatThousands } from '../views/words/words.js';
-import type { EventLogLine } from '../views/sentences/event-log.js';
 import type { MessageView } from '../views/trace/messages.js';
 import type { Direction } from './state/list-window.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { findFirstAfter, findLastBefore, type ReadItems, type RunSearch } from './state/whole-run.js';
+import type { EventLogLine } from '../views/sentences/sentence.js';
 
 /** Number of rows that PgUp and PgDn scroll in the pane. The playground has its own layout, with a shorter diagram. */
 function scrollPageRows({ state, facts }: Store, pane: LivePane): number {

@@ -16,7 +16,7 @@ import {
 } from '../../src/guests/course/frames.js';
 import { readCourseFolder } from '../../src/guests/course/folder.js';
 import { lastErrorText } from '../../src/guests/programs/program-output.js';
-import { hostedMessageParts } from '../../src/guests/view/hosted-words.js';
+import { hostedMessageParts } from '../../src/views/words/json-words.js';
 
 const place = { group: '239.77.1.5', ports: { clients: 1, proposers: 2, acceptors: 3, learners: 4 } };
 

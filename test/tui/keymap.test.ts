@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import type { KeyScope } from '../../src/tui/keys/key-row.js';
 import { bindingsInScopes, type KeyBinding, keyBindings } from '../../src/tui/keys/keymap.js';
 import { helpLines } from '../../src/tui/help.js';
-import { nodeTables } from '../../src/views/cluster/node-cells.js';
 import { messageNamesIn } from '../../src/views/words/message-words.js';
 import { glossary } from '../../src/views/words/glossary.js';
+import { protocolViews } from '../../src/protocols/views.js';
 
 const innermostScopes: readonly KeyScope[] = [
   'home',
@@ -161,7 +161,10 @@ describe('the help', () => {
   test('explains every message and every column of the node table', () => {
     const terms = helpLines('').flatMap(({ keys }) => keys.split(', '));
     const messages = (['decrees', 'log', 'broadcast'] as const).flatMap(messageNamesIn);
-    const columns = Object.values(nodeTables).flatMap(({ cells, clientCells }) => [...cells, ...clientCells]);
+    const columns = Object.values(protocolViews).flatMap(({ nodeTable: { cells, clientCells } }) => [
+      ...cells,
+      ...clientCells,
+    ]);
     const shown = [...messages, ...columns.map(([title]) => title)];
     expect(shown.filter((term) => term !== '' && !terms.includes(term))).toEqual([]);
   });

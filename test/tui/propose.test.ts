@@ -5,9 +5,9 @@ import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { headerSentence } from '../../src/tui/panes/header.js';
 import { nodeNamed, nodesOf } from '../../src/tui/state/facts.js';
-import { clientRequestCell } from '../../src/views/cluster/node-cells.js';
 import { factsOf, feedOf, footerRows, presetNamed, press, stateAt } from './scene.js';
 import { createWorldSession } from './world-session.js';
+import { clientRequestCell } from '../../src/protocols/decrees/view/cells.js';
 
 async function openRun(preset: string, atMs: number) {
   const session = createWorldSession(await presetNamed(preset));

@@ -4,7 +4,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/configuration.js';
 import { operationLengthMax } from '../../src/paxos/encoding/command.js';
 import type { Workload } from '../../src/paxos/settings/workload.js';
-import { clientDownText, problemOfLoad, problemOfProposal } from '../../src/faults/grammar/request-problems.js';
+import { clientDownText, problemOfLoad, problemOfProposal } from '../../src/faults/grammar/client-requests.js';
 
 const ids = (...numbers: number[]) => numbers.map(nodeId);
 const ofDecrees: ClusterLayout = { proposers: ids(0), acceptors: ids(1), learners: ids(2), clients: ids(3) };

@@ -5,7 +5,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
-import { currentWaits, waitingNodes } from '../../src/views/cluster/waits.js';
+import { currentWaits, waitingNodes, countdownWords } from '../../src/views/cluster/waits.js';
 import { createWorldSession, type WorldSession } from '../tui/world-session.js';
 
 const runMs = 60_000;
@@ -41,8 +41,11 @@ test.each([
     for (const [text, nodes] of waitingNodes({ cluster, elapsedMs, endReason: null }))
       for (const node of nodes) seen.add(`${cluster.nodes.get(node)?.label} ${text.replace(/ [\d.]+ s$/, '')}`);
     for (const { label, waits } of cluster.nodes.values())
-      for (const { words, setAtMs, maxMs } of waits)
-        expect(setAtMs + maxMs * paces.normal.timeScale, `${label} ${words}`).toBeGreaterThanOrEqual(elapsedMs - 1);
+      for (const { countdown, setAtMs, maxMs } of waits)
+        expect(
+          setAtMs + maxMs * paces.normal.timeScale,
+          `${label} ${countdownWords(countdown)}`,
+        ).toBeGreaterThanOrEqual(elapsedMs - 1);
   }
   expect([...seen]).toEqual(expect.arrayContaining([...expected]));
   // All is decided and answered.

@@ -2,7 +2,7 @@
 import { createMachine } from '../../protocols/machines.js';
 import { createPlayground } from '../../protocols/decrees/lab/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { createEventLog, type EventLogLine } from '../../views/sentences/event-log.js';
+import { createEventLog } from '../../views/sentences/event-log.js';
 import { wrapText } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import type { Installation } from '../basics/installation.js';
@@ -25,6 +25,7 @@ import { formatList, formatQuantity, knownByText } from '../../views/words/words
 import { getOrAdd } from '../../collections/update.js';
 import { explainCommand } from './step-sentences.js';
 import { exitCodes } from '../basics/exit-codes.js';
+import type { EventLogLine } from '../../views/sentences/sentence.js';
 
 export type PlayOptions = RunOptions &
   FreePlayOptions & { readonly print?: true; readonly as?: 'html'; readonly out?: string };

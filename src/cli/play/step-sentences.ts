@@ -6,11 +6,11 @@ import { isQuery, type Move } from '../../sim/scenario/move.js';
 import type { MessageType } from '../../paxos/message.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { withoutRepeats } from '../../protocols/decrees/view/explain/explain.js';
-import type { EventLogLine } from '../../views/sentences/event-log.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { slotWords } from '../../views/words/log-words.js';
 import { isRoutineMessage, messageName } from '../../views/words/message-words.js';
 import { formatNodes } from '../../views/words/words.js';
+import type { EventLogLine } from '../../views/sentences/sentence.js';
 
 type LoggedEvent = { readonly record: TraceRecord; readonly lines: readonly EventLogLine[] };
 

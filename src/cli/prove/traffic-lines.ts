@@ -19,7 +19,7 @@ import type {
   TraceRecord,
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import { decisionWords, stateWords } from '../../protocols/own/view/own-protocol-words.js';
+import { stateWords } from '../../protocols/own/view/own-protocol-words.js';
 import { printable } from '../../views/words/printable.js';
 import {
   datagramRefusalWords,
@@ -28,6 +28,7 @@ import {
   messageWords,
 } from '../../views/words/message-words.js';
 import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
+import { decisionWords } from '../../views/words/words.js';
 
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 

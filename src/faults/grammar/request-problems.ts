@@ -5,23 +5,13 @@
  */
 import { withLinkCut, withLossRatio } from '../rules.js';
 import type { FaultRule, FaultSettings } from '../settings.js';
-import {
-  allNodes,
-  type ClusterLayout,
-  labelOf,
-  protocolOf,
-  rolesOf,
-  type PaxosProtocol,
-  paxosProtocolOf,
-} from '../../paxos/configuration.js';
+import { allNodes, type ClusterLayout, labelOf, protocolOf, rolesOf } from '../../paxos/configuration.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
 import { messageName } from '../../views/words/message-words.js';
 import { formatList } from '../../views/words/words.js';
-import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
-import { operationLengthMax } from '../../paxos/encoding/command.js';
-import { isUsedByProtocol, valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
+import { isUsedByProtocol, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 
 export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;
 
@@ -129,102 +119,6 @@ export function messageNamesForCrash(
       : problemOfCrash(configuration, node, { point, on: type, nth: 1 }) === null,
   );
   return types.map(messageName);
-}
-
-// Requests to clients.
-
-type ProposeRequest = Extract<SessionRequest, { type: 'propose' }>;
-type LoadRequest = Extract<SessionRequest, { type: 'load' }>;
-
-const utf8Encoder = new TextEncoder();
-
-export function problemOfProposal(
-  configuration: ClusterLayout,
-  { value, proposer, client }: ProposeRequest,
-): string | null {
-  const problem = clientRequestRules[paxosProtocolOf(configuration)].findProblem(value);
-  if (problem !== null) return problem;
-  const { proposers, clients } = configuration;
-  return (
-    problemOfRole(configuration, proposer, proposers, 'proposer') ??
-    problemOfRole(configuration, client, clients, 'client')
-  );
-}
-
-/** Checks the value for which a decree is to be opened. */
-export function problemOfSoleValue(
-  configuration: ClusterLayout,
-  only: Pick<ProposeRequest, 'value' | 'proposer'>,
-): string | null {
-  if (paxosProtocolOf(configuration) !== 'decrees') return 'this cluster has slots, so no decree can be opened in it';
-  return problemOfProposal(configuration, { type: 'propose', ...only, client: null });
-}
-
-export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {
-  const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
-  if (workloadProblem !== null) return workloadProblem;
-  if (workload?.type === 'load' && workload.outstanding < 1)
-    return '"outstanding" (the number of pending operations per client) must be 1 or more';
-  return problemOfRole(configuration, client, configuration.clients, 'client');
-}
-
-/** Converts the typed text to the form that the state machine of the client expects. */
-export const toClientInput = (configuration: ClusterLayout, typed: string): string =>
-  clientRequestRules[paxosProtocolOf(configuration)].toInput(typed);
-
-type ClientRequestRules = {
-  readonly findProblem: (value: string) => string | null;
-  readonly toInput: (typed: string) => string;
-  readonly workloadProblem: string | null;
-};
-
-const unchangedText = (typed: string): string => typed;
-
-const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules } = {
-  decrees: {
-    findProblem: problemOfValue,
-    toInput: unchangedText,
-    workloadProblem: 'only clients of a replicated log can generate load, and this cluster has no log',
-  },
-  log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
-  broadcast: {
-    findProblem: problemOfOperation,
-    toInput: bytesOfText,
-    workloadProblem: 'the load generator is available only for a replicated log; press p to submit one value',
-  },
-};
-
-/**
- * Returns the error message for a request that needs a running client and finds none. `client` is null if the request
- * does not name a particular client.
- */
-export const clientDownText = (configuration: ClusterLayout, client: NodeId | null): string =>
-  client === null ? 'no client is running' : `${labelOf(configuration, client)} is not running`;
-
-function problemOfValue(value: string): string | null {
-  if (value === '') return 'an empty value cannot be proposed';
-  const bytes = utf8Encoder.encode(value).length;
-  return bytes > valueBytesMax ? `the value is too long: ${bytes} bytes, the limit is ${valueBytesMax}` : null;
-}
-
-function problemOfOperation(operation: string): string | null {
-  if (operation === '') return 'an empty operation cannot be proposed';
-  if (/[\n\r]/.test(operation)) return 'an operation must be a single line';
-  const { length } = operation;
-  if (length <= operationLengthMax) return null;
-  return `the operation is too long: ${length} characters, the limit is ${operationLengthMax}`;
-}
-
-function problemOfRole(
-  configuration: ClusterLayout,
-  node: NodeId | null,
-  seats: readonly NodeId[],
-  role: string,
-): string | null {
-  if (node === null || seats.includes(node)) return null;
-  return allNodes(configuration).includes(node)
-    ? `${labelOf(configuration, node)} is not a ${role}`
-    : unknownNodeText(node);
 }
 
 // Requests to processes.

@@ -39,12 +39,12 @@ import { requestRejected, type SessionAnswer } from '../../schema/session.js';
 import { errorReasonWithPath } from '../../system/system-reason.js';
 import { createClusterView } from '../../views/cluster/cluster-view.js';
 import { notLearnedReason } from '../../views/cluster/course-checks.js';
-import { hostedMessageParts } from '../view/hosted-words.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { copyFolder } from './folder.js';
 import { datagramText, type ProgramAddress, type RelayedDatagram, type RelayEvent } from './frames.js';
 import { type CoursePlan, lateLearnerId, manualClientId, type PlannedKill, presetOfCoursePlan } from './plan.js';
 import { type Relay, startRelay } from './relay.js';
+import { hostedMessageParts } from '../../views/words/json-words.js';
 
 type CourseNode = ProgramNode & {
   readonly role: GroupName;

@@ -14,7 +14,6 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { update } from '../../collections/update.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
-import { hostedMessageParts, hostedMessageWords } from '../view/hosted-words.js';
 import { comparableText } from '../clients/client-load.js';
 import { HostedClient } from '../clients/clients.js';
 import type { HostedEnvelope } from '../clients/network.js';
@@ -38,6 +37,7 @@ import { type NetworkParticipant, readyEvent, TraceReporter } from '../programs/
 import type { HuntCommand, PlayedCommand } from './command.js';
 import { SilenceDetector } from './silence.js';
 import { scheduleMsFor } from './timing.js';
+import { hostedMessageParts, hostedMessageWords } from '../../views/words/json-words.js';
 
 export type HuntedProgram = {
   readonly plan: HostedRunPlan;

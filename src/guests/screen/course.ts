@@ -2,8 +2,6 @@
  * The screen for programs that students write as coursework. It shows the values that their clients were given to
  * submit, and the values that their learners printed.
  */
-import { outcomesByProtocol } from '../../views/cluster/outcome.js';
-import { nodeTables, courseProgramCells, valueCountText } from '../../views/cluster/node-cells.js';
 import { multicastGroupOf } from '../../paxos/configuration.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../../tui/state/facts.js';
@@ -19,6 +17,7 @@ import { hostedColumns, noHostedDecisionsReason } from './hosted.js';
 import { logScreen } from '../../protocols/log/screen/screen.js';
 import type { FaultExample } from '../../tui/state/faults-in-force.js';
 import { coursePicture } from './program-cards.js';
+import { courseProgramCells, valueCountText, courseView } from '../view/course.js';
 
 const columns = hostedColumns(courseProgramCells);
 
@@ -29,10 +28,10 @@ export const courseScreen: ProtocolScreen = {
   clientColumns: columns,
   stateText: ({ processState }) => processState,
   picture: coursePicture,
-  cellText: nodeTables.course.shortText,
+  cellText: courseView.nodeTable.shortText,
   nodeRows,
   wipeWarning: () => 'The program will start afresh.',
-  outcomeSegments: (facts) => outcomesByProtocol.course(facts).map(outcomeSegment),
+  outcomeSegments: (facts, isShort) => courseView.outcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
   messageColumnWidths: { label: 4, ballot: 0 },

@@ -1,7 +1,4 @@
 /** The screen for hosted programs (external programs that paxos-tui runs as nodes) and their clients. */
-import { outcomesByProtocol } from '../../views/cluster/outcome.js';
-import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
-import { requestSyntax, parseRequest } from '../view/hosted-words.js';
 import { requestRejected } from '../../schema/session.js';
 import { asHostedSettings, type HostedSettings } from '../../schema/hosted-settings.js';
 import type { NodeView } from '../../views/trace/node-view.js';
@@ -32,6 +29,9 @@ import { dim, outcomeSegment, type Glyphs, looks, warn } from '../../tui/termina
 import { logScreen } from '../../protocols/log/screen/screen.js';
 import type { FaultExample } from '../../tui/state/faults-in-force.js';
 import { hostedPicture } from './program-cards.js';
+import { hostedProgramCells, plainNodeTable } from '../../views/cluster/plain-cells.js';
+import { requestSyntax, parseRequest } from '../view/hosted-requests.js';
+import { hostedView } from '../view/hosted.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
@@ -61,7 +61,7 @@ export const hostedScreen: ProtocolScreen = {
   clientColumns: programColumns,
   stateText: ({ processState }) => processState,
   picture: hostedPicture,
-  cellText: nodeTables.guests.shortText,
+  cellText: plainNodeTable.shortText,
   nodeRows,
   wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
   outcomeSegments,
@@ -133,7 +133,7 @@ function hostedSettingsOf({ cluster }: RunFacts): HostedSettings | undefined {
 function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   const rate = facts.endReason === null ? throughputSummary(facts, isShort) : '';
   return [
-    ...outcomesByProtocol.guests(facts).map(outcomeSegment),
+    ...hostedView.outcome(facts, isShort).map(outcomeSegment),
     ...(rate === '' ? [] : [{ text: rate, look: looks.accent }]),
   ];
 }

@@ -1,14 +1,14 @@
 /** The pictures of other people's programs. Their state is unknown, so a card shows what goes in and what comes out. */
 import type { Message } from '../../paxos/message.js';
-import { hostedProgramCells } from '../../views/cluster/node-cells.js';
 import type { NodeView } from '../../views/trace/node-view.js';
-import { hostedMessageParts } from '../view/hosted-words.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type CardContent, cardOf, minor, nodesWithRole, textRow } from '../../tui/picture/cards.js';
 import { loadCaptions } from '../../tui/picture/load-caption.js';
 import { type MessageLabel, type Picture, span } from '../../tui/picture/model.js';
 import type { RunFacts } from '../../tui/state/facts.js';
 import { broadcastGroups, checkCaptions, printedValues } from '../../protocols/broadcast/screen/cards.js';
+import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
+import { hostedMessageParts } from '../../views/words/json-words.js';
 
 export function hostedPicture(facts: RunFacts): Picture {
   const cards = (role: NodeView['roles'][number], content: typeof programContent) =>

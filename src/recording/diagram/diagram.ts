@@ -19,8 +19,9 @@ import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.
 import { isHeartbeat } from '../../views/words/message-words.js';
 import { hasEffect, messageKeyText, type SentCopy, sentCopiesOf, withoutCause } from '../../views/trace/step.js';
 import { TurningPointFold } from '../../views/trace/turning-points.js';
-import { type Mark, markOfProcess, marksOfStep } from './marks.js';
+import { markOfProcess, marksOfStep } from './marks.js';
 import { CausalOrder } from '../../checker/verdict/causal.js';
+import type { Mark } from '../../views/diagram/event-marks.js';
 
 export type Lifeline = {
   readonly node: NodeId;

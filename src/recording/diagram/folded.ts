@@ -6,7 +6,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout } from '../../paxos/configuration.js';
 import { foldedColumns } from '../../views/diagram/drawing.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
-import type { Mark } from './marks.js';
+import type { Mark } from '../../views/diagram/event-marks.js';
 
 /** When several nodes share one lifeline, events at most this many milliseconds apart may be drawn as one point. */
 const momentMergeWindowMs = 5;

@@ -8,7 +8,8 @@ import { TurningPointFold } from '../../views/trace/turning-points.js';
 import { type MessagePhase, messagePhase, messageWords } from '../../views/words/message-words.js';
 import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 import type { Arrow } from './diagram.js';
-import { type Mark, markOfProcess, marksOfStep } from './marks.js';
+import { markOfProcess, marksOfStep } from './marks.js';
+import type { Mark } from '../../views/diagram/event-marks.js';
 
 /**
  * A row of a slide. It shows either one message or a note. A message is drawn as one arrow per receiver, with its

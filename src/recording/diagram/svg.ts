@@ -1,7 +1,6 @@
 /** Draws a space-time diagram as SVG. Time runs downward, and each node has a lifeline. The SVG is self-contained. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import type { Arrow, Diagram, Lifeline } from './diagram.js';
-import type { Mark, MarkType } from './marks.js';
 import { lineCharactersMax, limitTextLength } from '../../views/words/printable.js';
 import { element, escapeXml, textElement } from './svg-element.js';
 import { type SvgLayout, layoutOf, diagramSizes, textWidthOf } from './svg-layout.js';
@@ -9,6 +8,7 @@ import type { Message } from '../../paxos/message.js';
 import { type MessagePhase, messagePhase, messageWords } from '../../views/words/message-words.js';
 import { formatProposal } from '../../views/words/words.js';
 import type { Role } from '../../paxos/configuration.js';
+import type { Mark, MarkType } from '../../views/diagram/event-marks.js';
 
 const styleSheet = [
   'text{font-family:Helvetica,Arial,"DejaVu Sans",sans-serif}',

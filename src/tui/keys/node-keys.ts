@@ -1,6 +1,5 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
-import { couldStartSecondBroadcast } from '../../views/cluster/outcome.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import {
@@ -13,6 +12,7 @@ import {
   type UndoableChange,
 } from '../state/state.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
+import { couldStartSecondBroadcast } from '../../protocols/broadcast/view/split-brain.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {

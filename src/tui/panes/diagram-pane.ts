@@ -4,7 +4,7 @@ import { protocolScreenOf } from '../../protocols/screens.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { diagramCharacters } from '../../views/diagram/drawing.js';
-import { actingNodeNames, type DiagramNames, rowSentence } from '../../views/diagram/row-text.js';
+import { actingNodeNames, rowSentence } from '../../views/diagram/row-text.js';
 import { type DiagramRow, coversEvent } from '../../views/diagram/rows.js';
 import { messageWords } from '../../views/words/message-words.js';
 import type { MessageView } from '../../views/trace/messages.js';
@@ -37,6 +37,7 @@ import {
 import { isDiagramFocused, type State } from '../state/state.js';
 import { shownEvidence } from '../state/tour.js';
 import { alignLeft, truncate, padStyled, wrapText } from '../terminal/width.js';
+import type { DiagramNames } from '../../views/diagram/diagram-words.js';
 
 type DiagramPaneOptions = PaneOptions & {
   readonly view: DiagramView;

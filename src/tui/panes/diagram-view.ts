@@ -1,7 +1,6 @@
 /** Keeps the rows of the open diagram, with their filter and the cursor. Formats the rows as lines. */
 import type { ClusterLayout } from '../../paxos/configuration.js';
 import {
-  type DiagramNames,
   diagramNamesOf,
   isRowAboutNode,
   rowFilterOf,
@@ -33,6 +32,7 @@ import {
   drawDiagramRow,
 } from '../../views/diagram/drawing.js';
 import { alignLeft, alignRight, truncate, widthOf, wrapText } from '../terminal/width.js';
+import type { DiagramNames } from '../../views/diagram/diagram-words.js';
 
 const diagramRowsMax = 5_000;
 /**

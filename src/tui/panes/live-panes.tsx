@@ -2,7 +2,7 @@
  * The panes between the nodes and the footer. The log and the messages are side by side, or only one of them is shown.
  * The panes are painted without React.
  */
-import type { EventLog, EventLogLine } from '../../views/sentences/event-log.js';
+import type { EventLog } from '../../views/sentences/event-log.js';
 import type { MessagesView, MessageView } from '../../views/trace/messages.js';
 import type { RowSources } from '../../views/diagram/rows.js';
 import { diagramPageRows, paintDiagram } from './diagram-pane.js';
@@ -21,6 +21,7 @@ import { isDiagramFocused, type LivePane, type State } from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { Row } from '../parts/rows.js';
+import type { EventLogLine } from '../../views/sentences/sentence.js';
 
 /** The data behind the panes, and the scroll position of each pane. */
 export type LivePanes = {

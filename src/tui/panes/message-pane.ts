@@ -5,7 +5,6 @@ import { unreachable } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
 import { slotMessageParts, messageName, isRoutineMessage } from '../../views/words/message-words.js';
-import { hostedMessageParts } from '../../guests/view/hosted-words.js';
 import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
@@ -27,6 +26,7 @@ import { paragraphRows } from '../parts/rows.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import type { State } from '../state/state.js';
 import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../terminal/width.js';
+import { hostedMessageParts } from '../../views/words/json-words.js';
 
 const typeColumnWidth = 12;
 const stateColumnWidth = 11;

@@ -4,18 +4,19 @@ import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { NodeId, Proposal } from '../../paxos/ballot.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { RowSources } from '../../views/diagram/rows.js';
-import { type EventLogLine, unloggedEventText } from '../../views/sentences/event-log.js';
+import { unloggedEventText } from '../../views/sentences/event-log.js';
 import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
-import { explainLastRecord } from '../../protocols/decrees/view/explain/explain.js';
 import type { SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
 import type { State } from '../state/state.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
 import type { PastMoment } from '../../timeline/timeline.js';
+import type { EventLogLine } from '../../views/sentences/sentence.js';
+import { explainLastRecord } from '../../views/sentences/explanations.js';
 
 type ShownState = {
   readonly cluster: ClusterView;

@@ -1,10 +1,10 @@
 /** Columns of the node table: their type, the columns that several protocols share, and the texts of the cells. */
-import { decreeCells } from '../../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { currentWaits, waitText } from '../../views/cluster/waits.js';
 import type { RunFacts } from '../state/facts.js';
 import { type Look, looks } from '../terminal/look.js';
 import { linkFaultTexts, nodeTableFaultTexts } from '../state/faults-in-force.js';
+import { ballotCell, promisedCell } from '../../views/cluster/node-cells.js';
 
 export type Column = {
   readonly title: string;
@@ -74,8 +74,8 @@ export const pidColumn = textColumn(
   ({ pid }) => String(pid ?? ''),
   () => looks.dim,
 );
-export const ballotColumn = textColumn(...decreeCells.ballot, () => looks.accent);
-export const promisedBallotColumn = textColumn(...decreeCells.promised);
+export const ballotColumn = textColumn(...ballotCell, () => looks.accent);
+export const promisedBallotColumn = textColumn(...promisedCell);
 export const faultsColumn = textColumn(
   '  faults',
   (node, facts) =>

@@ -5,7 +5,7 @@ import type { Role } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
-import { currentWaits } from '../../views/cluster/waits.js';
+import { currentWaits, countdownLabel } from '../../views/cluster/waits.js';
 import type { NodeView, ProcessState } from '../../views/trace/node-view.js';
 import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
 import { worstFaultText } from '../parts/column.js';
@@ -73,9 +73,9 @@ export function meterRow(
 export function timerRow(node: NodeView, facts: RunFacts): CardRow | null {
   const [wait] = currentWaits(node, facts);
   if (wait === undefined) return null;
-  const { words, leftMs, maxMs } = wait;
+  const { countdown, leftMs, maxMs } = wait;
   const leftRatio = Math.min(1, leftMs / (maxMs * paces[facts.cluster.pace].timeScale));
-  return { type: 'timer', label: words.replace(/ in$/, ''), leftRatio, leftMs };
+  return { type: 'timer', label: countdownLabel(countdown), leftRatio, leftMs };
 }
 
 const phaseLooks: { readonly [Phase in MessagePhase]: LookName } = {

@@ -9,7 +9,6 @@ import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
 import type { PlayState } from '../../schema/playground.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import type { DiagramRow } from '../../views/diagram/rows.js';
-import type { EventLogLine } from '../../views/sentences/event-log.js';
 import type { MessageView } from '../../views/trace/messages.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
@@ -18,6 +17,7 @@ import { reportedDecreeOf } from '../../timeline/evidence.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import type { Timeline } from '../../timeline/timeline.js';
 import type { DecisionReasons } from '../../timeline/why-decided.js';
+import type { EventLogLine } from '../../views/sentences/sentence.js';
 
 /** The past event that the screen shows. */
 export type ViewedEvent = {

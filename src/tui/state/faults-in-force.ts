@@ -6,7 +6,6 @@ import type { PaceName } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { Message } from '../../paxos/message.js';
 import { nodeFaultNames, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
-import { hostedMessageParts } from '../../guests/view/hosted-words.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import { type NodeView, isAlive } from '../../views/trace/node-view.js';
 import {
@@ -30,6 +29,7 @@ import {
 } from '../../faults/grammar/node-fault-kinds.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
 import { formatList } from '../../views/words/words.js';
+import { hostedMessageParts } from '../../views/words/json-words.js';
 
 export const networkFaultSettings = (facts: RunFacts): NetworkFaults =>
   facts.cluster.faultSettings ?? { rules: [], groups: [] };

@@ -7,6 +7,8 @@ import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 import type { ValueCount } from '../trace/learned.js';
 import { type ClusterView, isAlive, type NodeView } from '../trace/node-view.js';
 import { formatQuantity, formatList } from '../words/words.js';
+import type { Outcome } from './outcome.js';
+import type { ShownRun } from './node-cells.js';
 
 export type LearnerOutputCheck = {
   readonly name: 'same order' | 'only proposed' | 'all learned';
@@ -176,3 +178,14 @@ const firstValueText = ({ firstValue }: ValueCount): string =>
 
 const quoteValue = (value: string): string =>
   `"${textOfBytes(value.length > 40 ? `${value.slice(0, 40)}...` : value)}"`;
+
+/** Sums up the checks of the learners' output in a few words, such as "output OK". */
+export function courseChecksOutcome({ cluster }: ShownRun): Outcome {
+  const checks = learnerOutputChecks(cluster);
+  if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
+  const failed = checks.filter(({ state }) => state === 'Failed');
+  if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
+  if (cluster.learnedValues?.orderedLineCount === 0) return { text: 'no output yet', tone: 'dim' };
+  if (checks.some(({ state }) => state === 'open')) return { text: 'output OK so far', tone: 'plain' };
+  return { text: 'output OK', tone: 'good' };
+}

@@ -6,11 +6,11 @@ import { isBackgroundMessage } from '../../faults/fast-forward.js';
 import { type Pace, paces } from '../../faults/pace.js';
 import type { FaultRule } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { Effect, Timer } from '../../paxos/effect.js';
-import { logTimerWaits } from '../../protocols/log/core/timing.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { SilenceRules } from '../protocol-view.js';
+import { protocolViewOf } from '../../protocols/views.js';
 
 /** What a running node waits for. */
 type Waiter = {
@@ -23,15 +23,13 @@ type Waiter = {
 
 /** Time for a node to react to a message, in milliseconds at full speed. */
 const reactionMs = 5;
-/** A leader counts as missing if nobody has received its last three heartbeats. In milliseconds at full speed. */
-const leaderMissingAfterMs = 3 * logTimerWaits.heartbeat.maxMs;
 
 export class Silence {
   #pace: Pace = paces.full;
   #rules: readonly FaultRule[] = [];
   /** At lower trace levels the messages are unknown, so a silence cannot be told from traffic. */
   #seesMessages = false;
-  #hasHeartbeats = false;
+  #protocol: SilenceRules | undefined;
   #isLoneReplica = false;
   #quietFromMs = 0;
   #leader: { readonly node: NodeId; readonly heardAtMs: number } | null = null;
@@ -46,7 +44,8 @@ export class Silence {
     if (!this.#seesMessages || this.#starting.size > 0 || this.#rules.some(({ isHeld }) => isHeld)) return null;
     const running = [...this.#waiters].filter(([node]) => !this.#paused.has(node));
     if (running.some(([, waiter]) => this.#isWaiting(waiter))) return this.#quietFromMs;
-    if (!this.#hasHeartbeats || running.length === 0) return null;
+    const leaderMissingAfterMs = this.#protocol?.leaderMissingAfterMs;
+    if (leaderMissingAfterMs === undefined || running.length === 0) return null;
     const leader = this.#leader;
     if (leader === null || !running.some(([node]) => node === leader.node)) return this.#quietFromMs;
     return Math.max(this.#quietFromMs, leader.heardAtMs + leaderMissingAfterMs * this.#pace.timeScale);
@@ -81,21 +80,14 @@ export class Silence {
 
   #isWaiting({ timers, unansweredOperations, isRejoining }: Waiter): boolean {
     if (isRejoining || unansweredOperations > 0) return true;
-    // Learners ask for a decision also if nobody has a value. Then the cluster waits for the user.
-    return [...timers.values()].some(
-      (timer) => timer.type !== 'learn-query' || timer.decree <= this.#latestSubmittedDecree,
-    );
+    return [...timers.values()].some((timer) => !this.#protocol?.waitsForUser?.(timer, this.#latestSubmittedDecree));
   }
 
   #foldPreset({ pace, rules, trace = 'steps', configuration }: Preset): void {
     this.#pace = paces[pace];
     this.#rules = rules;
     this.#seesMessages = trace === 'steps';
-    this.#hasHeartbeats = selectByPaxosProtocol(configuration, {
-      decrees: () => false,
-      log: () => true,
-      broadcast: () => true,
-    });
+    this.#protocol = protocolViewOf(configuration).silence;
   }
 
   #foldProcess({ subject, event, atMs }: ProcessRecord): void {
@@ -135,9 +127,18 @@ export class Silence {
       } else if (effect.type === 'submit') {
         this.#latestSubmittedDecree = Math.max(this.#latestSubmittedDecree, effect.decree);
       } else {
-        foldEffect(waiter, effect);
+        this.#foldEffect(waiter, effect);
       }
     }
+  }
+
+  #foldEffect(waiter: Waiter, effect: Effect): void {
+    const { timers } = waiter;
+    if (effect.type === 'invoke') waiter.unansweredOperations++;
+    if (effect.type === 'respond') waiter.unansweredOperations--;
+    if (effect.type === 'set-timer' && this.#protocol?.isAwaited(effect.timer))
+      timers.set(effect.timer.type, effect.timer);
+    for (const [type, timer] of timers) if (this.#protocol?.isSettledBy(timer, effect)) timers.delete(type);
   }
 
   /** Rules out a silence for as long as a chain of `hops` messages may take from `atMs` on. */
@@ -145,50 +146,5 @@ export class Silence {
     const { baseDelayMaxMs, timeScale } = this.#pace;
     const hopMs = this.#rules.reduce((sum, { delayMaxMs }) => sum + delayMaxMs * timeScale, baseDelayMaxMs);
     this.#quietFromMs = Math.max(this.#quietFromMs, atMs + hops * hopMs + reactionMs * timeScale);
-  }
-}
-
-function foldEffect(waiter: Waiter, effect: Effect): void {
-  const { timers } = waiter;
-  switch (effect.type) {
-    case 'set-timer':
-      if (isAwaited(effect.timer)) timers.set(effect.timer.type, effect.timer);
-      break;
-    case 'started':
-      timers.delete('election-silence');
-      timers.delete('start-query');
-      break;
-    case 'configured':
-      timers.delete('join-resend');
-      break;
-    case 'chosen':
-    case 'decide':
-      for (const [type, timer] of timers) if ('decree' in timer && timer.decree === effect.decree) timers.delete(type);
-      break;
-    case 'invoke':
-      waiter.unansweredOperations++;
-      break;
-    case 'respond':
-      waiter.unansweredOperations--;
-      break;
-  }
-}
-
-/** Whether a node that sets this timer lacks something. Periodic timers and the pauses of a workload do not count. */
-function isAwaited(timer: Timer): boolean {
-  switch (timer.type) {
-    case 'election-silence':
-    case 'start-query':
-    case 'request-retry':
-    case 'learn-query':
-    case 'back-off':
-    case 'join-resend':
-      return true;
-    case 'phase-resend':
-      return timer.repeating !== 'decision';
-    case 'submit-resend':
-      return timer.attempt > 0;
-    default:
-      return false;
   }
 }

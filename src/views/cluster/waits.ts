@@ -1,11 +1,9 @@
 /** Derives the countdowns on the screen, such as "retries in 6 s", from the timers that nodes set in the trace. */
 import { paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Effect, Timer } from '../../paxos/effect.js';
-import { requestSendsMax } from '../../protocols/decrees/core/timing.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { type ClusterView, membershipStatusOf, type NodeView, type Wait } from '../trace/node-view.js';
+import { type ClusterView, type NodeView, type Wait, type Countdown, membershipStatusOf } from '../trace/node-view.js';
 
 /**
  * Effects that show that a node has received the answer it was waiting for. They end the countdown on the screen. The
@@ -20,21 +18,21 @@ const answerEffects: ReadonlySet<Effect['type']> = new Set<Effect['type']>([
 export function waitsAfterStep(
   before: readonly Wait[],
   { input, effects, atMs }: StepRecord,
-  configuration: ClusterLayout,
+  countdownOf: (timer: Timer, effects: readonly Effect[]) => Countdown | null,
 ): readonly Wait[] {
   const isAnswered = effects.some(({ type }) => answerEffects.has(type));
-  const isOver = ({ timer }: Wait): boolean =>
+  const isOver = ({ timer, countdown: { endedBy = 'answer' } }: Wait): boolean =>
     input.type === 'boot' ||
     (input.type === 'timer' && isSameTimer(input.timer, timer)) ||
-    (isRingTimer(timer) ? input.type === 'message' : isAnswered && !isElectionTimer(timer));
+    (endedBy === 'message' ? input.type === 'message' : endedBy === 'answer' && isAnswered);
   let waits = before.some(isOver) ? before.filter((wait) => !isOver(wait)) : before;
   for (const effect of effects) {
     if (effect.type !== 'set-timer') continue;
     const { timer } = effect;
-    const words = timerWords(timer, effects, configuration);
-    if (words === null) continue;
-    const maxMs = effect.maxMs * (isTick(timer) && effects.some(({ type }) => type === 'send') ? 2 : 1);
-    waits = [...waits.filter((wait) => wait.timer.type !== timer.type), { timer, words, setAtMs: atMs, maxMs }];
+    const countdown = countdownOf(timer, effects);
+    if (countdown === null) continue;
+    const maxMs = effect.maxMs * (countdown.isTick && effects.some(({ type }) => type === 'send') ? 2 : 1);
+    waits = [...waits.filter((wait) => wait.timer.type !== timer.type), { timer, countdown, setAtMs: atMs, maxMs }];
   }
   return waits;
 }
@@ -46,79 +44,6 @@ export const stretchWaits = (waits: readonly Wait[], atMs: number, ratio: number
 /** Compares all fields, not just the type. When an old timer fires, it must not end a newer timer's countdown. */
 const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
-
-/**
- * Whether this is a periodic resend timer. It resends only messages that are at least one period old, so a resend can
- * take two periods. Example with a period of 1 s: a message sent at 1.1 s is too young at 2 s, and is resent at 3 s.
- */
-const isTick = ({ type }: Timer): boolean =>
-  type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
-
-/**
- * Whether this is a timeout of the token-ring election. These timeouts detect silence, so any received message ends
- * their countdown on the screen.
- */
-const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
-
-/** Whether the timer is one of those that start an election or a search for a leader. */
-const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout' || type === 'acceptor-probe';
-
-const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.message.type === 'pre-vote';
-
-/** The text in front of the election timer's countdown while a pre-vote is running. */
-export const preVoteWords = 'pre-vote';
-
-/**
- * Returns the label of a timer's countdown, such as "retries in", or null to hide the countdown. Some resend timers
- * stay hidden until the first resend, since most requests are answered in time.
- */
-function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
-  switch (timer.type) {
-    case 'election-timeout':
-      return effects.some(isPreVote) ? preVoteWords : 'election in';
-    case 'election-silence':
-      return timer.heard === 0 ? null : 'election in';
-    case 'request-due':
-    case 'lane-due':
-    case 'acceptor-probe':
-      return 'asks in';
-    case 'learn-query':
-    case 'start-query':
-    case 'join-resend':
-      return timer.attempt === 0 ? null : 'asks in';
-    case 'request-retry': {
-      const next = (timer.attempt + 1) % requestSendsMax === 0 ? nextProposer(effects, configuration) : null;
-      return next === null ? 'retries in' : `asks ${labelOf(configuration, next)} in`;
-    }
-    case 'operation-retry':
-    case 'submit-resend':
-      return 'retries in';
-    case 'scout-resend':
-    case 'commander-resend':
-      return 'resends in';
-    case 'phase-resend':
-      return timer.repeating === 'decision' ? null : 'resends in';
-    case 'token-resend':
-    case 'lead':
-      return timer.attempt === 0 ? null : 'resends in';
-    case 'back-off':
-      return 'backs off';
-    default:
-      return null;
-  }
-}
-
-/**
- * Returns the proposer that the client will ask on its next retry. A client asks the proposers in turn: after a request
- * to p0, the result is p1. Returns null if the step sends no request, or if the cluster has only one proposer.
- */
-function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout): NodeId | null {
-  const [asked] = effects.flatMap((effect) =>
-    effect.type === 'send' && effect.message.type === 'request' ? effect.to : [],
-  );
-  if (asked === undefined || proposers.length < 2) return null;
-  return proposers[(proposers.indexOf(asked) + 1) % proposers.length] ?? null;
-}
 
 /** Countdowns shorter than this are hidden, since they would end before the user could read them. */
 const shownWaitMinMs = 500;
@@ -137,21 +62,35 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
   if (node.processState !== 'up' || endReason !== null) return [];
   const { timeScale } = paces[cluster.pace];
   return node.waits
-    .filter(({ timer, maxMs }) => maxMs * timeScale >= shownWaitMinMs && isRelevant(timer, node, cluster))
+    .filter(({ countdown, maxMs }) => maxMs * timeScale >= shownWaitMinMs && isRelevant(countdown, node, cluster))
     .map((wait) => ({ ...wait, leftMs: wait.maxMs * timeScale - (elapsedMs - wait.setAtMs) * cluster.clockSpeed }))
     .filter(({ leftMs }) => leftMs > 0)
     .sort((a, b) => a.leftMs - b.leftMs);
 }
 
-/**
- * Whether to show the timer's countdown now. Election timers are shown only while the cluster has no leader. In a
- * replicated log, only members show their election timeout.
- */
-function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView }: ClusterView): boolean {
-  if (!isElectionTimer(timer)) return true;
+function isRelevant({ onlyWithoutLeader }: Countdown, { node, replica }: NodeView, cluster: ClusterView): boolean {
+  if (onlyWithoutLeader === undefined) return true;
+  const { leader, logView } = cluster;
   const isMember = logView === null || membershipStatusOf(node, replica?.diskId ?? null, logView) === 'member';
-  return leader === null && (timer.type === 'acceptor-probe' || isMember);
+  return leader === null && (onlyWithoutLeader === 'any node' || isMember);
 }
+
+const countdownVerbs: { readonly [Kind in Countdown['kind']]: string } = {
+  election: 'election',
+  'pre-vote': 'pre-vote',
+  ask: 'asks',
+  retry: 'retries',
+  resend: 'resends',
+  'back-off': 'backs off',
+};
+
+/** The label of a countdown's bar, such as "retries" or "asks p1". */
+export const countdownLabel = ({ kind, target }: Countdown): string =>
+  target === undefined ? countdownVerbs[kind] : `${countdownVerbs[kind]} ${target}`;
+
+/** The words before the remaining time, such as "retries in". What is already under way has no "in". */
+export const countdownWords = (countdown: Countdown): string =>
+  `${countdownLabel(countdown)}${countdown.kind === 'pre-vote' || countdown.kind === 'back-off' ? '' : ' in'}`;
 
 /** Formats the remaining time: "6 s", or "0.4 s" if less than a second is left. */
 export const formatWaitTime = (leftMs: number): string =>
@@ -161,12 +100,12 @@ export const formatWaitTime = (leftMs: number): string =>
  * Formats a countdown, such as "retries in 6 s". If that text is longer than `lengthMax`, returns a short form such as
  * "wait 6s".
  */
-export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
+export function waitText({ timer, countdown, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
-  const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
+  const fitting = [`${countdownWords(countdown)} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
   // If every form above is too long, "asks in 6 s" becomes "in 6 s". Any other countdown becomes "wait 6s".
-  return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
+  return fitting ?? (countdown.kind === 'ask' && countdown.target === undefined ? `in ${time}` : `wait ${seconds}`);
 }
 
 /**

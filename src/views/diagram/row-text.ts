@@ -2,54 +2,21 @@
  * Builds the description beside each row of the diagram. It is the event's line from the event log, or else a summary
  * of the sent messages. Lost messages are mentioned too.
  */
-import type { Ballot, BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
-import {
-  ballotFormatterOf,
-  type ClusterLayout,
-  labelOf,
-  type Protocol,
-  protocolOf,
-} from '../../paxos/configuration.js';
+import type { Ballot, NodeId } from '../../paxos/ballot.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
-import { shortHostedMessageWords } from '../../guests/view/hosted-words.js';
-import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
-import { messageName, messageWords, isRoutineMessage } from '../words/message-words.js';
+import { messageName, isRoutineMessage } from '../words/message-words.js';
 import type { MessageState, MessageView } from '../trace/messages.js';
-import { formatFirstValues, formatList, formatQuantity, valueWords } from '../words/words.js';
+import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
-import type { ChosenValue, ClusterChange } from '../trace/turning-points.js';
-
-/** Formats a run's nodes, ballots and values for the diagram. */
-export type DiagramNames = ProtocolWords & {
-  readonly label: (node: NodeId) => string;
-  readonly ballotText: BallotFormatter;
-  /**
-   * Whether the node is a client. The diagram says that a client "requests" an operation, but that any other node
-   * "forwards" it.
-   */
-  readonly isClient: (node: NodeId) => boolean;
-};
-
-type ProtocolWords = {
-  valueText(value: string): string;
-  /** The words that follow the new leader's name, such as "leads from now on" or "wins the election". */
-  readonly leadershipPhrase: string;
-  /** Describes a value that a quorum has accepted. */
-  chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Adds phrases for the sent messages, such as "promises 1.r0", to a row's other phrases (`told`). */
-  addSentMessages(
-    messages: readonly MessageView[],
-    told: readonly string[],
-    isNews: boolean,
-    diagramNames: DiagramNames,
-  ): readonly string[];
-};
+import type { ClusterChange } from '../trace/turning-points.js';
+import type { DiagramNames } from './diagram-words.js';
+import { protocolViewOf } from '../../protocols/views.js';
 
 export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
   const labels = new Map<NodeId, string>();
   return {
-    ...wordsByProtocol[protocolOf(configuration)],
+    ...protocolViewOf(configuration).diagramWords,
     label: (node) => {
       const label = labels.get(node) ?? labelOf(configuration, node);
       labels.set(node, label);
@@ -160,7 +127,7 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   const news = lines.filter(({ level }) => level !== 'debug').map(({ text }) => text);
   const quiet = lines.filter(({ level, text }) => level === 'debug' && !/^(?:sends|saved) /.test(text));
   const told = news.length > 0 ? news : quiet.map(({ text }) => text);
-  const text = diagramNames.addSentMessages(messages, told, news.length > 0, diagramNames);
+  const text = addSentMessages(messages, told, news.length > 0, diagramNames);
   const all = text.length > 0 ? text : lines.map((line) => line.text);
   return [...all, ...lostMessageTexts(messages, diagramNames)];
 }
@@ -170,25 +137,6 @@ export function turningPointWords(turn: ClusterChange, diagramNames: DiagramName
   return turn.type === 'chosen'
     ? diagramNames.chosenText(turn, diagramNames)
     : `${diagramNames.label(turn.node)} ${diagramNames.leadershipPhrase}`;
-}
-
-const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): string =>
-  formatList([...voters].sort((a, b) => a - b).map(label));
-
-function chosenDecreeText(
-  { decree, proposal, voters, isOneOfSeveral }: ChosenValue,
-  diagramNames: DiagramNames,
-): string {
-  const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
-  const where = isOneOfSeveral ? ` in decree ${decree}` : '';
-  return `${valueWords(proposal.value)} is CHOSEN${where}: ${how}. No node knows this yet`;
-}
-
-function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
-  const { ballotText, valueText } = diagramNames;
-  const [who, where] = [voterNames(voters, diagramNames), ballotText(proposal.ballot)];
-  if (count > 1) return `${slotWords(decree, count)} are CHOSEN: ${who} accepted them in ballot ${where}`;
-  return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted "${valueText(proposal.value)}" in ballot ${where}`;
 }
 
 /**
@@ -203,6 +151,8 @@ function addSentMessages(
   isNews: boolean,
   diagramNames: DiagramNames,
 ): readonly string[] {
+  const { messageAction } = diagramNames;
+  if (messageAction === undefined) return told;
   const words = new Set<string>();
   for (const { message, key } of messages) {
     // Keep the row short. Never mention routine messages, such as heartbeats. If the row already has news to tell,
@@ -214,85 +164,6 @@ function addSentMessages(
   const sent = [...words].filter((text) => !verbs.includes(text.split(' ', 1)[0]));
   return isNews ? [...told, ...sent] : [...sent, ...told];
 }
-
-/** Describes a sent message as an action of the sender, such as "promises 1.r0". */
-function messageAction(
-  message: Message,
-  from: NodeId,
-  { label, ballotText, valueText, isClient }: DiagramNames,
-): string {
-  switch (message.type) {
-    case 'client-request':
-      return `${isClient(from) ? 'requests' : 'forwards'} "${valueText(message.commands)}"`;
-    case 'read':
-      return `${isClient(from) ? 'requests' : 'forwards'} "${shortOperation(message.operation)}"`;
-    case 'submit':
-      return `${isClient(from) ? 'submits' : 'forwards'} ${valueText(message.commands)}`;
-    case 'client-reply':
-      return `replies "${messageWords(message, ballotText).replace(/^client-reply /, '')}"`;
-    case 'redirect':
-      return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
-    case 'slot-prepare':
-      return `prepares ballot ${ballotText(message.ballot)} for all slots from ${message.from} on`;
-    case 'slot-promise':
-      return `promises ballot ${ballotText(message.ballot)}`;
-    case 'slot-accept': {
-      const { first, values } = message;
-      const what = values.length === 1 ? `"${valueText(values[0] ?? '')}"` : 'values';
-      return `proposes ${what} for ${slotWords(first, values.length)} in ballot ${ballotText(message.ballot)}`;
-    }
-    case 'slot-accepted':
-    case 'broadcast-accepted': {
-      const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
-      return `accepts the proposal for ${slotWords(message.first, count)} in ballot ${ballotText(message.ballot)}`;
-    }
-    case 'slot-rejected':
-      return (
-        `rejects ballot ${ballotText(message.ballot)}: it promised the higher ballot ` +
-        `${ballotText(message.promised)}`
-      );
-    case 'decisions':
-      if (message.proposals.length === 0) return `cannot supply the decision for slot ${message.first}`;
-      return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
-    case 'catch-up':
-      return `asks for missed decisions, starting at slot ${message.from}`;
-    case 'pre-vote':
-      return 'wants to lead, but first asks if a leader is alive';
-    case 'pre-vote-reply':
-      return `replies that it ${message.hearsLeader ? 'still hears' : 'does not hear'} from a leader`;
-    case 'bootstrap-probe':
-      return 'asks if a cluster already exists';
-    case 'bootstrap-empty':
-      return 'replies that its disk is empty';
-    case 'json':
-      return `sends ${shortHostedMessageWords(message.body)}`;
-    default:
-      return `sends ${messageWords(message, ballotText)}`;
-  }
-}
-
-const logProtocolWords: ProtocolWords = {
-  valueText: (value) => formatBatch(value, ({ operation }) => shortOperation(operation)),
-  leadershipPhrase: 'leads from now on',
-  chosenText: chosenSlotsText,
-  addSentMessages,
-};
-
-const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
-  decrees: {
-    valueText: (value) => value,
-    leadershipPhrase: 'wins the election',
-    chosenText: chosenDecreeText,
-    addSentMessages: (_, told) => told,
-  },
-  log: logProtocolWords,
-  broadcast: {
-    ...logProtocolWords,
-    valueText: (value) => formatBatch(value, ({ operation }) => shortOperation(textOfBytes(operation))),
-  },
-  guests: logProtocolWords,
-  course: logProtocolWords,
-};
 
 const lossWordsByState: { readonly [state in MessageState]?: string } = {
   lost: 'is lost on the way to',

@@ -4,8 +4,8 @@
  * chosen value or a new leader).
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { EventLog, EventLogLine } from '../sentences/event-log.js';
-import { type SentenceLevel, sentenceLevels } from '../sentences/sentence.js';
+import type { EventLog } from '../sentences/event-log.js';
+import { type SentenceLevel, sentenceLevels, type EventLogLine } from '../sentences/sentence.js';
 import type { MessagesView, MessageView } from '../trace/messages.js';
 import { isRoutineMessage } from '../words/message-words.js';
 import type { ClusterChange, PresenceByNode, TurningPoint, TurningPoints } from '../trace/turning-points.js';

@@ -5,7 +5,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
-import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../schema/trace.js';
+import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord, ActivityCountsRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { breaksPaxos, crashedText, nodeFaultText } from '../../faults/grammar/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
@@ -157,4 +157,19 @@ export function formatExit(exit: ExitEvent): string {
   if (exit.crashPoint !== null) return crashedText(exit.crashPoint);
   const end = exit.signal ?? `exit ${exit.code ?? 'unknown'}`;
   return exit.stderrTail === '' ? end : `${end}: ${exit.stderrTail}`;
+}
+
+/** Describes the node's activity since its start: steps taken, messages sent and received, operations answered. */
+export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
+  const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
+  const work =
+    `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
+    `sent ${formatQuantity(sent, 'message')} and saved to disk ${formatQuantity(syncs, 'time')}`;
+  const harm =
+    lost + refused === 0
+      ? ''
+      : `. Injected faults dropped ${formatQuantity(lost, 'message')}. ` +
+        `The node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+  const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
+  return debug(`has so far ${work}${harm}${operations}`);
 }

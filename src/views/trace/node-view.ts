@@ -1,6 +1,6 @@
 /**
  * Types for the state of each node and of the whole cluster, as shown in the dashboard's header and node table.
- * cluster-view.ts computes this state.
+ * cluster-fold.ts computes this state.
  */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
 import type { Protocol, Role } from '../../paxos/configuration.js';
@@ -90,11 +90,30 @@ export type NodeView = {
   readonly waits: readonly Wait[];
 };
 
+/** How a pending timer is shown. */
+export type Countdown = {
+  /** What the node will do when the timer fires. */
+  readonly kind: 'election' | 'pre-vote' | 'ask' | 'retry' | 'resend' | 'back-off';
+  /** The label of the node that will be asked, if that is worth saying. */
+  readonly target?: string;
+  /**
+   * What ends the countdown before the timer fires: the answer that the node waits for (the default), any message, or
+   * nothing.
+   */
+  readonly endedBy?: 'answer' | 'message' | 'nothing';
+  /**
+   * Whether this is a periodic resend timer. It resends only messages that are at least one period old, so a resend can
+   * take two periods. Example with a period of 1 s: a message sent at 1.1 s is too young at 2 s, and is resent at 3 s.
+   */
+  readonly isTick?: boolean;
+  /** Shows the countdown only while the cluster has no leader: at any node, or only at members. */
+  readonly onlyWithoutLeader?: 'any node' | 'members';
+};
+
 /** A timer that has not fired. */
 export type Wait = {
   readonly timer: Timer;
-  /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
-  readonly words: string;
+  readonly countdown: Countdown;
   readonly setAtMs: number;
   /**
    * The length of the countdown at normal speed, starting at `setAtMs`. Normally this is the timer's maximum random

@@ -12,10 +12,10 @@ import { isSlotMessage, isUsedByProtocol, messageTraits, messageTypes } from '..
 import type { RuleMessageType } from '../../faults/settings.js';
 import { currentMessageType } from '../../schema/released-names.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
-import { hostedMessageWords } from '../../guests/view/hosted-words.js';
 import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from './log-words.js';
 import { plainIgnoredReason } from './recorded-words.js';
 import { formatProposal } from './words.js';
+import { hostedMessageWords } from './json-words.js';
 
 export const messageName = (type: Message['type']): string => messageTraits(type).shownAs ?? type;
 

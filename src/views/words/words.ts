@@ -1,6 +1,6 @@
 /** Formats proposals, lists, nodes and numbers for all texts that users read. */
 import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
-import type { PlanValueInput } from '../../paxos/effect.js';
+import type { PlanValueInput, Effect } from '../../paxos/effect.js';
 import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 
 /** Formats ballot and value, as in "1.p0 = 55". */
@@ -129,3 +129,7 @@ export function formatFirstValues(values: readonly string[]): string {
 /** Quotes words for a POSIX shell. */
 export const shellQuoted = (words: readonly string[]): string =>
   words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
+
+/** A decision without a slot is one in slot 0. */
+export const decisionWords = ({ decree, proposal }: Effect & { type: 'decide' }): string =>
+  `decides ${proposal.value}${decree === 0 ? '' : ` in slot ${decree}`}`;

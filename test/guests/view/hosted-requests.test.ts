@@ -1,7 +1,7 @@
 /** Parses the requests that a user types for hosted programs, and refuses invalid ones. */
 import { expect, test } from 'vitest';
 import type { HostedWorkloadName } from '../../../src/schema/hosted-settings.js';
-import { parseRequest } from '../../../src/guests/view/hosted-words.js';
+import { parseRequest } from '../../../src/guests/view/hosted-requests.js';
 
 test.each<[HostedWorkloadName, string, object]>([
   ['lin-kv', 'write 3 hello big world', { type: 'write', key: 3, value: 'hello big world' }],

@@ -15,13 +15,14 @@ import { protocolScreenOf } from '../../../src/protocols/screens.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';
 import { Activity } from '../../../src/views/trace/activity.js';
 import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
-import { ballotText, decreeCells } from '../../../src/views/cluster/node-cells.js';
+import { ballotText } from '../../../src/views/cluster/node-cells.js';
 import { isAlive } from '../../../src/views/trace/node-view.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
 import { batchWords } from '../../../src/views/words/log-words.js';
 import { isRoutineMessage, messageName } from '../../../src/views/words/message-words.js';
 import { feedOf } from '../scene.js';
 import { isLong, momentOf, recordsOf } from './runs.js';
+import { decreeCells } from '../../../src/protocols/decrees/view/cells.js';
 
 type Drawn = ReturnType<typeof momentOf> & {
   readonly feed: RecordFeed;

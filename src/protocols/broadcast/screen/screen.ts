@@ -2,15 +2,7 @@
  * The screen of an atomic broadcast: its node table and pages, its part of the header, the prompt for values, and the
  * checks of the learners' output.
  */
-import { broadcastOutcome, tolerableAcceptorFailures } from '../../../views/cluster/outcome.js';
-import {
-  formatBallotIn,
-  logViewOf,
-  learnedViewOf,
-  nodeTables,
-  broadcastCells,
-  learnerLag,
-} from '../../../views/cluster/node-cells.js';
+import { formatBallotIn, logViewOf, learnedViewOf, learnerLag } from '../../../views/cluster/node-cells.js';
 import { bytesOfText, textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { operationLengthMax } from '../../../paxos/encoding/command.js';
 import { requestRejected } from '../../../schema/session.js';
@@ -47,6 +39,9 @@ import { titleRow } from '../../../tui/parts/list-pane.js';
 import { rateText } from '../../../tui/parts/load-pane.js';
 import { alignLeft } from '../../../tui/terminal/width.js';
 import { broadcastPicture } from './cards.js';
+import { broadcastOutcome } from '../view/outcome.js';
+import { tolerableAcceptorFailures } from '../view/split-brain.js';
+import { broadcastCells, broadcastNodeTable } from '../view/cells.js';
 
 const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
   ...numberColumn(...column),
@@ -81,7 +76,7 @@ export const broadcastScreen: ProtocolScreen = {
   columns,
   clientColumns: columns,
   picture: broadcastPicture,
-  cellText: nodeTables.broadcast.shortText,
+  cellText: broadcastNodeTable.shortText,
   nodeRows,
   wipeWarning: ({ roles }) =>
     roles.includes('acceptor') ? lostVoteWarning : 'The node will forget everything and start afresh.',

@@ -14,13 +14,14 @@ import {
   sendSentence,
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
-import { debug, info, type Sentence, type SentenceContext, warning } from '../../../views/sentences/sentence.js';
+import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
+import { printedLinesSentence } from '../../../views/sentences/plain-sentences.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(
   record: StepRecord,
-  { label, ballotText }: SentenceContext,
+  { label, ballotText }: Naming,
   logTracker: LogTracker,
 ): readonly Sentence[] {
   const operationText = (text: string): string => shortOperation(textOfBytes(text));
@@ -95,23 +96,6 @@ function submittedValuesSentence({ record, operationText }: LogSentenceContext):
   );
   if (values.length === 0 || record.input.type === 'propose') return null;
   return info(`submits ${formatQuantity(values.length, 'value')}: ${formatFirstValues(values)}`);
-}
-
-/**
- * Describes a learner's output, as in "prints lines 11 to 20: 5, 8, 13 and 7 more". The learner may be a built-in one
- * or a student's program.
- */
-export function printedLinesSentence(
-  { effects }: StepRecord,
-  operationText: (operation: string) => string,
-): Sentence | null {
-  const printed = effects.flatMap((effect) => (effect.type === 'chat-log' ? [effect] : []));
-  const [first] = printed;
-  const lines = printed.flatMap((effect) => effect.lines.map(operationText));
-  if (first === undefined || lines.length === 0) return null;
-  const from = first.from + 1;
-  const which = lines.length === 1 ? `line ${from}` : `lines ${from} to ${first.from + lines.length}`;
-  return info(`prints ${which}: ${formatFirstValues(lines)}`);
 }
 
 function acknowledgedValuesSentence({ effects }: StepRecord): Sentence | null {

@@ -1,7 +1,7 @@
 /** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
 import { type Role, singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Message } from '../../../paxos/message.js';
-import { ballotText, requestedValueOf } from '../../../views/cluster/node-cells.js';
+import { ballotText } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import {
   type CardContent,
@@ -16,6 +16,7 @@ import {
 } from '../../../tui/picture/cards.js';
 import { type Card, type CardGroup, type CardRow, type Picture, type Span, span } from '../../../tui/picture/model.js';
 import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
+import { requestedValueOf } from '../view/cells.js';
 
 type RoleShape = Omit<CardGroup, 'cards'> & {
   readonly role: Role;

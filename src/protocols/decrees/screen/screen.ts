@@ -2,14 +2,7 @@
  * The screen of a cluster that decides single decrees: its node table and pages, its part of the header, and the input
  * of proposals.
  */
-import { decreeOutcome } from '../../../views/cluster/outcome.js';
-import {
-  formatBallotIn,
-  formatProposalIn,
-  nodeTables,
-  decreeCells,
-  clientRequestCell,
-} from '../../../views/cluster/node-cells.js';
+import { formatBallotIn, formatProposalIn } from '../../../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 import { currentWaits } from '../../../views/cluster/waits.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
@@ -33,6 +26,8 @@ import { parseCurrentDecreeProposal, parseProposalInput, proposalHint, proposalP
 import { logScreen } from '../../log/screen/screen.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { decreePicture } from './cards.js';
+import { decreeOutcome } from '../view/outcome.js';
+import { decreeCells, clientRequestCell, decreeNodeTable } from '../view/cells.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 const columnsAround = (middle: Parameters<typeof columnsByScreen>[1]) => columnsByScreen(
@@ -69,7 +64,7 @@ export const decreesScreen: ProtocolScreen = {
   clientColumns,
   stateText,
   picture: decreePicture,
-  cellText: nodeTables.decrees.shortText,
+  cellText: decreeNodeTable.shortText,
   nodeRows,
   wipeWarning: () => lostVoteWarning,
   outcomeSegments: (facts, isShort) => decreeOutcome(facts, isShort).map(outcomeSegment),

@@ -14,12 +14,12 @@ import type { StepRecord } from '../../../schema/trace.js';
 import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
 import {
   type Sentence,
-  type SentenceContext,
   debug,
   info,
   warning,
   ownWork,
   quotedSend,
+  type Naming,
 } from '../../../views/sentences/sentence.js';
 import { logEffectWords } from '../../../views/words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
@@ -32,6 +32,21 @@ import {
   valueWords,
 } from '../../../views/words/words.js';
 import { type DiskEvent, hasEvent, readDisk } from '../../../views/trace/step-events.js';
+import type { PendingSubmissions, VoteTracker } from './decree-tracker.js';
+
+/** An explanation has only the naming. The event log adds what it remembers of earlier steps. */
+type DecreeSentenceContext = Naming & {
+  /** The votes so far. Sentences about a quorum need them to name its members. */
+  readonly voteTracker?: VoteTracker;
+  /** The number of promises that make a quorum. */
+  readonly phase1Quorum?: number;
+  /** Submitted values that are not decided yet. The event log needs them to say whether a client's value was chosen. */
+  readonly pendingSubmissions?: PendingSubmissions;
+  /** Whether the node is an acceptor or proposer, the only roles for which a lost disk matters. Defaults to true. */
+  readonly canVoteOrPropose?: (node: NodeId) => boolean;
+  /** The newest decree. Defaults to the first one. */
+  readonly currentDecree?: number;
+};
 
 type NodeLabel = (node: NodeId) => string;
 
@@ -41,7 +56,7 @@ const namedNodesMax = 4;
 const manyNodes = (nodes: readonly NodeId[], label: NodeLabel): string =>
   nodes.length > namedNodesMax ? `${nodes.length} nodes` : formatNodes(nodes, label);
 
-export function stepSentences(record: StepRecord, context: SentenceContext): readonly Sentence[] {
+export function stepSentences(record: StepRecord, context: DecreeSentenceContext): readonly Sentence[] {
   const { input, effects } = record;
   const sentences: Sentence[] = [];
   const opening = inputSentence(record, context);
@@ -54,7 +69,7 @@ export function stepSentences(record: StepRecord, context: SentenceContext): rea
     const sentence = unansweredMessageSentence(record.node, input.from, input.message, context);
     if (sentence !== null) sentences.unshift(sentence);
   }
-  const note = decreeNote(record, context.currentDecree?.() ?? 0);
+  const note = decreeNote(record, context.currentDecree ?? 0);
   return note === '' ? sentences : sentences.map((sentence) => ({ ...sentence, text: `${note}${sentence.text}` }));
 }
 
@@ -76,7 +91,7 @@ const isSilentEffect = (effect: Effect): boolean =>
   effect.type === 'set-timer' ||
   (effect.type === 'send' && effect.message.type.endsWith('-ack'));
 
-function inputSentence({ node, input, effects }: StepRecord, context: SentenceContext): Sentence | null {
+function inputSentence({ node, input, effects }: StepRecord, context: DecreeSentenceContext): Sentence | null {
   const { label } = context;
   switch (input.type) {
     case 'boot':
@@ -113,7 +128,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
 function bootSentence(
   input: Extract<Input, { type: 'boot' }>,
   mayVote: boolean,
-  { ballotText, currentDecree }: SentenceContext,
+  { ballotText, currentDecree }: DecreeSentenceContext,
 ): Sentence {
   if (!input.canVote) {
     const restarts = `${restartText(input.incarnation)} without its disk`;
@@ -121,7 +136,7 @@ function bootSentence(
     return warning(`${restarts}. It has forgotten its promises and ballots, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
-  const held = recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree?.() ?? 0) > 0);
+  const held = recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree ?? 0) > 0);
   return info(`${restartText(input.incarnation)}. Its disk holds ${held === '' ? 'nothing' : held}`);
 }
 
@@ -154,7 +169,7 @@ function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLa
   );
 }
 
-function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
+function effectSentence(effect: Effect, record: StepRecord, context: DecreeSentenceContext): Sentence | null {
   const { label, ballotText } = context;
   if (isLogEffect(effect)) return info(logEffectWords(effect, label, ballotText));
   switch (effect.type) {
@@ -212,7 +227,7 @@ type DecidedProposal = { readonly decree: Decree; readonly proposal: Proposal };
 function receivedDecisionText(
   node: NodeId,
   { decree, proposal }: DecidedProposal,
-  { pendingSubmissions }: SentenceContext,
+  { pendingSubmissions }: DecreeSentenceContext,
 ): string {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   const lost = own === null || own === proposal.value ? '' : ` (it had asked for ${valueWords(own)})`;
@@ -227,7 +242,7 @@ function lateAnswerSentence(
   node: NodeId,
   { decree, proposal }: DecidedProposal,
   effects: readonly Effect[],
-  { pendingSubmissions, ballotText }: SentenceContext,
+  { pendingSubmissions, ballotText }: DecreeSentenceContext,
 ): Sentence | null {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
@@ -259,13 +274,17 @@ function roleListsText(seats: RoleLists, label: NodeLabel): string {
  * Explains the value of phase 2, as in Paxos Made Simple: the proposer must adopt the highest-numbered proposal among
  * the promises. If the promises report no proposal, the proposer is free to choose a value.
  */
-function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId, context: SentenceContext): string {
+function proposeText(
+  effect: Extract<Effect, { type: 'propose' }>,
+  node: NodeId,
+  context: DecreeSentenceContext,
+): string {
   const { ballot, value } = effect.proposal;
   const { ballotText } = context;
   const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
   // Do not mention a quorum if the trace shows too few promises. The proposer may be broken, or the promises may be
   // older than the recording.
-  if (promises !== undefined && promises.size < (context.phase1Quorum?.() ?? 0))
+  if (promises !== undefined && promises.size < (context.phase1Quorum ?? 0))
     return `proposes ${valueWords(value)} in ballot ${ballotText(ballot)}`;
   const names =
     promises === undefined || promises.size === 0 ? '' : ` (from ${formatNodes(promises.keys(), context.label)})`;
@@ -298,7 +317,7 @@ function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ba
 function quorumText(
   effect: { readonly decree: Decree; readonly proposal: Proposal },
   node: NodeId,
-  { voteTracker, label, ballotText }: SentenceContext,
+  { voteTracker, label, ballotText }: DecreeSentenceContext,
 ): string {
   const { ballot } = effect.proposal;
   const voters = voteTracker?.votersFor(node, effect.decree, ballot) ?? [];
@@ -310,7 +329,7 @@ function unansweredMessageSentence(
   self: NodeId,
   from: NodeId,
   message: Message,
-  { label, ballotText }: SentenceContext,
+  { label, ballotText }: DecreeSentenceContext,
 ): Sentence | null {
   switch (message.type) {
     case 'token':
@@ -338,7 +357,11 @@ function unansweredMessageSentence(
 
 // Sentences about sent messages. Resends are logged at level debug.
 
-function sendSentence({ to, message }: SendEffect, record: StepRecord, context: SentenceContext): Sentence | null {
+function sendSentence(
+  { to, message }: SendEffect,
+  record: StepRecord,
+  context: DecreeSentenceContext,
+): Sentence | null {
   const { label, ballotText } = context;
   const { node, input } = record;
   if (isSlotMessage(message))
@@ -418,7 +441,7 @@ function promiseSentence(
   to: readonly NodeId[],
   message: Extract<Message, { type: 'promise' }>,
   record: StepRecord,
-  context: SentenceContext,
+  context: DecreeSentenceContext,
 ): Sentence {
   if (isRepeatedVote('promised', message, record, context)) return repeatedMessageSentence(to, message, context);
   const { ballot, accepted } = message;
@@ -435,10 +458,15 @@ const isRepeatedVote = (
   written: 'promised' | 'accepted',
   message: Message,
   record: StepRecord,
-  { voteTracker }: SentenceContext,
+  { voteTracker }: DecreeSentenceContext,
 ): boolean => !hasEvent(record, written) && voteTracker?.hasSentBefore(record.node, message) !== false;
 
-function rejectionText(ballot: Ballot, promised: Ballot, { input }: StepRecord, context: SentenceContext): string {
+function rejectionText(
+  ballot: Ballot,
+  promised: Ballot,
+  { input }: StepRecord,
+  context: DecreeSentenceContext,
+): string {
   const { label, ballotText } = context;
   const message = input.type === 'message' ? `the ${input.message.type} message for ` : '';
   const what = `${message}ballot ${ballotText(ballot)}`;
@@ -453,5 +481,5 @@ function rejectionText(ballot: Ballot, promised: Ballot, { input }: StepRecord, 
 const repeatedMessageSentence = (
   to: readonly NodeId[],
   message: Message,
-  { label, ballotText }: SentenceContext,
+  { label, ballotText }: DecreeSentenceContext,
 ): Sentence => debug(`repeats ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);

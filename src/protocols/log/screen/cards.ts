@@ -2,13 +2,13 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Message } from '../../../paxos/message.js';
 import { isSlotMessage } from '../../../schema/wire/messages.js';
-import { ballotText, formatBallotIn, logRoleText, logViewOf } from '../../../views/cluster/node-cells.js';
+import { ballotText, formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
 import {
   currentConfiguration,
-  isAlive,
   type NodeView,
   type ReplicaView,
   slotsBehind,
+  isAlive,
 } from '../../../views/trace/node-view.js';
 import { batchWords, resultWords, shortOperation } from '../../../views/words/log-words.js';
 import { slotMessageParts } from '../../../views/words/message-words.js';
@@ -36,6 +36,7 @@ import {
   span,
 } from '../../../tui/picture/model.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
+import { logRoleText } from '../view/cells.js';
 
 export function logPicture(facts: RunFacts): Picture {
   const replicas = nodesWithRole(facts, 'replica');

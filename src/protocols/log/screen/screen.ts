@@ -1,13 +1,5 @@
 /** The screen of a replicated log: its node table and pages, its part of the header, and the prompt for operations. */
-import { slotOutcome, membershipOutcome } from '../../../views/cluster/outcome.js';
-import {
-  formatBallotIn,
-  logViewOf,
-  nodeTables,
-  replicaCells,
-  clientProgressCell,
-  logRoleText,
-} from '../../../views/cluster/node-cells.js';
+import { formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
 import { formatDigest, workloadWords } from '../../../views/words/log-words.js';
 import {
   type NodeView,
@@ -18,7 +10,7 @@ import {
   currentConfiguration,
 } from '../../../views/trace/node-view.js';
 import { plainMembershipProblem, plainResult } from '../../../views/words/recorded-words.js';
-import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../../views/cluster/waits.js';
+import { type CurrentWait, currentWaits, formatWaitTime } from '../../../views/cluster/waits.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
 import { outcomeSegment, looks } from '../../../tui/terminal/look.js';
@@ -60,6 +52,8 @@ import { didYouMean } from '../../../views/words/nearest.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { logPicture } from './cards.js';
+import { slotOutcome, membershipOutcome } from '../../slots/view/outcome.js';
+import { replicaCells, clientProgressCell, logRoleText, logNodeTable } from '../view/cells.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(stateText);
@@ -110,7 +104,7 @@ export const logScreen: ProtocolScreen = {
   clientColumns,
   stateText,
   picture: logPicture,
-  cellText: nodeTables.log.shortText,
+  cellText: logNodeTable.shortText,
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
@@ -271,7 +265,10 @@ function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] 
 function electionSegment(facts: RunFacts): Segment {
   const nodes = [...facts.cluster.nodes.values()].filter((node) => electionWaits(node, facts).length > 0);
   const waits = nodes.flatMap((node) => electionWaits(node, facts));
-  if (waits.some(({ words }) => words === preVoteWords) || nodes.some(({ replica }) => replica?.state === 'scouting'))
+  if (
+    waits.some(({ countdown }) => countdown.kind === 'pre-vote') ||
+    nodes.some(({ replica }) => replica?.state === 'scouting')
+  )
     return { text: 'an election is under way', look: looks.warn };
   const leftMs = Math.min(...waits.map((wait) => wait.leftMs));
   return { text: waits.length === 0 ? '' : `election starts within ${formatWaitTime(leftMs)}`, look: looks.warn };

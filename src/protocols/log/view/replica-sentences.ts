@@ -24,13 +24,13 @@ import {
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../views/trace/step.js';
-import { debug, info, type Sentence, type SentenceContext, warning } from '../../../views/sentences/sentence.js';
+import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(
   record: StepRecord,
-  { label, ballotText }: SentenceContext,
+  { label, ballotText }: Naming,
   logTracker: LogTracker,
 ): readonly Sentence[] {
   const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText };

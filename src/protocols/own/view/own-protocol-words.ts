@@ -1,6 +1,5 @@
 /** Words for the findings and states in a run of a user's own protocol. */
-import type { Effect } from '../../../paxos/effect.js';
-import { type GoalExcuse, goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
+import { goalWithinMs, type ProtocolFinding, type GoalExcuse } from '../../../schema/protocol-finding.js';
 import { formatThousands } from '../../../views/words/words.js';
 
 /** Returns a sentence about the finding, or null if it is not worth one. */
@@ -43,10 +42,6 @@ const goalExcuseTexts: { readonly [Cause in GoalExcuse]: string } = {
 
 export const limitText = ({ unit, limit }: { readonly unit: string; readonly limit: number }, atMs: number): string =>
   `at ${(atMs / 1000).toFixed(3)} s the simulation reached its limit of ${formatThousands(limit)} ${unit}`;
-
-/** A decision without a slot is one in slot 0. */
-export const decisionWords = ({ decree, proposal }: Effect & { type: 'decide' }): string =>
-  `decides ${proposal.value}${decree === 0 ? '' : ` in slot ${decree}`}`;
 
 /**
  * Formats a node's state, given as JSON: `term=2 role="leader"`. If there is an earlier state, only the fields that

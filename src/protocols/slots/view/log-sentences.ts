@@ -4,7 +4,7 @@ import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import type { Pvalue } from '../../../paxos/message.js';
-import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
+import type { ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
 import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, slotWords } from '../../../views/words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../../../views/words/message-words.js';
 import {
@@ -12,7 +12,6 @@ import {
   memberChangeIncompleteText,
   formatList,
   formatNodes,
-  formatQuantity,
   quorumSizesText,
   quotedUnlessNumber,
 } from '../../../views/words/words.js';
@@ -22,10 +21,10 @@ import {
   debug,
   info,
   type Sentence,
-  type SentenceContext,
   warning,
   ownWork,
   quotedSend,
+  type Naming,
 } from '../../../views/sentences/sentence.js';
 import { type DiskEvent, hasEvent } from '../../../views/trace/step-events.js';
 
@@ -465,7 +464,7 @@ const snapshotText = ({
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,
-  context: SentenceContext,
+  context: Naming,
   logTracker: LogTracker,
 ): readonly Sentence[] {
   const sentences: Sentence[] = [];
@@ -482,7 +481,7 @@ export const appliedSlotsSentence = (slots: readonly number[]): Sentence => ownW
 
 function protocolEventSentence(
   event: Exclude<ProtocolEvent, { type: 'applied' }>,
-  { label, ballotText }: SentenceContext,
+  { label, ballotText }: Naming,
   logTracker: LogTracker,
 ): Sentence {
   switch (event.type) {
@@ -511,19 +510,4 @@ function protocolEventSentence(
     default:
       return unreachable(event);
   }
-}
-
-/** Describes the node's activity since its start: steps taken, messages sent and received, operations answered. */
-export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
-  const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
-  const work =
-    `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
-    `sent ${formatQuantity(sent, 'message')} and saved to disk ${formatQuantity(syncs, 'time')}`;
-  const harm =
-    lost + refused === 0
-      ? ''
-      : `. Injected faults dropped ${formatQuantity(lost, 'message')}. ` +
-        `The node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
-  const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
-  return debug(`has so far ${work}${harm}${operations}`);
 }

@@ -12,7 +12,7 @@ import type { Message } from '../../../paxos/message.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { Workload } from '../../../paxos/settings/workload.js';
 import type { ClientPlan } from '../../../schema/preset.js';
-import type { ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
+import type { ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
 import { sentCopiesCount } from '../../../views/cluster/node-steps.js';
 import {
   emptyClientView,
@@ -23,33 +23,6 @@ import {
 } from '../../../views/trace/node-view.js';
 import { update } from '../../../collections/update.js';
 import { readDisk, readEffect, readFact, type ReportedEvent } from '../../../views/trace/step-events.js';
-
-/** Adds the replica or client fields to a new node view. */
-export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
-  node.hasAssignedRole = true; // In a replicated log, a node has its role from the start; no message assigns it.
-  if (!node.roles.includes('client')) node.replica = emptyReplicaView;
-  else node.client = { ...emptyClientView, workload: log.plannedWorkloadOf(node.node) };
-  return node;
-}
-
-/**
- * Sets the node's message and operation counters from `counts`, which has the totals of the current incarnation. Nodes
- * report such totals when the trace does not record every step.
- */
-export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
-  const {
-    incarnation,
-    received: receivedMessages,
-    sent: sentMessages,
-    lost: lostMessages,
-    refused: refusedDatagrams,
-    invoked: invokedOperations,
-    answered: answeredOperations,
-  } = counts;
-  const { workload = log?.plannedWorkloadOf(node.node) ?? null } = counts;
-  update(node, { incarnation, receivedMessages, sentMessages, lostMessages, refusedDatagrams });
-  if (node.client !== null) node.client = { ...node.client, invokedOperations, answeredOperations, workload };
-}
 
 type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typeof emptyReplicaView)[field] };
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };

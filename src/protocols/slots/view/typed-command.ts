@@ -1,7 +1,7 @@
 /** Follows a command that was typed into the dashboard to its slot, its answer, and its place in a broadcast. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
-import { commandsOf } from '../../../paxos/encoding/command.js';
+import { commandsOf, operationLengthMax } from '../../../paxos/encoding/command.js';
 import { typedRequestId } from '../../../schema/session.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
@@ -60,4 +60,12 @@ function afterEffect(typed: TypedCommand, effect: Effect, { node, effects }: Ste
     default:
       return typed;
   }
+}
+
+export function problemOfOperation(operation: string): string | null {
+  if (operation === '') return 'an empty operation cannot be proposed';
+  if (/[\n\r]/.test(operation)) return 'an operation must be a single line';
+  const { length } = operation;
+  if (length <= operationLengthMax) return null;
+  return `the operation is too long: ${length} characters, the limit is ${operationLengthMax}`;
 }

@@ -4,8 +4,9 @@ import { nodeInGroup } from '../../../../src/paxos/settings/groups.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
-import { createEventLog, type EventLogLine } from '../../../../src/views/sentences/event-log.js';
+import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import { presetNamed } from '../../../tui/scene.js';
+import type { EventLogLine } from '../../../../src/views/sentences/sentence.js';
 
 const preset = await presetNamed('multicast');
 

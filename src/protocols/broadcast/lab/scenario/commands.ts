@@ -5,7 +5,6 @@ import { requestRejected } from '../../../../schema/session.js';
 import { multicastGroupOf } from '../../../../paxos/configuration.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { TraceRecord } from '../../../../schema/trace.js';
-import { toClientInput } from '../../../../faults/grammar/request-problems.js';
 import { nodeOfProcess, submitInput, startSecondProcess } from '../../../../sim/world/nodes.js';
 import type { MoveOf } from '../../../../sim/scenario/move.js';
 import {
@@ -15,6 +14,7 @@ import {
   type ScenarioState,
   runWithNode,
 } from '../../../../sim/scenario/scenario-world.js';
+import { toClientInput } from '../../../../faults/grammar/client-requests.js';
 
 /** Submits a value in a broadcast, where a client sends it to all proposers. */
 export function submitCommand(

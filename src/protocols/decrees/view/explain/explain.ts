@@ -29,13 +29,13 @@ import {
   explainTimer,
   type ManuallyMovedMessage,
 } from './other-events.js';
-import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
+import { messageNoun, nodeNames, type StepToExplain } from './explanation-words.js';
 import { shownRefusalWords, ignoredReasonWords } from '../../../../views/words/message-words.js';
 import { quorumWords } from '../../../../views/words/words.js';
 import { VotingStatus } from './voting-status.js';
-import { ballotFormatterOf, labelOf, protocolOf } from '../../../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf } from '../../../../paxos/configuration.js';
 import { stepSentences } from '../decree-sentences.js';
-import type { EventLogLine } from '../../../../views/sentences/event-log.js';
+import type { Naming, EventLogLine } from '../../../../views/sentences/sentence.js';
 
 /** Introduces the nodes of a new cluster. */
 export function explainClusterRoles(
@@ -217,20 +217,10 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   }
 }
 
-// Explains a single event by replaying the records before it. Only single-decree Paxos has explanations.
+// Explains a single event by replaying the records before it.
 
-/**
- * Explains the last of these records. The result is empty if there is nothing to explain, or if the run's first records
- * were dropped.
- */
-export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly string[] {
-  const records: TraceRecord[] = [];
-  for (const record of recordsSoFar) {
-    // Only single-decree runs have explanations. The first record names the protocol, so for other runs we can stop
-    // here.
-    if (records.length === 0 && !hasExplanations(record)) return [];
-    records.push(record);
-  }
+/** Explains the last of these records. The result is empty if there is nothing to explain. */
+export function explainLastOf(records: readonly TraceRecord[]): readonly string[] {
   const [run, last] = [records[0], records.at(-1)];
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
@@ -245,13 +235,10 @@ export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly
   return explainRecord(last, ballotStatus, { label, ballotText: ballotFormatterOf(configuration) });
 }
 
-const hasExplanations = (first: TraceRecord): boolean =>
-  first.kind === 'run' && protocolOf(first.preset.configuration) === 'decrees';
-
 // The event log of the playground: each event with its explanation.
 
 /** Returns a line for each explanation. The first record must be the start of a run. */
-export function explanationLines(records: readonly TraceRecord[]): readonly EventLogLine[] {
+export function explainEachOf(records: readonly TraceRecord[]): readonly EventLogLine[] {
   const [run] = records;
   if (run?.kind !== 'run') return [];
   const { configuration } = run.preset;

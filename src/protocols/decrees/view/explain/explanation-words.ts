@@ -1,11 +1,9 @@
 /** Words for explanations: names, ballots and numbers. */
-import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
+import type { NodeId } from '../../../../paxos/ballot.js';
 import type { StepRecord } from '../../../../schema/trace.js';
 import type { VotingStatus } from './voting-status.js';
 import { formatList, valueWords } from '../../../../views/words/words.js';
-
-/** Functions that format nodes and ballots for the reader. */
-export type Naming = { readonly label: (node: NodeId) => string; readonly ballotText: BallotFormatter };
+import type { Naming } from '../../../../views/sentences/sentence.js';
 
 export type StepToExplain = Naming & {
   readonly record: StepRecord;

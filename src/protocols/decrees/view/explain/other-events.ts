@@ -9,14 +9,15 @@ import {
   messageNoun,
   type StepToExplain,
   nodeNames,
-  type Naming,
 } from './explanation-words.js';
-import { applyEvent, createNodeView } from '../../../../views/cluster/node-steps.js';
+import { createNodeView } from '../../../../views/cluster/node-steps.js';
 import type { NodeView } from '../../../../views/trace/node-view.js';
 import type { VotingStatus } from './voting-status.js';
 import { formatQuantity, formatList, valueWords } from '../../../../views/words/words.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../../views/trace/step.js';
 import { hasEvent, readDisk } from '../../../../views/trace/step-events.js';
+import type { Naming } from '../../../../views/sentences/sentence.js';
+import { applyEvent } from '../node-steps.js';
 
 export function explainSubmit(step: StepToExplain, value: string, proposer: NodeId | null): string[] {
   const { record, statusBefore } = step;

@@ -18,10 +18,11 @@ import { singleDecreeQuorums } from '../../../../paxos/configuration.js';
 import { quorumsIntersect } from '../../../../paxos/quorum.js';
 import { firstDecree } from '../../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
-import { createClusterView } from '../../../../views/cluster/cluster-view.js';
 import { breaksPaxos } from '../../../../faults/grammar/node-fault-kinds.js';
 import { type ClusterView, isAlive } from '../../../../views/trace/node-view.js';
 import { readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
+import { ClusterFold } from '../../../../views/cluster/cluster-fold.js';
+import { createDecreeTracker } from '../node-steps.js';
 
 export type ProposalInPromise = { readonly reporter: NodeId; readonly proposal: Proposal };
 
@@ -46,7 +47,7 @@ export type ProposalVotes = { readonly proposal: Proposal; readonly voters: read
 const proposalKey = ({ ballot, value }: Proposal): string => `${formatBallot(ballot)} ${value}`;
 
 export class VotingStatus {
-  clusterView: ClusterView & { fold(record: TraceRecord): void } = createClusterView();
+  clusterView: ClusterView & { fold(record: TraceRecord): void } = new ClusterFold(createDecreeTracker);
   acceptors: readonly NodeId[] = [];
   quorumSize = 1;
   decree: Decree = firstDecree;
@@ -111,7 +112,7 @@ export class VotingStatus {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       this.#clearDecree();
-      this.clusterView = createClusterView();
+      this.clusterView = new ClusterFold(createDecreeTracker);
       this.decree = firstDecree;
       this.submitterByValue.clear();
       this.isPaxosIntact = (record.preset.quirks ?? []).length === 0;

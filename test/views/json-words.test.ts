@@ -1,6 +1,6 @@
 /** The short and the long text for a message of a hosted program. */
 import { expect, test } from 'vitest';
-import { hostedMessageWords, shortHostedMessageWords } from '../../../src/guests/view/hosted-words.js';
+import { hostedMessageWords, shortHostedMessageWords } from '../../src/views/words/json-words.js';
 
 test('a long message is truncated to 90 characters in the short text, but not in the long one', () => {
   const body = JSON.stringify({ type: 'merge', set: Array.from({ length: 200 }, (_, element) => element) });

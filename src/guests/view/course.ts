@@ -1,0 +1,111 @@
+/** How runs of students' atomic broadcasts are shown: by the values that clients are given and learners print. */
+import { LearnedValuesFold } from '../../views/trace/learned.js';
+import type { Mark } from '../../views/diagram/event-marks.js';
+import { type MutableNode, type NodeView, emptyClientView } from '../../views/trace/node-view.js';
+import { type Naming, type Sentence, forgetfulNarrator, info } from '../../views/sentences/sentence.js';
+import { type NodeCell, type ShownRun, sameForClients } from '../../views/cluster/node-cells.js';
+import { type NodeTracker, sentCopiesCount } from '../../views/cluster/node-steps.js';
+import type { Outcome } from '../../views/cluster/outcome.js';
+import { type ProtocolView, plainView } from '../../views/protocol-view.js';
+import type { StepEvent } from '../../views/trace/step-events.js';
+import type { StepRecord } from '../../schema/trace.js';
+import { courseChecksOutcome } from '../../views/cluster/course-checks.js';
+import { emptyHostedNode } from '../../views/cluster/plain-tracker.js';
+import { formatFirstValues, formatQuantity, formatThousands } from '../../views/words/words.js';
+import {
+  printedLinesSentence,
+  receivedMessageSentence,
+  sentMessageSentence,
+} from '../../views/sentences/plain-sentences.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
+
+export const courseProgramCells: readonly [NodeCell, NodeCell] = [
+  ['values', valueCountText],
+  ['latest', ({ hostedNode }) => hostedNode?.lastPrintedLine ?? ''],
+];
+
+export const courseView: ProtocolView = {
+  ...plainView,
+  createNarrator: () =>
+    forgetfulNarrator((record, naming) => (record.kind === 'step' ? studentProgramSentences(record, naming) : null)),
+  createTracker: (preset) => courseTracker(new LearnedValuesFold(preset, true)),
+  nodeTable: sameForClients(courseProgramCells, courseCellText),
+  outcome: courseOutcome,
+  markOf: studentProgramMark,
+};
+
+/**
+ * Describes one step of a student's program: the values that it was given, the lines that it printed, and the messages
+ * that it received or sent.
+ */
+function studentProgramSentences(record: StepRecord, naming: Naming): readonly Sentence[] {
+  const values = record.effects.flatMap((effect) => (effect.type === 'invoke' ? [textOfBytes(effect.operation)] : []));
+  const given =
+    values.length === 0
+      ? null
+      : info(`is given ${formatQuantity(values.length, 'value')}: ${formatFirstValues(values)}`);
+  const printed = record.effects.flatMap((effect) => (effect.type === 'print' ? [info(`| ${effect.text}`)] : []));
+  const sent = record.effects.map((effect) => (effect.type === 'send' ? sentMessageSentence(effect, naming) : null));
+  return [
+    receivedMessageSentence(record, naming),
+    given,
+    ...printed,
+    printedLinesSentence(record, textOfBytes),
+    ...sent,
+  ].filter((each) => each !== null);
+}
+
+const courseTracker = (learnedValues: LearnedValuesFold): NodeTracker => ({
+  learnedValues,
+  initialize(node) {
+    node.hostedNode = emptyHostedNode;
+    if (node.roles.includes('client')) node.client = emptyClientView;
+  },
+  foldStep: foldStudentProgramStep,
+  fold: (record) => learnedValues.fold(record),
+  fork: () => courseTracker(learnedValues.fork()),
+});
+
+function foldStudentProgramStep(node: MutableNode, record: StepRecord): void {
+  for (const effect of record.effects) {
+    if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    else if (effect.type === 'print')
+      node.hostedNode = { ...(node.hostedNode ?? emptyHostedNode), lastPrintedLine: effect.text };
+    else if (effect.type === 'invoke') {
+      const client = node.client ?? emptyClientView;
+      node.client = {
+        ...client,
+        invokedOperations: client.invokedOperations + 1,
+        lastOperation: textOfBytes(effect.operation),
+      };
+    }
+  }
+}
+
+/** Returns "12 given" for a client that was given 12 values to submit, or "12 learned" for a learner. */
+export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
+  const given = cluster.nodes.get(node)?.client?.invokedOperations;
+  if (given !== undefined) return `${formatThousands(given)} given`;
+  const learned = cluster.learnedValues?.linesLearnedBy(node) ?? 0;
+  return learned === 0 ? '' : `${formatThousands(learned)} learned`;
+}
+
+/** Returns the cell text for a student's program. Clients and learners count values; others count messages. */
+function courseCellText(node: NodeView, { cluster }: ShownRun): string {
+  if (node.client !== null) return formatThousands(node.client.invokedOperations);
+  return node.roles.includes('learner')
+    ? formatThousands(cluster.learnedValues?.linesLearnedBy(node.node) ?? 0)
+    : `${formatThousands(node.receivedMessages)} in`;
+}
+
+function courseOutcome(run: ShownRun): readonly Outcome[] {
+  const { orderedLineCount = 0, submittedCount = 0, unsubmittedCount = 0 } = run.cluster.learnedValues ?? {};
+  const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
+  return [{ text: `${learned} values learned`, tone: 'plain' }, courseChecksOutcome(run)];
+}
+
+function studentProgramMark(event: StepEvent): Mark | null {
+  if (event.type === 'invoke') return { type: 'submit', text: `submits ${textOfBytes(event.operation)}` };
+  if (event.type !== 'chat-log' || event.lines.length === 0) return null;
+  return { type: 'decide', text: `learns ${event.lines.map(textOfBytes).join(', ')}` };
+}

@@ -1,0 +1,25 @@
+/** How runs of hosted programs are shown. The programs are black boxes, so most of the plain view fits. */
+import type { Mark } from '../../views/diagram/event-marks.js';
+import { type ProtocolView, plainView } from '../../views/protocol-view.js';
+import type { StepEvent } from '../../views/trace/step-events.js';
+import { answeredRequestsOutcome } from '../../views/cluster/outcome.js';
+import { forgetfulNarrator } from '../../views/sentences/sentence.js';
+import { hostedSentences } from './hosted-sentences.js';
+import { shortHostedMessageWords } from '../../views/words/json-words.js';
+
+export const hostedView: ProtocolView = {
+  ...plainView,
+  createNarrator: () => forgetfulNarrator(hostedSentences),
+  outcome: (run) => [
+    { text: run.cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
+    answeredRequestsOutcome(run),
+    ...(run.traffic.hadFaults ? [] : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
+  ],
+  markOf: hostedProgramMark,
+};
+
+function hostedProgramMark(event: StepEvent): Mark | null {
+  if (event.type === 'learned') return { type: 'decide', text: `decides ${event.proposal.value}` };
+  if (event.type === 'invoke') return { type: 'submit', text: `wants ${shortHostedMessageWords(event.operation)}` };
+  return event.type === 'respond' ? { type: 'submit', text: `gets ${shortHostedMessageWords(event.result)}` } : null;
+}

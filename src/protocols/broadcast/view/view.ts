@@ -1,0 +1,35 @@
+/** How runs of an atomic broadcast are shown. */
+import { LearnedValuesFold } from '../../../views/trace/learned.js';
+import type { ProtocolView } from '../../../views/protocol-view.js';
+import { broadcastNodeTable } from './cells.js';
+import { broadcastOutcome, broadcastValueOutcome } from './outcome.js';
+import { broadcastSentences } from './broadcast-sentences.js';
+import { broadcastTimerWaits } from '../core/timing.js';
+import { bytesOfText, textOfBytes } from '../../../paxos/encoding/value-bytes.js';
+import { createSlotNarrator } from '../../slots/view/narrator.js';
+import { createSlotTracker } from '../../slots/view/node-tracker.js';
+import { formatBatch, shortOperation } from '../../../views/words/log-words.js';
+import { plainDiagramWords } from '../../../views/diagram/diagram-words.js';
+import { problemOfOperation } from '../../slots/view/typed-command.js';
+import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
+import { slotSilence } from '../../slots/view/timers.js';
+
+export const broadcastView: ProtocolView = {
+  createNarrator: (preset) => createSlotNarrator(preset, broadcastSentences),
+  createTracker: (preset) => createSlotTracker(preset, new LearnedValuesFold(preset)),
+  nodeTable: broadcastNodeTable,
+  outcome: broadcastOutcome,
+  typedOutcome: (run) => run.cluster.typedCommand && broadcastValueOutcome(run.cluster.typedCommand, run),
+  clientRequests: {
+    findProblem: problemOfOperation,
+    toInput: bytesOfText,
+    workloadProblem: 'the load generator is available only for a replicated log; press p to submit one value',
+  },
+  silence: slotSilence(broadcastTimerWaits.lead.maxMs),
+  diagramWords: {
+    ...plainDiagramWords,
+    valueText: (value) => formatBatch(value, ({ operation }) => shortOperation(textOfBytes(operation))),
+    messageAction: slotMessageAction,
+  },
+  markOf: slotMark,
+};

@@ -1,0 +1,60 @@
+/** The cells of the node table for single decrees. */
+import {
+  type NodeCell,
+  type NodeTableContent,
+  type ShownRun,
+  ballotCell,
+  ballotText,
+  formatProposalIn,
+  promisedCell,
+} from '../../../views/cluster/node-cells.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+
+export const decreeCells = {
+  ballot: ballotCell,
+  phase: ['phase', ({ ballotPhase }) => ballotPhase],
+  promised: promisedCell,
+  accepted: ['accepted', acceptedProposalText],
+  decided: ['decided', ({ decidedProposal }) => decidedProposal?.value ?? ''],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+/**
+ * A client's request in single-decree Paxos, such as `wants "A" to be chosen`. In a client's row, this cell replaces
+ * the columns for the ballot, the promise and the accepted proposal.
+ */
+export const clientRequestCell: NodeCell = ['request', requestText];
+
+export const decreeNodeTable: NodeTableContent = {
+  cells: Object.values(decreeCells),
+  clientCells: [clientRequestCell, decreeCells.decided],
+  shortText: decreeCellText,
+};
+
+function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): string {
+  return acceptedProposal === null ? '' : formatProposalIn(facts, acceptedProposal);
+}
+
+/** The value that a client wants in the current decree: what it has submitted, or else what it is going to submit. */
+export function requestedValueOf(
+  { node, submittedValue, isPresetValueWithheld }: NodeView,
+  { cluster }: ShownRun,
+): string | null {
+  if (submittedValue !== null || isPresetValueWithheld) return submittedValue;
+  return cluster.preset?.clients.find((client) => client.node === node)?.value ?? null;
+}
+
+function requestText(node: NodeView, facts: ShownRun): string {
+  const value = requestedValueOf(node, facts);
+  return value === null ? '' : `wants "${value}" to be chosen`;
+}
+
+/**
+ * Returns a node's text for the compact node table in single-decree Paxos. It shows the first of these that exists: the
+ * decision, the accepted proposal, a client's requested value, the ballot.
+ */
+function decreeCellText(node: NodeView, facts: ShownRun): string {
+  if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
+  if (node.acceptedProposal !== null) return acceptedProposalText(node, facts).replaceAll(' = ', '=');
+  const value = requestedValueOf(node, facts);
+  return value === null ? ballotText(node.ballot ?? node.promisedBallot, facts) : `asks ${value}`;
+}

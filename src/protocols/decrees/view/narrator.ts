@@ -1,0 +1,42 @@
+/** Writes the event log of single decrees, and remembers the votes and submissions that its sentences name. */
+import { type ClusterLayout, singleDecreeQuorums } from '../../../paxos/configuration.js';
+import { type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
+import { PendingSubmissions, VoteTracker } from './decree-tracker.js';
+import type { TraceRecord } from '../../../schema/trace.js';
+import { stepSentences } from './decree-sentences.js';
+
+export class DecreeNarrator implements Narrator {
+  constructor(
+    private readonly layout: ClusterLayout,
+    private readonly votes = new VoteTracker(),
+    private readonly submissions = new PendingSubmissions(),
+    private decree = 0,
+  ) {}
+
+  fork(): Narrator {
+    return new DecreeNarrator(this.layout, this.votes.fork(), this.submissions.fork(), this.decree);
+  }
+
+  describe(record: TraceRecord, { label, ballotText }: Naming): readonly Sentence[] | null {
+    if (record.kind === 'decree') {
+      this.decree = record.decree;
+      return [info(`decree ${record.decree} begins: the nodes run Paxos to agree on one more value`)];
+    }
+    if (record.kind !== 'step') return null;
+    const { layout, votes, submissions } = this;
+    votes.fold(record);
+    const sentences = stepSentences(record, {
+      label,
+      ballotText,
+      voteTracker: votes,
+      pendingSubmissions: submissions,
+      phase1Quorum: singleDecreeQuorums(layout).phase1,
+      canVoteOrPropose: (node) => layout.acceptors.includes(node) || layout.proposers.includes(node),
+      currentDecree: this.decree,
+    });
+    // These come after the sentences. Otherwise a node's first vote would be on record, and be described as a resend.
+    submissions.fold(record);
+    votes.recordSentVotes(record);
+    return sentences;
+  }
+}

@@ -1,0 +1,32 @@
+/** How runs of single decrees are shown. */
+import type { ChosenValue } from '../../../views/trace/turning-points.js';
+import { DecreeNarrator } from './narrator.js';
+import { type DiagramNames, voterNames } from '../../../views/diagram/diagram-words.js';
+import { type ProtocolView, plainView } from '../../../views/protocol-view.js';
+import { createDecreeTracker } from './node-steps.js';
+import { decreeNodeTable } from './cells.js';
+import { decreeOutcome, valueOutcome } from './outcome.js';
+import { decreeSilence } from './timers.js';
+import { explainEachOf, explainLastOf } from './explain/explain.js';
+import { valueWords } from '../../../views/words/words.js';
+
+export const decreesView: ProtocolView = {
+  ...plainView,
+  createNarrator: ({ configuration }) => new DecreeNarrator(configuration),
+  createTracker: createDecreeTracker,
+  nodeTable: decreeNodeTable,
+  outcome: decreeOutcome,
+  typedOutcome: (run) => run.cluster.typedValue && valueOutcome(run.cluster.typedValue, run),
+  silence: decreeSilence,
+  diagramWords: { valueText: (value) => value, leadershipPhrase: 'wins the election', chosenText: chosenDecreeText },
+  explanations: { ofLastRecord: explainLastOf, lines: explainEachOf },
+};
+
+function chosenDecreeText(
+  { decree, proposal, voters, isOneOfSeveral }: ChosenValue,
+  diagramNames: DiagramNames,
+): string {
+  const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
+  const where = isOneOfSeveral ? ` in decree ${decree}` : '';
+  return `${valueWords(proposal.value)} is CHOSEN${where}: ${how}. No node knows this yet`;
+}

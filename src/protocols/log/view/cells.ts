@@ -1,0 +1,94 @@
+/** The cells of the node table for a replicated log. */
+import {
+  type NodeCell,
+  type NodeTableContent,
+  type ShownRun,
+  answeredShareText,
+  ballotCell,
+  logViewOf,
+  promisedCell,
+} from '../../../views/cluster/node-cells.js';
+import { type NodeView, isAlive, membershipStatusOf, slotsBehind } from '../../../views/trace/node-view.js';
+import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { plainResult } from '../../../views/words/recorded-words.js';
+
+type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
+
+const slotCell = (title: string, field: SlotField): NodeCell => [
+  title,
+  ({ replica }) => String(replica?.[field] ?? ''),
+];
+
+export const replicaCells = {
+  ballot: ballotCell,
+  promised: promisedCell,
+  accepted: slotCell('accepted', 'lastAcceptedSlot'),
+  decided: slotCell('decided', 'lastDecidedSlot'),
+  executed: slotCell('executed', 'lastAppliedSlot'),
+  lag: ['lag', lagText],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+export const clientProgressCell: NodeCell = ['', clientProgressText];
+
+export const logNodeTable: NodeTableContent = {
+  cells: Object.values(replicaCells),
+  clientCells: [clientProgressCell],
+  shortText: logCellText,
+};
+
+/** Returns the role in a replicated log: "leader", "member", "joining", "removed" or "client". */
+export function logRoleText(node: NodeView, facts: ShownRun): string {
+  if (node.replica === null) return 'client';
+  const standing = membershipStatusOf(node.node, node.replica.diskId, logViewOf(facts));
+  if (standing === 'joiner') return 'joining';
+  return node.isLeader && standing === 'member' ? 'leader' : standing;
+}
+
+/** Returns how many slots the replica is behind, as text. It is empty if the replica is up to date or down. */
+function lagText(node: NodeView, facts: ShownRun): string {
+  if (node.replica === null || !isAlive(node)) return '';
+  const lag = slotsBehind(node.replica, logViewOf(facts));
+  return lag === 0 ? '' : formatThousands(lag);
+}
+
+/**
+ * Maximum length of a client's last answer. It is longer than a table row on purpose: the table cuts the text to fit.
+ */
+const answerLengthMax = 400;
+
+/** Returns a text such as `1,204 requests done, 16 pending; last answer "ok"`. */
+function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number.POSITIVE_INFINITY): string {
+  if (client === null) return '';
+  if (client.invokedOperations === 0) return 'no requests yet';
+  const open = client.invokedOperations - client.answeredOperations;
+  // The load generator pads values with dots, which would make the answer look truncated. Show "+ 40 dots" instead.
+  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  const pending = `${formatThousands(open)} pending`;
+  if (client.answeredOperations === 0) return `${formatCount(open, 'request')} pending`;
+  const counts = `${formatCount(client.answeredOperations, 'request')} done${open === 0 ? '' : `, ${pending}`}`;
+  const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
+  const last = `last ${quoted}`;
+  const whole = `${counts}; ${last}`;
+  // Use the first of these forms that fits:
+  // 1. 1,204 requests done, 16 pending; last answer "ok"
+  // 2. 16 pending, last answer "ok"
+  // 3. 16 pending, answer "ok"
+  // If nothing is pending, forms 2 and 3 show only the answer.
+  const shorter = [last, quoted].map((text) => (open === 0 ? text : `${pending}, ${text}`));
+  return [whole, ...shorter].find(({ length }) => length < width) ?? whole;
+}
+
+/**
+ * Returns a node's text for the compact node table of a replicated log, such as "1/2 done" for a client or "17 lag 3"
+ * for a replica.
+ */
+function logCellText(node: NodeView, facts: ShownRun): string {
+  const { client, replica } = node;
+  if (client !== null) return answeredShareText(client, 'done');
+  const lagging = lagText(node, facts);
+  const slot = replica?.lastAppliedSlot ?? null;
+  const role = logRoleText(node, facts);
+  // Joining and removed replicas show their role instead of the last applied slot.
+  if (slot === null || role === 'joining' || role === 'removed') return role;
+  return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
+}

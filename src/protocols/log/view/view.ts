@@ -1,0 +1,37 @@
+/** How runs of a replicated log are shown. */
+import { quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
+import type { ProtocolView } from '../../../views/protocol-view.js';
+import type { ShownRun } from '../../../views/cluster/node-cells.js';
+import type { TypedCommand } from '../../../views/trace/typed-request.js';
+import { createSlotNarrator } from '../../slots/view/narrator.js';
+import { createSlotTracker } from '../../slots/view/node-tracker.js';
+import { logNodeTable } from './cells.js';
+import { logTimerWaits } from '../core/timing.js';
+import { membershipOutcome, slotOutcome, unansweredOutcome } from '../../slots/view/outcome.js';
+import { plainDiagramWords } from '../../../views/diagram/diagram-words.js';
+import { plainResult, withMemberNames } from '../../../views/words/recorded-words.js';
+import { problemOfOperation } from '../../slots/view/typed-command.js';
+import { replicaSentences } from './replica-sentences.js';
+import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
+import { slotSilence } from '../../slots/view/timers.js';
+
+export const replicatedLogView: ProtocolView = {
+  createNarrator: (preset) => createSlotNarrator(preset, replicaSentences),
+  createTracker: createSlotTracker,
+  nodeTable: logNodeTable,
+  outcome: (run, isShort) => [...slotOutcome(run, isShort), ...membershipOutcome(run)],
+  typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
+  clientRequests: { findProblem: problemOfOperation, toInput: (typed) => typed, workloadProblem: null },
+  silence: slotSilence(logTimerWaits.heartbeat.maxMs),
+  diagramWords: { ...plainDiagramWords, messageAction: slotMessageAction },
+  markOf: slotMark,
+};
+
+function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {
+  const { slot, isDecided, isRead, answer } = typed;
+  const operation = quotedValue(typed.operation);
+  if (answer === null) return unansweredOutcome(operation, typed, run);
+  const result = `The answer is ${quotedValue(withMemberNames(plainResult(answer)))}.`;
+  if (isDecided) return { text: `${operation} is decided in slot ${slot}. ${result}`, tone: 'good' };
+  return { text: `${operation} ${isRead ? 'is a read, and takes no slot' : 'is done'}. ${result}`, tone: 'good' };
+}

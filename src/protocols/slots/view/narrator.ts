@@ -1,0 +1,25 @@
+/** Writes the event log of a replicated log or an atomic broadcast, from steps or from protocol events. */
+import { LogTracker } from './log-tracker.js';
+import type { Naming, Narrator, Sentence } from '../../../views/sentences/sentence.js';
+import type { Preset } from '../../../schema/preset.js';
+import type { StepRecord } from '../../../schema/trace.js';
+import { logSettingsOf } from '../../../paxos/configuration.js';
+import { protocolEventSentences } from './log-sentences.js';
+
+/** Describes a step that `logTracker` has already seen. */
+type StepSentences = (record: StepRecord, naming: Naming, logTracker: LogTracker) => readonly Sentence[];
+
+export const createSlotNarrator = ({ configuration, quirks = [] }: Preset, stepSentences: StepSentences): Narrator =>
+  narratorWith(new LogTracker(logSettingsOf(configuration), quirks), stepSentences);
+
+const narratorWith = (logTracker: LogTracker, stepSentences: StepSentences): Narrator => ({
+  describe(record, naming) {
+    if (record.kind === 'facts') return protocolEventSentences(record, naming, logTracker);
+    if (record.kind !== 'step') return null;
+    logTracker.fold(record);
+    const sentences = stepSentences(record, naming, logTracker);
+    logTracker.forgetCompletedWork(record);
+    return sentences;
+  },
+  fork: () => narratorWith(logTracker.fork(), stepSentences),
+});

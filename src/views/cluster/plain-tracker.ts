@@ -1,0 +1,58 @@
+/** Updates the rows of nodes from their input and output alone: messages, printed lines, requests and answers. */
+import { type HostedNodeView, type MutableNode, emptyClientView } from '../trace/node-view.js';
+import { type NodeTracker, type TrackedCluster, sentCopiesCount } from './node-steps.js';
+import type { StepRecord } from '../../schema/trace.js';
+import { askedProgram } from '../trace/step.js';
+import { hostedMessageWords } from '../words/json-words.js';
+
+export const emptyHostedNode: HostedNodeView = {
+  requestCount: 0,
+  answeredCount: 0,
+  lastPrintedLine: '',
+  lastAskedNode: null,
+};
+
+export const plainTracker: NodeTracker = {
+  initialize(node) {
+    if (node.roles.includes('client')) node.client = emptyClientView;
+    else if (!node.roles.includes('service')) node.hostedNode = emptyHostedNode;
+  },
+  foldStep,
+  fork: () => plainTracker,
+};
+
+function foldStep(node: MutableNode, record: StepRecord, { nodes }: TrackedCluster): void {
+  const { input, effects } = record;
+  for (const effect of effects) {
+    if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    else if (effect.type === 'print') updateHostedNode(node, { lastPrintedLine: effect.text });
+    else if (effect.type === 'invoke') {
+      const { client = emptyClientView } = node;
+      const lastOperation = hostedMessageWords(effect.operation);
+      node.client = {
+        ...(client ?? emptyClientView),
+        invokedOperations: (client?.invokedOperations ?? 0) + 1,
+        lastOperation,
+        lastResult: '',
+      };
+      const asked = askedProgram(record);
+      const target = asked === null ? undefined : nodes.get(asked);
+      if (target === undefined) continue;
+      updateHostedNode(target, { requestCount: (target.hostedNode?.requestCount ?? 0) + 1 });
+      updateHostedNode(node, { lastAskedNode: target.node });
+    } else if (effect.type === 'respond') {
+      const isAnswer = input.type === 'message';
+      const client = node.client ?? emptyClientView;
+      const answeredOperations = client.answeredOperations + (isAnswer ? 1 : 0);
+      node.client = { ...client, answeredOperations, lastResult: hostedMessageWords(effect.result) };
+      const asked = node.hostedNode?.lastAskedNode ?? null;
+      const program = isAnswer && asked !== null ? nodes.get(asked) : undefined;
+      if (program !== undefined)
+        updateHostedNode(program, { answeredCount: (program.hostedNode?.answeredCount ?? 0) + 1 });
+    }
+  }
+}
+
+function updateHostedNode(node: MutableNode, news: Partial<HostedNodeView>): void {
+  node.hostedNode = { ...(node.hostedNode ?? emptyHostedNode), ...news };
+}

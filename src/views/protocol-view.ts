@@ -1,0 +1,84 @@
+/**
+ * What a protocol supplies so that its runs can be shown: in the dashboard, on a web page, and as text. A protocol
+ * spreads `plainView` and replaces what it can say better. The registry is src/protocols/views.ts.
+ */
+import { type DecidingRun, type Outcome, answeredRequestsOutcome, type TypedOutcome } from './cluster/outcome.js';
+import { type DiagramWords, plainDiagramWords } from './diagram/diagram-words.js';
+import type { Effect, Timer } from '../paxos/effect.js';
+import type { EventLogLine, Narrator } from './sentences/sentence.js';
+import { type MarkOfEvent, plainMark } from './diagram/event-marks.js';
+import type { NodeTableContent, ShownRun } from './cluster/node-cells.js';
+import type { NodeTracker } from './cluster/node-steps.js';
+import type { Preset } from '../schema/preset.js';
+import type { TraceRecord } from '../schema/trace.js';
+import { plainNodeTable } from './cluster/plain-cells.js';
+import { plainTracker } from './cluster/plain-tracker.js';
+import { valueBytesMax } from '../schema/wire/messages.js';
+
+export type ProtocolView = {
+  /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
+  createNarrator?(preset: Preset): Narrator;
+  /** Keeps the protocol's fields of the nodes and of the cluster up to date. */
+  createTracker(preset: Preset): NodeTracker;
+  readonly nodeTable: NodeTableContent;
+  /** What has been decided so far, for a header. `isShort` selects the shortest wording. */
+  outcome(run: DecidingRun, isShort: boolean): readonly Outcome[];
+  /** What has become of the newest typed request; null if there is none. */
+  typedOutcome?(run: ShownRun): TypedOutcome | null;
+  readonly clientRequests: ClientRequestRules;
+  /** Without these rules, a run fast-forwards only while a request is open or a node has just restarted. */
+  readonly silence?: SilenceRules;
+  readonly diagramWords: DiagramWords;
+  /** The short text that an event leaves on its node's lifeline in an exported diagram. */
+  readonly markOf: MarkOfEvent;
+  readonly explanations?: Explanations;
+};
+
+type ClientRequestRules = {
+  /** Returns why a client cannot submit this value, or null if it can. */
+  findProblem(value: string): string | null;
+  /** Converts typed text to the form that the client's machine expects. */
+  toInput(typed: string): string;
+  /** Why the clients cannot generate load; null if they can. */
+  readonly workloadProblem: string | null;
+};
+
+export type SilenceRules = {
+  /** Whether a node that sets this timer lacks something. Periodic timers and the pauses of a workload do not count. */
+  isAwaited(timer: Timer): boolean;
+  /** Whether the effect shows that the node has got what it set the timer for. */
+  isSettledBy(timer: Timer, effect: Effect): boolean;
+  /** Whether only the user can end the wait, by submitting a value for a decree above `latestSubmittedDecree`. */
+  waitsForUser?(timer: Timer, latestSubmittedDecree: number): boolean;
+  /** For a protocol with heartbeats: a leader that nobody has heard for so long, at full speed, counts as missing. */
+  readonly leaderMissingAfterMs?: number;
+};
+
+/** Sentences that say why an event happened. They may use the global state, which no single node can see. */
+type Explanations = {
+  /** Explains the last record. The first record is the start of the run. */
+  ofLastRecord(records: readonly TraceRecord[]): readonly string[];
+  /** Returns an event log with a line for each record that has an explanation. */
+  lines(records: readonly TraceRecord[]): readonly EventLogLine[];
+};
+
+export const plainView: ProtocolView = {
+  createTracker: () => plainTracker,
+  nodeTable: plainNodeTable,
+  outcome: (run) => [answeredRequestsOutcome(run)],
+  clientRequests: {
+    findProblem: problemOfValue,
+    toInput: (typed) => typed,
+    workloadProblem: 'only clients of a replicated log can generate load, and this cluster has no log',
+  },
+  diagramWords: plainDiagramWords,
+  markOf: plainMark,
+};
+
+const utf8Encoder = new TextEncoder();
+
+function problemOfValue(value: string): string | null {
+  if (value === '') return 'an empty value cannot be proposed';
+  const bytes = utf8Encoder.encode(value).length;
+  return bytes > valueBytesMax ? `the value is too long: ${bytes} bytes, the limit is ${valueBytesMax}` : null;
+}

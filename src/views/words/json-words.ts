@@ -1,0 +1,80 @@
+/**
+ * Summarises `json` messages, which users' own programs and protocols send. The body may be any JSON or plain text, of
+ * any length.
+ */
+import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
+
+type HostedMessageParts = {
+  /** The type of the message; empty if it has none. */
+  readonly type: string;
+  /** The rest of the body, without message ids. */
+  readonly otherFields: string;
+};
+
+const typeLengthMax = 40;
+/** A message's fields are cut to this length. No screen needs more. */
+const fieldsLengthMax = 300;
+/**
+ * Maximum length of a message's label in a diagram, about two lines. The user can press Enter to see the full message.
+ */
+const shortTextLengthMax = 90;
+
+/** Returns a text such as "write key 3, value 4". */
+export function hostedMessageWords(body: string): string {
+  const { type, otherFields } = hostedMessageParts(body);
+  return [type, otherFields].filter((part) => part !== '').join(' ');
+}
+
+/**
+ * Like `hostedMessageWords`, but truncated to `shortTextLengthMax`. Messages can be very long, since programs often
+ * send their complete state.
+ */
+export function shortHostedMessageWords(body: string): string {
+  const words = hostedMessageWords(body);
+  return words.length <= shortTextLengthMax ? words : `${words.slice(0, shortTextLengthMax - 3)}...`;
+}
+
+export function hostedMessageParts(body: string): HostedMessageParts {
+  const value = parseJsonOrUndefined(body);
+  if (Array.isArray(value)) return listMessageParts(value);
+  if (typeof value !== 'object' || value === null) return textMessageParts(body);
+  const { msg_id: _, in_reply_to: __, ...fields } = value as { readonly [name: string]: unknown };
+  const name = typeFieldNames.find((each) => typeof fields[each] === 'string');
+  const others = Object.entries(fields).filter(([each]) => each !== name);
+  const type = name === undefined ? '' : String(fields[name]).slice(0, typeLengthMax);
+  // Omit a field's name if it equals the message type: {"type": "echo", "echo": "hi"} becomes `echo "hi"`.
+  const rest = others.map(([each, content]) =>
+    each === type ? stringifyExactJson(content) : `${each} ${stringifyExactJson(content)}`,
+  );
+  return { type, otherFields: truncateFields(rest.join(', ')) };
+}
+
+/** Fields that programs use for the type of a message, the most common first. */
+const typeFieldNames = ['type', 'phase', 'kind', 'msg_type', 'message_type', 'msg', 'action', 'op', 'cmd'];
+
+function listMessageParts(list: readonly unknown[]): HostedMessageParts {
+  const [first, ...others] = list;
+  if (typeof first !== 'string') return { type: '', otherFields: truncateFields(stringifyExactJson(list) ?? '') };
+  return {
+    type: first.slice(0, typeLengthMax),
+    otherFields: truncateFields(others.map((each) => stringifyExactJson(each)).join(', ')),
+  };
+}
+
+/** Splits a text such as "PREPARE 1 2" into type and fields. Text with escaped bytes gets the type 'bytes'. */
+function textMessageParts(text: string): HostedMessageParts {
+  if (/\\x[0-9a-f]{2}/.test(text)) return { type: 'bytes', otherFields: truncateFields(text) };
+  const [, type = '', rest = text] = /^([A-Za-z][\w-]{0,39})[\s,:;|]+(.*)$/s.exec(text) ?? [];
+  return { type, otherFields: truncateFields(rest) };
+}
+
+const truncateFields = (text: string): string =>
+  text.length <= fieldsLengthMax ? text : `${text.slice(0, fieldsLengthMax)}...`;
+
+function parseJsonOrUndefined(text: string): unknown {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return undefined; // The text is not JSON, so it is shown as it stands.
+  }
+}
