@@ -12,7 +12,9 @@ import path from 'node:path';
 const { npm_config_global: isGlobal, npm_config_global_prefix: prefix, _PACOTE_NO_PREPARE_: fromGit } = process.env;
 
 if (!existsSync('node_modules/esbuild')) {
-  execFileSync('npm', ['ci', '--global=false', '--include=dev', '--ignore-scripts'], { stdio: 'inherit' });
+  // The option --allow-scripts belongs to the outer install, and an install into a project refuses it.
+  const env = { ...process.env, npm_config_allow_scripts: undefined };
+  execFileSync('npm', ['ci', '--global=false', '--include=dev', '--ignore-scripts'], { stdio: 'inherit', env });
 }
 if (isGlobal === 'true' && fromGit !== undefined && prefix !== undefined) {
   const installed = path.join(prefix, 'lib/node_modules/paxos-tui');
