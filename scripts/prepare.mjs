@@ -1,5 +1,6 @@
 /**
- * Builds the program when npm installs it from a clone or from a Git address.
+ * Builds the program when npm installs it from a clone or from a Git address. A packed file is built already, so
+ * `prepack` takes this script out of its package.json, and npm has no script to ask about.
  *
  * For `npm install -g git+ADDRESS`, npm clones into a temporary folder and runs `npm install` there, but passes the -g
  * on. That inner install brings no packages, and puts a link to the temporary folder where the program belongs. We
