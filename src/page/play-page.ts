@@ -1,7 +1,7 @@
 /** The playground as a web page. The user delivers every message, with the mouse or keyboard. */
 import { createMachine } from '../protocols/machines.js';
 import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
-import { createPlayground } from '../protocols/decrees/lab/playground.js';
+import { createPlayground } from '../sim/play/create-playground.js';
 import type { ScenarioScript } from '../sim/play/script.js';
 import { proposerText, timerActionText } from '../views/words/play-words.js';
 import { formatQuantity } from '../views/words/words.js';

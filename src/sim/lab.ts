@@ -9,6 +9,7 @@ import type { Preset } from '../schema/preset.js';
 import type { NodeLabel } from './scenario/notation/terms.js';
 import type { RandomSchedule } from './schedules/rounds.js';
 import type { Coverage } from './seeds/coverage.js';
+import type { Shrinker } from './shrink/shrinker.js';
 import type { Walk } from './walk/walk.js';
 
 export type Lab = {
@@ -22,6 +23,8 @@ export type Lab = {
   readonly walk?: Walk;
   /** The preset of `--small`. */
   smallPresetOf?(preset: Preset): Preset;
+  /** How `--shrink` turns a failing run into a short scenario. */
+  readonly shrinker?: Shrinker;
   /** Bugs of another protocol that work here too, because both run the same rule. */
   readonly borrowedBugs?: readonly BugName[];
   /** How `sim` prints an effect, where it does not use the notation of scenarios. Null uses the notation. */

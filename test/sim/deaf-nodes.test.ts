@@ -6,8 +6,9 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { noFault } from '../../src/faults/settings.js';
 import { consensusNodes } from '../../src/paxos/configuration.js';
+import { layoutWithSeparateRoles } from '../../src/protocols/decrees/lab/scenario/cluster.js';
 import { createMachine } from '../../src/protocols/machines.js';
-import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
+import { clusterPreset } from '../../src/sim/scenario/cluster.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 

@@ -7,10 +7,11 @@ import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { defaultDecreeProfile, type SingleDecreeFaultProfile } from '../../src/protocols/decrees/lab/faults.js';
+import { layoutWithSeparateRoles } from '../../src/protocols/decrees/lab/scenario/cluster.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { seededRandom } from '../../src/faults/random.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
+import { clusterPreset } from '../../src/sim/scenario/cluster.js';
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 

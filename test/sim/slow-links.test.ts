@@ -19,7 +19,7 @@ const delay = (ms: number): FaultRule => ({ ...noFault, delayMinMs: ms, delayMax
 function start(cluster: string, rules: readonly FaultRule[], seed: number) {
   const parsed = parseCluster(cluster.split(' '));
   if (!parsed.ok) throw new Error(parsed.reason);
-  const preset: Preset = { ...parsed.preset, rules };
+  const preset: Preset = { ...parsed.value.preset, rules };
   const seen = new Set<string>();
   const world = createWorld({
     ...{ preset, seed, createMachine, pace: paces.full, syncMaxMs: 2 },

@@ -2,7 +2,7 @@
  * Saves the dashboard's current run as a recording, scenario, preset, diagram or web page. Never replaces an existing
  * file.
  */
-import { decisionUnitOf, labelOf, multicastGroupOf } from '../../paxos/configuration.js';
+import { labelOf, multicastGroupOf } from '../../paxos/configuration.js';
 import path from 'node:path';
 import { mebibyte, readUserFile } from '../../system/user-file.js';
 import { createMachine } from '../../protocols/machines.js';
@@ -14,8 +14,6 @@ import { svgOf } from '../../recording/diagram/svg.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { LineFile, writeWholeLines } from '../../system/line-file.js';
 import { scenarioText } from '../../sim/shrink/script.js';
-import { withRemainingNodes } from '../../sim/shrink/smaller-cluster.js';
-import { commandsFromTrace, wholeTrace } from '../../sim/shrink/script-from-trace.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
 import type { RunSaver, UserRequest } from '../../tui/run-saver.js';
 import type { SaveRequest } from '../../tui/state/state.js';
@@ -73,7 +71,7 @@ export function createRunSaver(
             run.openedTarget === null ? [] : runOverridesOf(run.openedTarget),
           )
         : what === 'scenario'
-          ? exportScenario(first, run.records)
+          ? await exportScenario(first, run.records)
           : exportDiagram(what, first, run.records, run);
     if ('problem' in made) return { isSaved: false, text: made.problem };
     return createSaveResult(
@@ -141,15 +139,14 @@ function exportDiagram(
  * Converts a run to a scenario: a script of commands that repeats the nodes' steps. This works only for single-decree
  * Paxos, not for a replicated log or a broadcast.
  */
-function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecord[]): ExportResult {
-  const { configuration, quirks = [] } = preset;
-  if (decisionUnitOf(configuration) === 'slot') {
+async function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecord[]): Promise<ExportResult> {
+  const { labOf } = await import('../../protocols/labs.js');
+  const script = labOf(preset.configuration).shrinker?.wholeScriptOf?.(records, preset);
+  if (script === undefined) {
     return {
       problem: 'Only single-decree runs can become scenarios. Save this run with :record.',
     };
   }
-  const commands = commandsFromTrace(records, configuration, wholeTrace);
-  const script = withRemainingNodes({ quirks, log: null, hasElection: true, commands }, configuration);
   try {
     const comment = `The steps come from a run of the preset "${preset.name}" with seed ${preset.seed}.`;
     const text = scenarioText(script, [comment], createMachine);

@@ -1,8 +1,8 @@
 /** paxos-tui play: opens a playground in the terminal, or prints the steps of a scenario. */
 import { createMachine } from '../../protocols/machines.js';
-import { createPlayground } from '../../protocols/decrees/lab/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
+import { createPlayground } from '../../sim/play/create-playground.js';
 import { wrapText } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import type { Installation } from '../basics/installation.js';

@@ -1,6 +1,7 @@
 /** Explains one command of a scenario of a replicated log or a broadcast, mostly in the words of the event log. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf, paxosProtocolOf, rolesOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import { moveSentence } from '../../sim/play/move-sentence.js';
 import { isQuery, type Move } from '../../sim/scenario/move.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -34,7 +35,7 @@ export function explainCommand(
   if (move.type === 'cluster') {
     // The details of the start matter only if the replicas are left waiting to form their cluster.
     const isFormed = records.some((record) => record.kind === 'step' && hasEffect(record, 'configured'));
-    if (isFormed || paxosProtocolOf(layout) === 'broadcast') return [sentence];
+    if (isFormed || scenarioWordsOf(layout).startsUnformed === true) return [sentence];
     // The first line of a boot says that the node starts, which `sentence` has said.
     const isBoot = (record: TraceRecord): boolean => record.kind === 'step' && record.input.type === 'boot';
     const rest = events.map(({ record, lines }) => ({ record, lines: isBoot(record) ? lines.slice(1) : lines }));

@@ -5,13 +5,13 @@ import { protocolOfBug } from '../../sim/gallery/broken-versions.js';
 import type { Lab } from '../../sim/lab.js';
 import type { SimOptions } from '../basics/run-options.js';
 
-type PartOptions = Pick<SimOptions, 'small' | 'strokes' | 'swarm' | 'seeds'>;
+type PartOptions = Pick<SimOptions, 'small' | 'strokes' | 'swarm' | 'seeds' | 'shrink'>;
 
 /** Returns why the options or bugs do not fit the protocol of the preset, or null if they do. */
 export function missingPartProblem(
   presetName: string,
   lab: Lab,
-  { small, strokes, swarm, seeds }: PartOptions,
+  { small, strokes, swarm, seeds, shrink }: PartOptions,
   bugs: readonly BugName[],
 ): string | null {
   const found = `the preset ${presetName} uses ${lab.name.withArticle}`;
@@ -20,6 +20,7 @@ export function missingPartProblem(
     [strokes === true, '--strokes (testing with random steps)', 'walk'],
     [swarm === true, '--swarm (testing with random faults)', 'scheduleFor'],
     [seeds !== undefined && strokes !== true, '--seeds (testing with random faults)', 'scheduleFor'],
+    [shrink === true, '--shrink (shortening a failing run)', 'shrinker'],
   ];
   for (const [isAsked, option, part] of needs)
     if (isAsked && lab[part] === undefined) return `${option} works only for ${protocolsWith(part)}, but ${found}`;

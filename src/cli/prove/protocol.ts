@@ -6,6 +6,7 @@ import type { FaultRule } from '../../faults/settings.js';
 import { noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
 import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
+import { createOwnTrafficWords } from '../../protocols/own/lab/traffic-words.js';
 import { recordingLine } from '../../schema/released-names.js';
 import { loadUserModule } from '../../system/user-module.js';
 import { watchdog } from '../../system/watchdog.js';
@@ -119,7 +120,7 @@ const latestLinesMax = 40;
 
 function reportRun(file: string, seed: number, run: ProtocolRun, options: ProtocolOptions): number {
   const { records, verdict, faults } = run;
-  const traffic = createTrafficFormatter();
+  const traffic = createTrafficFormatter(createOwnTrafficWords());
   const lines =
     options.json === true ? records.map(recordingLine) : records.flatMap((record) => traffic.formatRecord(record));
   const isWhole = options.json === true || (options.seeds === undefined && !run.isCutOff);

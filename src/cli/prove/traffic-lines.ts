@@ -2,15 +2,15 @@
  * Prints a simulated run: a line for each message when it arrives or is lost, and a line for each effect of a step.
  * Times are integers, so the same seed prints the same bytes on every machine.
  */
-import { type BallotFormatter, formatBallot, type NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
+import { formatBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import { labOf } from '../../protocols/labs.js';
+import { notationOf } from '../../protocols/scenarios.js';
 import type { Lab } from '../../sim/lab.js';
-import { describeEffect, formatMessage } from '../../sim/scenario/notation/notation.js';
-import type { NodeLabel } from '../../sim/scenario/notation/terms.js';
+import { describeEffect } from '../../sim/scenario/notation/notation.js';
+import type { ClusterNotation } from '../../sim/scenario/notation/terms.js';
 import type {
   DeliveryFaultRecord,
   RefusedDatagramRecord,
@@ -19,7 +19,6 @@ import type {
   TraceRecord,
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import { stateWords } from '../../protocols/own/view/own-protocol-words.js';
 import { printable } from '../../views/words/printable.js';
 import {
   datagramRefusalWords,
@@ -45,31 +44,30 @@ const unprintedEffects: readonly Effect['type'][] = [
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
 
-export function createTrafficFormatter(): TrafficFormatter {
-  return new TextTrafficFormatter();
+/** Returns a text for each effect of a step, or null for an effect that is printed as usual. */
+type StepWords = (step: StepRecord) => readonly (string | null)[];
+
+export function createTrafficFormatter(ownWords: StepWords | null = null): TrafficFormatter {
+  return new TextTrafficFormatter(ownWords);
 }
 
 class TextTrafficFormatter implements TrafficFormatter {
   readonly #supervisor = createEventLog(supervisorLinesMax);
   #nextId = 0;
-  #label: NodeLabel = (node) => `n${node}`;
-  #protocol: Protocol = 'decrees';
+  #names: ClusterNotation = { notation: null, label: (node) => `n${node}`, ballotText: formatBallot };
   #lab: Lab | null = null;
-  #ballotText: BallotFormatter = formatBallot;
   /** The text of each sent message, by its key. */
   readonly #sent = new Map<string, string>();
   /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
-  /** The latest state of each node of a user's own protocol. We print only the fields that change. */
-  readonly #states = new Map<NodeId, string>();
+
+  constructor(private readonly ownWords: StepWords | null) {}
 
   formatRecord(record: TraceRecord): readonly string[] {
     if (record.kind === 'run') {
       const { configuration } = record.preset;
-      this.#label = (node) => labelOf(configuration, node);
-      this.#protocol = protocolOf(configuration);
+      this.#names = notationOf(configuration);
       this.#lab = labOf(configuration);
-      this.#ballotText = ballotFormatterOf(configuration);
     }
     if (record.node === null) return isPrinted(record) ? this.#supervisorLines(record) : [];
     switch (record.kind) {
@@ -94,39 +92,30 @@ class TextTrafficFormatter implements TrafficFormatter {
   #stepLines(record: StepRecord): readonly string[] {
     const { node, input, cause, effects } = record;
     for (const { key, message } of sentCopiesOf(record))
-      this.#sent.set(messageKeyText(key), describeMessage(message, this.#ballotText));
-    const outcomes = effects.filter(({ type }) => !unprintedEffects.includes(type));
-    if (input.type === 'boot') this.#states.delete(node);
-    const lines = outcomes.map((effect) => this.#line(record, this.#label(node), this.#effectText(node, effect)));
+      this.#sent.set(messageKeyText(key), describeMessage(message, this.#names));
+    const own = this.ownWords?.(record);
+    const lines = effects.flatMap((effect, place) =>
+      unprintedEffects.includes(effect.type)
+        ? []
+        : this.#line(record, this.#names.label(node), own?.[place] ?? this.#effectText(node, effect)),
+    );
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';
     this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [
-      this.#line(record, this.#route(cause, node), `${describeMessage(input.message, this.#ballotText)}${note}`),
+      this.#line(record, this.#route(cause, node), `${describeMessage(input.message, this.#names)}${note}`),
       ...lines,
     ];
   }
 
   /** The notation of scenarios has reasons and results as they were recorded. Here they are put in plain words. */
   #effectText(node: NodeId, effect: Effect): string {
-    const ofOwnProtocol = this.#protocol === 'guests' ? this.#ownProtocolText(node, effect) : null;
-    if (ofOwnProtocol !== null) return ofOwnProtocol;
     if (effect.type === 'ignored')
-      return `refuses ${this.#label(effect.from)}: ${ignoredReasonWords(effect.reason, this.#ballotText)}`;
-    const own = this.#lab?.effectWords?.(effect, this.#label, this.#ballotText) ?? null;
+      return `refuses ${this.#names.label(effect.from)}: ${ignoredReasonWords(effect.reason, this.#names.ballotText)}`;
+    const own = this.#lab?.effectWords?.(effect, this.#names.label, this.#names.ballotText) ?? null;
     if (own !== null) return own;
-    return describeEffect(node, effect, this.#label, this.#ballotText, this.#protocol);
-  }
-
-  #ownProtocolText(node: NodeId, effect: Effect): string | null {
-    if (effect.type === 'decide') return decisionWords(effect);
-    if (effect.type === 'invoke') return `asks ${effect.operation}`;
-    if (effect.type === 'respond') return `gets the answer ${effect.result}`;
-    if (effect.type !== 'state') return null;
-    const changes = stateWords(effect.text, this.#states.get(node));
-    this.#states.set(node, effect.text);
-    return `state: ${changes}`;
+    return describeEffect(node, effect, this.#names);
   }
 
   #fateLines(record: DeliveryFaultRecord): readonly string[] {
@@ -142,7 +131,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #refusedLines(record: RefusedDatagramRecord): readonly string[] {
     const { node, message } = record;
     const reason = datagramRefusalWords(record);
-    if (message === null) return [this.#line(record, this.#label(node), `refuses a datagram: ${reason}`)];
+    if (message === null) return [this.#line(record, this.#names.label(node), `refuses a datagram: ${reason}`)];
     return [this.#line(record, this.#route(message, node), `${this.#messageText(message)}, refused: ${reason}`)];
   }
 
@@ -151,7 +140,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   }
 
   #route({ from }: MessageKey, to: NodeId): string {
-    return `${this.#label(from).padStart(3)} -> ${this.#label(to)}`;
+    return `${this.#names.label(from).padStart(3)} -> ${this.#names.label(to)}`;
   }
 
   #line({ atMs }: TraceRecord, who: string, text: string): string {
@@ -170,8 +159,9 @@ function isPrinted(record: SupervisorRecord): boolean {
   return event.type !== 'spawned' && !(event.type === 'ready' && subjectIncarnation === 1);
 }
 
-/** Uses the dashboard's words for election messages. Scenarios have a shorter form, which users can type. */
-const describeMessage = (message: Message, ballotText: BallotFormatter): string =>
-  'election' in message || message.type === 'json'
-    ? messageWords(message, ballotText)
-    : formatMessage(message, ballotText);
+/**
+ * Uses the dashboard's words for a protocol without a notation, and for election messages. Scenarios have a shorter
+ * form of those, which users can type.
+ */
+const describeMessage = (message: Message, { notation, ballotText }: ClusterNotation): string =>
+  ('election' in message ? null : notation?.message(message, ballotText)) ?? messageWords(message, ballotText);

@@ -1,14 +1,7 @@
 /** paxos-tui check FILE: checks all properties on a recording, and replays its steps. */
 import { createJudge } from '../../checker/judge.js';
-import type { NodeId } from '../../paxos/ballot.js';
-import {
-  type ClusterLayout,
-  isHosted,
-  allNodes,
-  ballotFormatterOf,
-  labelOf,
-  protocolOf,
-} from '../../paxos/configuration.js';
+import { type ClusterLayout, isHosted, allNodes } from '../../paxos/configuration.js';
+import { notationOf } from '../../protocols/scenarios.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';
 import { hasCodeOf } from '../../protocols/log/core/state-machine.js';
@@ -114,14 +107,11 @@ function replayFindingOf({ core, preset: { configuration } }: RunStartRecord, fo
   const isSame = core !== undefined && core === protocolCodeDigest;
   if (difference === null) return { isSame, steps: comparedSteps, skipped: skippedSteps, difference };
   const { node, incarnation, sequence, atMs, effects: recorded } = difference.record;
-  const label = (id: NodeId): string => labelOf(configuration, id);
-  const [ballotText, protocol] = [ballotFormatterOf(configuration), protocolOf(configuration)];
+  const names = notationOf(configuration);
   const words = (effects: readonly Effect[]): readonly string[] =>
-    effects.length === 0
-      ? ['(nothing)']
-      : effects.map((effect) => describeEffect(node, effect, label, ballotText, protocol));
+    effects.length === 0 ? ['(nothing)'] : effects.map((effect) => describeEffect(node, effect, names));
   const now = difference.effects === null ? null : words(difference.effects);
-  const where = { node: label(node), incarnation, sequence, atMs };
+  const where = { node: names.label(node), incarnation, sequence, atMs };
   return {
     isSame,
     steps: comparedSteps,

@@ -11,7 +11,7 @@ import type { BugName } from '../../paxos/bugs.js';
 import type { Playground, PlayState } from '../../schema/playground.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { brokenVersionOf } from '../../sim/gallery/broken-versions.js';
-import { createPlayground } from '../../protocols/decrees/lab/playground.js';
+import { createPlayground } from '../../sim/play/create-playground.js';
 import { moveSentence } from '../../sim/play/move-sentence.js';
 import { playedMove } from '../../sim/scenario/parse-move.js';
 import type { ScenarioScript } from '../../sim/play/script.js';

@@ -1,11 +1,9 @@
-/** Describes a command of a scenario in plain English, for readers who do not know the syntax. */
-import type { NodeId } from '../../paxos/ballot.js';
-import { type ClusterLayout, labelOf, selectByPaxosProtocol } from '../../paxos/configuration.js';
 import { groupNames } from '../../paxos/settings/groups.js';
+import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { messageNoun } from '../../protocols/decrees/view/explain/explanation-words.js';
 import { firedTimerText } from '../../views/words/log-words.js';
-import { formatList, formatQuantity } from '../../views/words/words.js';
+import { formatList } from '../../views/words/words.js';
 import {
   type AllSelector,
   formatMove,
@@ -47,7 +45,7 @@ const nodeFaultSentences: { readonly [verb: string]: (node: string) => string } 
 function sentenceOf(move: Move, records: readonly TraceRecord[]): string | null {
   switch (move.type) {
     case 'cluster':
-      return clusterSentence(move.preset.configuration, records);
+      return scenarioWordsOf(move.preset.configuration).startSentence(move.preset.configuration, records);
     case 'election':
       return 'The startup election begins. Its winner will hand out the roles.';
     case 'propose':
@@ -157,35 +155,6 @@ function receiptSentence({ from, to, begin }: LinkSelector): string {
   const name = messageNameIn(begin);
   if (name === '') return `${subject} ${from}'s message.`;
   return `${subject} "${name}" ${from === to.join() ? '(sent to self)' : `from ${from}`}.`;
-}
-
-function clusterSentence(layout: ClusterLayout, records: readonly TraceRecord[]): string {
-  const { names, proposers, acceptors, learners, clients } = layout;
-  const counted = (roles: { readonly [role: string]: readonly NodeId[] }): string => {
-    const present = Object.entries(roles).filter(([, nodes]) => nodes.length > 0);
-    return `${formatList(present.map(([role, nodes]) => formatQuantity(nodes.length, role)))} start.`;
-  };
-  const byRole = counted({ proposer: proposers, acceptor: acceptors, learner: learners, client: clients });
-  return selectByPaxosProtocol(layout, {
-    decrees: () => (names === undefined ? byRole : `${formatList(names)} start.`),
-    log: ({ members, joiners }) =>
-      startSentence(records) ?? counted({ replica: members, joiner: joiners, client: clients }),
-    broadcast: () => startSentence(records) ?? byRole,
-  });
-}
-
-/** Names the nodes that start, and the replicas that form the cluster. Returns null if no node has started yet. */
-function startSentence(records: readonly TraceRecord[]): string | null {
-  const layout = records.find((record) => record.kind === 'run')?.preset.configuration;
-  const steps = records.filter((record) => record.kind === 'step');
-  const started = steps.filter(({ input }) => input.type === 'boot');
-  if (layout === undefined || started.length === 0) return null;
-  const names = (nodes: readonly { readonly node: NodeId }[]): string =>
-    formatList(nodes.map(({ node }) => labelOf(layout, node)));
-  const members = steps.flatMap(({ effects }) => effects).find((effect) => effect.type === 'configured')
-    ?.configuration.members;
-  const formed = members === undefined ? '' : ` The cluster consists of ${names(members)}.`;
-  return `${names(started)} ${started.length === 1 ? 'starts' : 'start'}.${formed}`;
 }
 
 /**

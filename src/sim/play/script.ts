@@ -1,9 +1,4 @@
-/**
- * Parses a scenario into steps for the playground: its commands, each with the comment before it. The recorded output
- * of the commands is left out.
- */
-import { paxosProtocolOf } from '../../paxos/configuration.js';
-import type { Move } from '../scenario/move.js';
+import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type { CommandBlock } from '../scenario/replay.js';
 
 type ScriptStep = {
@@ -58,6 +53,9 @@ function commentParagraphs(lines: readonly string[]): readonly string[] {
   return found.map((paragraph) => paragraph.join(' '));
 }
 
-/** Whether a user can play the move by hand. The playground has single decrees, but neither a log nor a broadcast. */
-export const isPlayableMove = (move: Move): boolean =>
-  move.type !== 'cluster' || paxosProtocolOf(move.preset.configuration) === 'decrees';
+export type PlaygroundOptions = {
+  readonly title: string;
+  /** The commands to step through. The first one creates a cluster, and none of them fails. */
+  readonly script: ScenarioScript;
+  readonly createMachine: (options: MachineOptions) => Machine;
+};

@@ -1,6 +1,6 @@
 /** Applies the moves of a scenario. Each changes the world, and returns its output or the reason why it failed. */
+import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import { requestRejected } from '../../schema/session.js';
-import type { PaxosProtocol } from '../../paxos/configuration.js';
 import {
   duplicateMessage,
   holdDisk,
@@ -8,8 +8,7 @@ import {
   discardOldTimers,
   completeHeldSync,
 } from '../world/manual-world.js';
-import { startAgainCommand, submitCommand } from '../../protocols/broadcast/lab/scenario/commands.js';
-import { ballotCommand } from '../../protocols/decrees/lab/scenario/commands.js';
+import { hasVotingDisk } from '../world/nodes.js';
 import {
   cutCommand,
   delayCommand,
@@ -19,8 +18,15 @@ import {
   partitionCommand,
   releaseCommand,
 } from './fault-commands.js';
+import { injectCommand } from './forged-messages.js';
 import { electionCommand } from './leader-commands.js';
-import { appliedSlotLines, collideCommand } from '../../protocols/log/lab/scenario/commands.js';
+import {
+  ballotRefusal,
+  electionRefusal,
+  refuseCollision,
+  refuseSecondProcess,
+  submitRefusal,
+} from './missing-commands.js';
 import {
   describeDiskState,
   openDecreeCommand,
@@ -35,10 +41,10 @@ import {
   deliverEverything,
   deliverAndDescribe,
   forEachSelectedMessage,
-  injectCommand,
   datagramLines,
   dropCommand,
 } from './message-commands.js';
+import type { ProtocolScenarios, ScenarioCommand } from './protocol-scenarios.js';
 import {
   describeNewRecords,
   orNothing,
@@ -55,58 +61,45 @@ import { formatObstacle, formatVerdict } from './notation/findings.js';
 import { judgeEndedTrace, obstacleIn } from './verdict.js';
 import { formatTimer } from './notation/notation.js';
 
-const submitRefusal = 'this cluster has no "submit" command; use "propose CLIENT value=VALUE"';
-
-/**
- * Some scenario commands exist only in some protocols. For each protocol and command, this table holds the error text.
- */
-const refusalsByProtocol: { readonly [Name in PaxosProtocol]: { readonly [Type in Move['type']]?: string } } = {
-  decrees: {
-    submit: submitRefusal,
-  },
-  log: {
-    election: 'this cluster has no "election" command; to make a node the leader, use "lead NODE"',
-    submit: submitRefusal,
-  },
-  broadcast: {
-    election: 'this cluster has no "election" command; to make a node the leader, use "lead NODE"',
-    propose: 'this cluster has no "propose" command; use "submit CLIENT value=VALUE"',
-    'open-decree': '"open-decree" is not needed in this cluster: the leader starts the next slot automatically',
-  },
-};
-
 export function applyMove(scenario: ScenarioState, move: Move): CommandResult {
   scenario.showsOnlyMilestones = move.isQuiet === true;
   scenario.unhandledMessages = [];
-  if (move.type === 'cluster') return createScenarioCluster(scenario, move.preset, false, move.isStandalone);
+  if (move.type === 'cluster') {
+    const words = scenarioWordsOf(move.preset.configuration);
+    const { cluster, booted } = createScenarioCluster(scenario, move, words);
+    return words.startCluster(scenario, cluster, booted);
+  }
   if (scenario.cluster === null) {
     const [name] = formatMove({ ...move, isQuiet: false }).split(' ');
     return requestRejected(
       `"${name}" needs a cluster, but there is none yet; begin the scenario with "cluster proposers=1 acceptors=3 ..."`,
     );
   }
-  const refusal = refusalsByProtocol[scenario.cluster.protocol][move.type];
+  const words = scenarioWordsOf(scenario.cluster.preset.configuration);
+  const refusal = words.refusals[move.type];
   if (refusal !== undefined) return requestRejected(refusal);
   scenario.cluster.world.clockMs++;
-  const answer = applyToCluster(scenario, scenario.cluster, move);
+  const own = words.commands[move.type] as ScenarioCommand<Move['type']> | undefined;
+  const answer = own?.(scenario, scenario.cluster, move) ?? applyCommonMove(scenario, scenario.cluster, move, words);
   discardOldTimers(scenario.cluster.world);
   discardHeldMessages(scenario.cluster.world);
   return answer.ok ? commandSucceeded(orNothing(answer.lines)) : answer;
 }
 
-function applyToCluster(
+function applyCommonMove(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
   move: Exclude<Move, { type: 'cluster' }>,
+  words: ProtocolScenarios,
 ): CommandResult {
   const { world, trace, label } = cluster;
   switch (move.type) {
     case 'election':
-      return createScenarioCluster(scenario, cluster.preset, true);
+      return requestRejected(electionRefusal);
     case 'propose':
       return proposeCommand(scenario, cluster, move);
     case 'submit':
-      return submitCommand(scenario, cluster, move);
+      return requestRejected(submitRefusal);
     case 'deliver':
       return forEachSelectedMessage(scenario, cluster, move.messages, deliverAndDescribe);
     case 'deliver-everything':
@@ -119,7 +112,7 @@ function applyToCluster(
         return [`duplicated: ${describeDatagram(cluster, datagram)}`];
       });
     case 'inject':
-      return injectCommand(cluster, move);
+      return injectCommand(cluster, move, words.messageParser);
     case 'timer':
       return timerCommand(scenario, cluster, move);
     case 'wait':
@@ -129,9 +122,9 @@ function applyToCluster(
     case 'start':
       return startCommand(scenario, cluster, move.node);
     case 'start-again':
-      return startAgainCommand(scenario, cluster, move.node);
+      return refuseSecondProcess(cluster, move.node);
     case 'collide':
-      return collideCommand(scenario, cluster, move.node);
+      return refuseCollision(cluster, move.node);
     case 'hold-disk':
       return runWithNode(cluster, move.node, (node) => {
         holdDisk(world, node);
@@ -146,13 +139,13 @@ function applyToCluster(
             ),
       );
     case 'ballot':
-      return ballotCommand(scenario, cluster, move.node);
+      return requestRejected(ballotRefusal);
     case 'open-decree':
       return openDecreeCommand(scenario, cluster, move.decree);
     case 'found':
     case 'campaign':
     case 'lead':
-      return electionCommand(scenario, cluster, move);
+      return electionCommand(scenario, cluster, move, words.electionSteps?.(cluster.preset.configuration) ?? null);
     case 'node-fault':
       return nodeFaultCommand(scenario, cluster, move.verb, move.words);
     case 'partition':
@@ -175,17 +168,18 @@ function applyToCluster(
     case 'copy':
       return releaseCommand(scenario, cluster, move.messages, 'duplicate');
     case 'state':
-      return runWithNode(cluster, move.node, (node) => commandSucceeded([describeDiskState(cluster, node)]));
+      return runWithNode(cluster, move.node, (node) => {
+        const hasMemberDisk = words.hasMemberDisk?.(cluster, node) ?? hasVotingDisk(world.nodes, node);
+        return commandSucceeded([describeDiskState(cluster, node, hasMemberDisk)]);
+      });
     case 'in-flight':
       return commandSucceeded(datagramLines(cluster, world.inFlight));
     case 'held':
       return commandSucceeded(world.heldMessages.map((datagram) => describeDatagram(cluster, datagram)));
     case 'timers':
-      return commandSucceeded(
-        world.timers.map(({ node, timer }) => `${label(node)} ${formatTimer(timer, cluster.ballotText)}`),
-      );
+      return commandSucceeded(world.timers.map(({ node, timer }) => `${label(node)} ${formatTimer(timer, cluster)}`));
     case 'applied':
-      return commandSucceeded(cluster.protocol === 'log' ? appliedSlotLines(cluster) : ['this cluster keeps no log']);
+      return commandSucceeded(['this cluster keeps no log']);
     case 'verdict':
       return commandSucceeded(formatVerdict(judgeEndedTrace(trace), label));
     case 'obstacle':

@@ -4,7 +4,6 @@
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import { isDown, nodeOfProcess } from '../world/nodes.js';
 import {
   describeNewRecords,
@@ -14,9 +13,7 @@ import {
   type ScenarioState,
   unknownNodeReason,
 } from './scenario-world.js';
-import { broadcastElectionSteps } from '../../protocols/broadcast/lab/scenario/election.js';
 import type { ElectionSteps } from './election.js';
-import { logElectionSteps } from '../../protocols/log/lab/scenario/election.js';
 import type { MoveOf } from './move.js';
 
 /**
@@ -31,8 +28,8 @@ export function electionCommand(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
   { type, node: name, voters: named }: MoveOf<'found' | 'campaign' | 'lead'>,
+  electionSteps: ElectionSteps | null,
 ): CommandResult {
-  const electionSteps = electionStepsOf(cluster);
   if (electionSteps === null)
     return requestRejected(
       'this command needs a scenario that begins with "cluster replicas=N" or "cluster broadcast"',
@@ -56,11 +53,3 @@ export function electionCommand(
   scenario.showsOnlyMilestones = true;
   return describeNewRecords(scenario, cluster);
 }
-
-/** Returns the steps of an election, or null for a protocol without leaders. */
-const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): ElectionSteps | null =>
-  selectByPaxosProtocol<ElectionSteps | null>(configuration, {
-    decrees: () => null,
-    log: logElectionSteps,
-    broadcast: () => broadcastElectionSteps(configuration),
-  });

@@ -1,19 +1,13 @@
 /** Commands that deliver, drop, duplicate or forge messages. */
 import { requestRejected } from '../../schema/session.js';
-import type { NodeId } from '../../paxos/ballot.js';
-import { multicastGroupOf, type PaxosProtocol } from '../../paxos/configuration.js';
+import { multicastGroupOf } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import type { Datagram } from '../world/process.js';
-import { parseBroadcastMessage, parseNodeWithDisk } from '../../protocols/broadcast/lab/scenario/message-parser.js';
-import { messageSyntaxes, parseMessage } from '../../protocols/decrees/lab/scenario/message-parser.js';
-import { logMessageSyntaxes, parseLogMessage } from '../../protocols/log/lab/scenario/message-parser.js';
-import type { MessageSelector, MoveOf } from './move.js';
+import { deliverEverythingUsage, type MessageSelector } from './move.js';
 import { describeSend } from './notation/notation.js';
-import { deliverEverythingUsage } from './parse-move.js';
 import { nodeOfProcess } from '../world/nodes.js';
-import { deliverMessage, faultOnDelivery, injectMessage, loseMessage } from '../world/manual-world.js';
+import { deliverMessage, faultOnDelivery, loseMessage } from '../world/manual-world.js';
 import { selectMessages } from './selection.js';
-import { withCurrentMessageName, withNodeNumbers } from './released/names.js';
 import {
   takeRecordLines,
   orNothing,
@@ -107,65 +101,6 @@ export function datagramLines(cluster: ScenarioCluster, datagrams: readonly Data
   return [...copies.values()].flatMap((ofOne) => {
     const [{ from, message }] = ofOne as [Datagram, ...Datagram[]];
     const to = ofOne.map((datagram) => datagram.to);
-    return cluster.decodeValues(describeSend(from, to, message, cluster.label, cluster.ballotText));
+    return cluster.decodeValues(describeSend(from, to, message, cluster));
   });
-}
-
-type MessageParser = {
-  parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
-  /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
-  expected(name: string): string;
-  /**
-   * Parses a sender with a disk number: "a1#9" means a1 with disk number 9. Returns null if there is no "#".
-   *
-   * A scenario may make up the disk number. The message then looks like a stale one from an earlier cluster.
-   */
-  parseSender(
-    sender: string,
-    nodes: ScenarioCluster['nodesByName'],
-  ): { readonly node: NodeId; readonly disk: string } | null;
-};
-
-const parseSenderWithDisk: MessageParser['parseSender'] = (sender, nodes) =>
-  sender.includes('#') ? parseNodeWithDisk(sender, nodes) : null;
-
-const firstWordOf = (text: string): string => text.split(' ', 1).join('');
-
-/** Returns the syntax of the message called `name`. If there is no such message, lists the names that exist. */
-function expectedSyntax(syntaxes: readonly string[], name: string): string {
-  const forms = syntaxes.filter((syntax) => firstWordOf(syntax) === name);
-  if (forms.length > 0) return forms.map((form) => `"${form}"`).join(' or ');
-  return `a message that starts with one of these words: ${[...new Set(syntaxes.map(firstWordOf))].join(', ')}`;
-}
-
-const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
-  decrees: { parse: parseMessage, expected: (name) => expectedSyntax(messageSyntaxes, name), parseSender: () => null },
-  log: {
-    parse: (words, nodes) => parseLogMessage(withNodeNumbers(words, nodes)),
-    expected: (name) => expectedSyntax(logMessageSyntaxes, name),
-    parseSender: parseSenderWithDisk,
-  },
-  broadcast: {
-    parse: parseBroadcastMessage,
-    expected: () =>
-      'a message such as "rejected 1.p1 promised 2.p1". docs/scenarios.md lists the messages that you can inject',
-    parseSender: parseSenderWithDisk,
-  },
-};
-
-export function injectCommand(
-  cluster: ScenarioCluster,
-  { from: sender, to: receiver, message: words }: MoveOf<'inject'>,
-): CommandResult {
-  const { parse, expected, parseSender } = messageParsers[cluster.protocol];
-  const stray = parseSender(sender, cluster.nodesByName);
-  const [from, to] = [stray?.node ?? cluster.nodesByName.get(sender), cluster.nodesByName.get(receiver)];
-  if (from === undefined || to === undefined)
-    return requestRejected(`expected "FROM->TO", got "${sender}->${receiver}"`);
-  const text = withCurrentMessageName(words, cluster.protocol);
-  const message = parse(text, cluster.nodesByName);
-  if (message === null) {
-    return requestRejected(`"${words}" is not a valid message; expected ${expected(firstWordOf(text))}`);
-  }
-  return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

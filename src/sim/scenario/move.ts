@@ -2,7 +2,7 @@
  * A command of a scenario as data. `parseMove` (parse-move.ts) is the only code that reads the text of a command,
  * `formatMove` writes it, and `applyMove` (commands.ts) carries it out. Nodes are given by their labels.
  */
-import type { ParsedCluster } from './cluster.js';
+import type { Preset } from '../../schema/preset.js';
 
 /** `isQuiet` stands for the word `quietly`: the command prints only the main events. */
 export type Move = { readonly isQuiet?: boolean } & Readonly<
@@ -117,3 +117,15 @@ function wordsOf(move: Move): readonly string[] {
       return 'words' in move ? [move.type, ...move.words] : [move.type, 'node' in move ? move.node : ''];
   }
 }
+
+export type ParsedCluster = {
+  readonly preset: Preset;
+  /** Whether to simulate replicas that users start by hand, each in its own terminal (see `WorldOptions`). */
+  readonly isStandalone: boolean;
+};
+
+export const proposeUsage = 'expected "propose CLIENT value=VALUE" or "propose CLIENT value=VALUE to=PROPOSER"';
+
+export const deliverEverythingUsage =
+  'expected "deliver everything" or "deliver everything among NODE,NODE". ' +
+  'The second form delivers only the messages between the listed nodes';

@@ -1,7 +1,6 @@
 /** The commands for a node's process, timers and disk, in any protocol. */
 import { formatList } from '../../views/words/words.js';
 import { requestRejected } from '../../schema/session.js';
-import { multicastGroupOf, paxosProtocolOf } from '../../paxos/configuration.js';
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';
@@ -11,7 +10,6 @@ import {
   diskOf,
   endNode,
   isDown,
-  hasVotingDisk,
   openDecree,
   pauseNode,
   submitInput,
@@ -22,14 +20,12 @@ import {
   expirePendingTimer,
   expireNextDueTimer,
   holdDisk,
-  skipElection,
   discardHeldMessages,
   discardOldTimers,
 } from '../world/manual-world.js';
 import { hasSlowLinks, runNextDueEvent } from '../world/slow-links.js';
 import { namedNodesOf } from './fault-commands.js';
-import { type MoveOf, nthWord } from './move.js';
-import { proposeUsage } from './parse-move.js';
+import { type MoveOf, nthWord, proposeUsage } from './move.js';
 import { deliverEverything } from './message-commands.js';
 import { withCurrentTimerName } from './released/names.js';
 import { matchesSelection } from './selection.js';
@@ -46,7 +42,6 @@ import {
 } from './scenario-world.js';
 import { nothingLine } from './notation/terms.js';
 import { describeRecord, formatPersist, formatTimer } from './notation/notation.js';
-import { isMemberReplaced } from '../../protocols/broadcast/lab/scenario/commands.js';
 import { lostDiskTerm } from './notation/terms.js';
 
 export function proposeCommand(
@@ -84,14 +79,10 @@ export function timerCommand(
     for (let count = times; count > 0; count--) {
       const own = cluster.world.timers.filter((pending) => pending.node === node);
       const timer = own.filter((pending) =>
-        matchesSelection(
-          withCurrentTimerName(begin),
-          formatTimer(pending.timer, cluster.ballotText),
-          cluster.nodesByName,
-        ),
+        matchesSelection(withCurrentTimerName(begin), formatTimer(pending.timer, cluster), cluster.nodesByName),
       )[nth - 1];
       if (timer === undefined) {
-        const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster.ballotText)}"`));
+        const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster)}"`));
         if (own.length === 0) return impossibleNow(`${name} has no timer running`);
         const choice = own.length === 1 ? 'You can fire only the timer named' : 'You can fire the timers named';
         return impossibleNow(`${name} has no timer "${`${begin} ${nthWord(nth)}`.trim()}". ${choice} ${set}`);
@@ -155,14 +146,12 @@ export function restartAndDescribe(
 ): CommandResult {
   restartNode(cluster.world.nodes, node, wipe, false);
   discardHeldMessages(cluster.world, node);
-  if (!cluster.skipsElection) return describeNewRecords(scenario, cluster);
+  if (cluster.skipStartup === null) return describeNewRecords(scenario, cluster);
   const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
-  skipElection(cluster.world, [node]);
+  cluster.skipStartup(node);
   scenario.newRecords = [];
-  // Print only the "starts with ..." line. Hide the node's election messages, since this scenario skips the election.
-  return commandSucceeded(
-    boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
-  );
+  // Print only the "starts with ..." line. Hide the messages of the startup, which this scenario skips.
+  return commandSucceeded(boot.flatMap((record) => describeRecord(record, cluster).slice(0, 1)));
 }
 
 /** Starts a node that has not started yet or is down. */
@@ -181,23 +170,17 @@ export function openDecreeCommand(scenario: ScenarioState, cluster: ScenarioClus
 }
 
 /** Returns the latest record of each type on the node's disk. */
-export function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
+export function describeDiskState(cluster: ScenarioCluster, node: NodeId, hasMemberDisk: boolean): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
     // Keep the latest record per type and decree. For a record that covers several slots, the key is its first slot.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
-    const protocol = paxosProtocolOf(cluster.preset.configuration);
-    latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));
+    latest.set(`${record.type} ${place}`, formatPersist(record, cluster));
   }
   const held = latest.size === 0 ? 'no data' : [...latest.values()].join(', ');
   const life = isDown(nodes, node) ? ' (down)' : '';
   const holds = `${cluster.label(node)}${life} holds ${held}`;
-  if (!hasMemberDisk(cluster, node)) return `${holds}${lostDiskTerm}`;
+  if (!hasMemberDisk) return `${holds}${lostDiskTerm}`;
   return latest.size === 0 ? `${holds} on disk` : holds;
-}
-
-function hasMemberDisk({ world: { nodes }, preset, trace }: ScenarioCluster, node: NodeId): boolean {
-  if (multicastGroupOf(preset.configuration, node) === null) return hasVotingDisk(nodes, node);
-  return !isMemberReplaced(trace, node, diskOf(nodes, node).id);
 }

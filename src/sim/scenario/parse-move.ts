@@ -8,7 +8,14 @@ import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
 import { parseProcessCommand, processVerbs } from '../../faults/grammar/process-command.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { parseCluster } from './cluster.js';
-import { type AllSelector, type LinkSelector, type Move, queryTypes } from './move.js';
+import {
+  type AllSelector,
+  deliverEverythingUsage,
+  type LinkSelector,
+  type Move,
+  proposeUsage,
+  queryTypes,
+} from './move.js';
 
 /** Parses the words after the command's name. */
 type MoveParser = (words: readonly string[]) => ParseResult<Move>;
@@ -21,7 +28,7 @@ const parsers: { readonly [name: string]: MoveParser } = {
   cluster: (options) => {
     const parsed = parseCluster(options);
     if (!parsed.ok) return parsed;
-    return parsedValue({ type: 'cluster', options, preset: parsed.preset, isStandalone: parsed.isStandalone });
+    return parsedValue({ type: 'cluster', options, ...parsed.value });
   },
   ...parsersFor(['propose', 'submit'], (type) => (words) => parseRequest(type, words)),
   ...parsersFor(['deliver', 'drop', 'duplicate'], (type) => (words) => {
@@ -121,8 +128,6 @@ export function playedMove(line: string): Move {
   return move.value;
 }
 
-export const proposeUsage = 'expected "propose CLIENT value=VALUE" or "propose CLIENT value=VALUE to=PROPOSER"';
-
 /** The value may contain spaces. It ends before the option `filled=` or `to=`, or at the end of the line. */
 function parseRequest(type: 'propose' | 'submit', [client = '', ...words]: readonly string[]): ParseResult<Move> {
   const pattern = /^(?:to=(\S+) )?value=(\S+(?: (?!(?:to|filled)=)\S+)*)(?: filled=(\d{1,5}))?(?: to=(\S+))?$/;
@@ -133,10 +138,6 @@ function parseRequest(type: 'propose' | 'submit', [client = '', ...words]: reado
   if (value === undefined || (before !== undefined && behind !== undefined)) return requestRejected(proposeUsage);
   return parsedValue({ type, client, value, filled: filled === undefined ? null : Number(filled), to });
 }
-
-export const deliverEverythingUsage =
-  'expected "deliver everything" or "deliver everything among NODE,NODE". ' +
-  'The second form delivers only the messages between the listed nodes';
 
 function parseDeliverEverything([preposition, list = '', ...more]: readonly string[]): ParseResult<Move> {
   if (preposition === undefined) return parsedValue({ type: 'deliver-everything', among: null });

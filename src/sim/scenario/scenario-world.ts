@@ -2,14 +2,11 @@
  * The state of a running scenario: a simulated cluster in which nothing happens until a command says so. Also defines
  * the result type of commands.
  */
-import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import {
   allNodes,
   ballotFormatterOf,
-  type ClusterLayout,
   labelOf,
-  logSettingsOf,
   type PaxosProtocol,
   paxosProtocolOf,
 } from '../../paxos/configuration.js';
@@ -19,10 +16,10 @@ import { requestRejected } from '../../schema/session.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { nodeOfProcess, processKeyOf, processNumberOf } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
-import { createManualWorld, bootstrapCluster, skipElection, type ManualWorld } from '../world/manual-world.js';
-import { quorumSizeLine } from '../../protocols/decrees/lab/scenario/notation.js';
-import { type NodeLabel, nothingLine } from './notation/terms.js';
-import { scenarioSeed } from '../../protocols/broadcast/lab/scenario/notation.js';
+import { createManualWorld, type ManualWorld } from '../world/manual-world.js';
+import { scenarioSeed } from './disk-names.js';
+import type { ParsedCluster } from './move.js';
+import { type ClusterNotation, type NodeLabel, nothingLine } from './notation/terms.js';
 import { describeRecord, describeSend, describeMilestones } from './notation/notation.js';
 
 export type CommandResult = { readonly ok: true; readonly lines: readonly string[] } | CommandFailure;
@@ -53,21 +50,16 @@ export type ScenarioState = {
   showsOnlyMilestones: boolean;
 };
 
-export type ScenarioCluster = {
+export type ScenarioCluster = ClusterNotation & {
   readonly preset: Preset;
   readonly protocol: PaxosProtocol;
   readonly world: ManualWorld;
-  readonly label: NodeLabel;
-  readonly ballotText: BallotFormatter;
   /** Makes the values in a line of output readable. In an atomic broadcast, values are stored as bytes. */
   readonly decodeValues: (line: string) => string;
   /** Node ids by name, such as "p1". A second process of p1 has its own entry, with an apostrophe: "p1'". */
   readonly nodesByName: Map<string, NodeId>;
-  /**
-   * Normally the nodes first elect a leader, which assigns their roles in a START message. If this is true, the
-   * scenario skips that election and hands each node the START message at boot.
-   */
-  readonly skipsElection: boolean;
+  /** Set if the scenario skips the startup of its nodes. Takes a restarted node through that startup, unseen. */
+  readonly skipStartup: ((node: NodeId) => void) | null;
   /** Every record since the cluster started. The checker needs all of them. */
   readonly trace: TraceRecord[];
 };
@@ -79,23 +71,21 @@ export function createScenarioState(
   return { createMachine, onRecord, newRecords: [], unhandledMessages: [], cluster: null, showsOnlyMilestones: false };
 }
 
-/**
- * Creates and starts a cluster. `hasElection` concerns single-decree Paxos. If true, the nodes first elect a leader,
- * which assigns their roles. If false, they get their roles at boot.
- */
+/** Creates a cluster and boots its nodes, except those that start late. Returns the cluster and the booted nodes. */
 export function createScenarioCluster(
   scenario: ScenarioState,
-  preset: Preset,
-  hasElection: boolean,
-  isStandalone = false,
-): CommandResult {
+  { preset, isStandalone }: ParsedCluster,
+  {
+    notation,
+    decodeValues = (line) => line,
+  }: Pick<ScenarioCluster, 'notation'> & Partial<Pick<ScenarioCluster, 'decodeValues'>>,
+): { readonly cluster: ScenarioCluster; readonly booted: readonly NodeId[] } {
   const { configuration } = preset;
   const label: NodeLabel = (place) =>
     `${labelOf(configuration, nodeOfProcess(place))}${"'".repeat(processNumberOf(place))}`;
   const protocol = paxosProtocolOf(configuration);
-  const { decodeValues, startCluster } = clusterSetups[protocol];
   const late = nodesStartedLater(preset);
-  const ids = allNodes(configuration).filter((node) => !late.has(node));
+  const booted = allNodes(configuration).filter((node) => !late.has(node));
   const ballotText = ballotFormatterOf(configuration);
   const trace: TraceRecord[] = [];
   const onRecord = (record: TraceRecord): void => {
@@ -114,64 +104,19 @@ export function createScenarioCluster(
     ballotText,
     decodeValues,
     nodesByName,
-    skipsElection: false,
+    notation,
+    skipStartup: null,
     trace,
   };
   scenario.cluster = cluster;
-  return startCluster(scenario, cluster, ids, hasElection);
-}
-
-/** The protocol-specific parts of setting up a scenario's cluster. */
-type ClusterSetup = {
-  readonly decodeValues: (line: string) => string;
-  startCluster(
-    scenario: ScenarioState,
-    cluster: ScenarioCluster,
-    ids: readonly NodeId[],
-    hasElection: boolean,
-  ): CommandResult;
-};
-
-const clusterSetups: { readonly [Name in PaxosProtocol]: ClusterSetup } = {
-  decrees: { decodeValues: (line) => line, startCluster: startSingleDecreeCluster },
-  log: { decodeValues: (line) => line, startCluster: startLogCluster },
-  broadcast: {
-    decodeValues: textOfBytes,
-    startCluster: (scenario, cluster, ids) =>
-      reportClusterStarted(scenario, cluster, ids, 'have not heard of each other yet'),
-  },
-};
-
-function startSingleDecreeCluster(
-  scenario: ScenarioState,
-  cluster: ScenarioCluster,
-  ids: readonly NodeId[],
-  hasElection: boolean,
-): CommandResult {
-  if (hasElection) return describeNewRecords(scenario, cluster);
-  scenario.cluster = { ...cluster, skipsElection: true };
-  skipElection(cluster.world, ids);
-  return reportClusterStarted(scenario, cluster, ids, 'know their roles', quorumLines(cluster.preset.configuration));
-}
-
-/** Bootstraps the cluster of a replicated log, unless the scenario starts one of the initial members later. */
-function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
-  const late = nodesStartedLater(cluster.preset);
-  if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {
-    return commandSucceeded([
-      `${ids.map(cluster.label).join(', ')} are running, ` +
-        'but the cluster cannot begin work until all its members have started',
-    ]);
-  }
-  bootstrapCluster(cluster.world);
-  return reportClusterStarted(scenario, cluster, ids, 'know which replicas are members of the cluster');
+  return { cluster, booted };
 }
 
 /**
  * Returns a one-line summary of the startup, such as "p0 a1 a2 are up and know their roles", in place of the individual
  * steps.
  */
-function reportClusterStarted(
+export function reportClusterStarted(
   scenario: ScenarioState,
   { label }: ScenarioCluster,
   ids: readonly NodeId[],
@@ -180,13 +125,6 @@ function reportClusterStarted(
 ): CommandResult {
   scenario.newRecords = [];
   return commandSucceeded([`${ids.map(label).join(' ')} are up and ${knowing}`, ...more]);
-}
-
-/** Returns the output that reports a custom quorum size. Empty if the cluster uses the default, a majority. */
-function quorumLines(configuration: ClusterLayout): readonly string[] {
-  const { acceptors, quorum } = configuration;
-  if (quorum === undefined) return [];
-  return [quorumSizeLine(quorum, acceptors.length)];
 }
 
 export function runWithNode(
@@ -207,9 +145,9 @@ export const describeNewRecords = (scenario: ScenarioState, cluster: ScenarioClu
 
 export function takeRecordLines(scenario: ScenarioState, cluster: ScenarioCluster): string[] {
   const describe = scenario.showsOnlyMilestones ? describeMilestones : describeRecord;
-  const { ballotText, protocol } = cluster;
+  const { ballotText, notation } = cluster;
   const lines = scenario.newRecords.flatMap((record) =>
-    describe(record, processLabelFor(cluster, record), ballotText, protocol),
+    describe(record, { label: processLabelFor(cluster, record), ballotText, notation }),
   );
   scenario.newRecords = [];
   return lines.map(cluster.decodeValues);
@@ -228,7 +166,7 @@ function processLabelFor({ label, world }: ScenarioCluster, record: TraceRecord)
 }
 
 export const describeDatagram = (cluster: ScenarioCluster, { from, to, message }: Datagram): string =>
-  cluster.decodeValues(describeSend(from, [to], message, cluster.label, cluster.ballotText));
+  cluster.decodeValues(describeSend(from, [to], message, cluster));
 
 export const orNothing = (lines: readonly string[]): readonly string[] => (lines.length === 0 ? [nothingLine] : lines);
 

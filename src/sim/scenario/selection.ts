@@ -1,26 +1,16 @@
 /** Finds the messages in flight that a command names. */
-import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import { groupNames, groupOf } from '../../paxos/settings/groups.js';
 import { nodeOfProcess } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
-import type { PaxosProtocol } from '../../paxos/configuration.js';
 import { withCurrentMessageName, withNodeNumbers } from './released/names.js';
-import { type CommandFailure, impossibleNow } from './scenario-world.js';
+import { type CommandFailure, impossibleNow, type ScenarioCluster } from './scenario-world.js';
 import { type AllSelector, formatSelector, type LinkSelector, type MessageSelector } from './move.js';
-import { formatMessage } from './notation/notation.js';
+import { formatMessage, type MessageNotation } from './notation/notation.js';
 
 type DatagramSelection = { readonly ok: true; readonly datagrams: readonly Datagram[] } | CommandFailure;
 
-type SelectionContext = {
-  readonly protocol: PaxosProtocol;
-  readonly nodesByName: ReadonlyMap<string, NodeId>;
-  readonly ballotText: BallotFormatter;
-  /**
-   * An atomic broadcast stores its values as bytes, but commands name them as text. This function decodes the values in
-   * a message's description, so that the description can be matched against a command.
-   */
-  readonly decodeValues: (line: string) => string;
-};
+type SelectionContext = MessageNotation & Pick<ScenarioCluster, 'protocol' | 'nodesByName' | 'decodeValues'>;
 
 /** Finds the messages that a command selects, in the order in which they were sent to each receiver. */
 export function selectMessages(
@@ -87,14 +77,11 @@ export const isWordPrefix = (words: string, text: string): boolean =>
 const textAfterPrefix = (words: string, text: string): string =>
   text.startsWith(words) ? text.slice(words.length) : '-';
 
-function matchesDatagram(
-  { message }: Datagram,
-  words: string,
-  { nodesByName, ballotText, decodeValues, protocol }: SelectionContext,
-): boolean {
+function matchesDatagram({ message }: Datagram, words: string, names: SelectionContext): boolean {
+  const { nodesByName, decodeValues, protocol } = names;
   return matchesSelection(
     withCurrentMessageName(words, protocol),
-    decodeValues(formatMessage(message, ballotText)),
+    decodeValues(formatMessage(message, names)),
     nodesByName,
   );
 }

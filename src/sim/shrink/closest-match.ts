@@ -5,7 +5,7 @@
 import { isSameBallot } from '../../paxos/ballot.js';
 import type { Datagram } from '../world/process.js';
 import type { PendingTimer } from '../world/manual-world.js';
-import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
+import { formatMessage, formatTimer, type MessageNotation } from '../scenario/notation/notation.js';
 import { proposerBallotOf, type ManualAction } from './manual-command.js';
 import type { Timer } from '../../paxos/effect.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
@@ -19,6 +19,7 @@ export type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicat
 export function matchingDatagram(
   inFlight: readonly Datagram[],
   { from, to, message }: DeliveryAction,
+  names: MessageNotation,
 ): Datagram | null {
   const ballot = proposerBallotOf(message);
   const candidates = inFlight.filter(
@@ -29,8 +30,8 @@ export function matchingDatagram(
       isSameBallot(proposerBallotOf(datagram.message), ballot),
   );
   if (candidates.length < 2) return candidates[0] ?? null;
-  const words = formatMessage(message);
-  const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
+  const words = formatMessage(message, names);
+  const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message, names) === words;
   // Several messages match. In a replicated log or an atomic broadcast, pick the newest. Nodes there resend their
   // requests, and ignore replies to earlier attempts.
   if (isSlotMessage(message)) return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
@@ -53,9 +54,14 @@ const isSameKind = (one: MessageFields, other: MessageFields): boolean =>
 type MessageFields = { readonly [field: string]: unknown };
 
 /** Returns the most recently set timer that matches `wanted`. Earlier matches are obsolete. */
-export function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boolean): PendingTimer | null {
-  const wish = formatTimer(wanted);
-  const exact = own.findLast(({ timer }) => formatTimer(timer) === wish);
+export function matchingTimer(
+  own: readonly PendingTimer[],
+  wanted: Timer,
+  isLoose: boolean,
+  names: MessageNotation,
+): PendingTimer | null {
+  const wish = formatTimer(wanted, names);
+  const exact = own.findLast(({ timer }) => formatTimer(timer, names) === wish);
   const similar = isLoose ? own.findLast(({ timer }) => timer.type === wanted.type) : undefined;
   return exact ?? similar ?? null;
 }

@@ -3,12 +3,13 @@
  * contain commands as text. Here they are plain data, so that the shrinker can edit them while minimizing a failing
  * run.
  */
-import type { Ballot, BallotFormatter, Decree, NodeId } from '../../paxos/ballot.js';
+import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer } from '../../paxos/effect.js';
 import { isLogMessage, type Message } from '../../paxos/message.js';
+import type { TraceRecord } from '../../schema/trace.js';
 import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
 import type { Move } from '../scenario/move.js';
-import type { NodeLabel } from '../scenario/notation/terms.js';
+import type { ClusterNotation } from '../scenario/notation/terms.js';
 
 export type ManualCommand = {
   readonly action: ManualAction;
@@ -36,28 +37,28 @@ export type ManualAction =
 /** Returns the command as a scenario has it. */
 export function moveOfCommand(
   { action, nth }: ManualCommand,
-  label: NodeLabel,
-  ballotText: BallotFormatter,
-  isBroadcast = false,
+  names: ClusterNotation,
+  requestCommand: 'propose' | 'submit' = 'propose',
 ): Move {
+  const { label } = names;
   switch (action.type) {
     case 'propose': {
       // A value that is padded with dots is abbreviated, as in "x filled=7000".
       const value = action.value.replace(/\.{8,}$/, '');
       const filled = value === action.value ? null : action.value.length;
-      const to = isBroadcast || action.proposer === null ? null : label(action.proposer);
-      return { type: isBroadcast ? 'submit' : 'propose', client: label(action.client), value, filled, to };
+      const to = requestCommand === 'submit' || action.proposer === null ? null : label(action.proposer);
+      return { type: requestCommand, client: label(action.client), value, filled, to };
     }
     case 'deliver':
     case 'duplicate': {
-      const begin = formatMessage(action.message, ballotText);
+      const begin = formatMessage(action.message, names);
       return {
         type: action.type,
         messages: { kind: 'link', from: label(action.from), to: [label(action.to)], begin, nth },
       };
     }
     case 'timer':
-      return { type: 'timer', node: label(action.node), begin: formatTimer(action.timer, ballotText), nth, times: 1 };
+      return { type: 'timer', node: label(action.node), begin: formatTimer(action.timer, names), nth, times: 1 };
     case 'hold-disk':
     case 'sync':
       return { type: action.type, node: label(action.node) };
@@ -163,4 +164,13 @@ function renameTimer(timer: Timer, { ballot, decree }: Renaming): Timer {
   if (!('decree' in timer)) return timer;
   const renamed = { ...timer, decree: decree(timer.decree) };
   return 'ballot' in renamed ? { ...renamed, ballot: ballot(renamed.ballot) } : renamed;
+}
+
+export function ballotsOpenedBy(record: TraceRecord): readonly Ballot[] {
+  if (record.kind !== 'step') return [];
+  return record.effects.flatMap((effect) =>
+    effect.type === 'send' && (effect.message.type === 'prepare' || effect.message.type === 'slot-prepare')
+      ? [effect.message.ballot]
+      : [],
+  );
 }

@@ -7,9 +7,9 @@ import type { Ballot, NodeId } from '../../paxos/ballot.js';
 import type { ScriptRunner, PlayedScript } from './script-runner.js';
 import { isSameBallot } from '../../paxos/ballot.js';
 import { proposerBallotOf, type ManualAction, type ManualCommand } from './manual-command.js';
-import { byScriptProtocol, countNodes, type ShrinkScript, withPlainValues } from './script.js';
+import { countNodes, type ShrinkScript, withPlainValues } from './script.js';
 import { shorterLists } from './shorter-lists.js';
-import { smallerClusters, smallerLogClusters } from './smaller-cluster.js';
+import type { Shrinker } from './shrinker.js';
 
 export type MinimisedScript = {
   readonly playedScript: PlayedScript;
@@ -18,18 +18,13 @@ export type MinimisedScript = {
 };
 
 /**
- * The search budget, counted in replayed commands. A time limit would give different results on different machines.
- * Logs and broadcasts get less, since their commands take longer to replay.
- */
-const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
-/**
  * Maximum script length for fuzzy replay, which is slow. If a command's message is not in flight, a fuzzy replay
  * delivers a similar message from another ballot.
  */
 const lenientReplayCommandsMax = 120;
 
-export function minimiseScript(first: PlayedScript, runner: ScriptRunner): MinimisedScript {
-  const search = new ScriptSearch(first, runner);
+export function minimiseScript(first: PlayedScript, runner: ScriptRunner, shrinker: Shrinker): MinimisedScript {
+  const search = new ScriptSearch(first, runner, shrinker);
   search.dropUnrelatedCommands();
   search.dropFaults();
   search.dropCommands();
@@ -51,8 +46,9 @@ class ScriptSearch {
   constructor(
     public bestScript: PlayedScript,
     private readonly player: ScriptRunner,
+    private readonly shrinker: Shrinker,
   ) {
-    this.#budgetEnd = player.playedCommandCount + byScriptProtocol(bestScript.script, commandBudgets);
+    this.#budgetEnd = player.playedCommandCount + shrinker.commandBudget;
   }
 
   get size(): number {
@@ -142,15 +138,8 @@ class ScriptSearch {
       this.#arrange();
       this.dropCommands();
     }
-    // Renames the values to short ones, except in a replicated log, where a value is an operation that the replicas
-    // execute.
-    const { script } = this.bestScript;
-    const told = byScriptProtocol<ShrinkScript | null>(script, {
-      decrees: () => withPlainValues(script),
-      log: () => null,
-      broadcast: () => withPlainValues(script),
-    });
-    const plain = told === null ? null : this.player.play(told);
+    if (this.shrinker.executesValues === true) return;
+    const plain = this.player.play(withPlainValues(this.bestScript.script));
     if (plain !== null) this.bestScript = plain;
   }
 
@@ -173,12 +162,7 @@ class ScriptSearch {
   }
 
   #trySmallerCluster(): boolean {
-    const { script: now } = this.bestScript;
-    const smaller = byScriptProtocol(now, {
-      decrees: () => smallerClusters(now),
-      log: (log) => smallerLogClusters(now, log),
-      broadcast: () => smallerClusters(now),
-    });
+    const smaller = this.shrinker.smallerClusters(this.bestScript.script);
     for (const script of smaller) if (this.#tryScript(script)) return true;
     return false;
   }

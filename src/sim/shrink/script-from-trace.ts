@@ -7,12 +7,10 @@
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
 import {
-  type SingleDecreeRecord,
   type Effect,
   isBroadcastTimer,
   isSingleDecreeRecord,
   isLogTimer,
-  type LogRecord,
   type PersistRecord,
   type Timer,
 } from '../../paxos/effect.js';
@@ -20,9 +18,13 @@ import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
-import { identityRenaming, type ManualAction, type ManualCommand, renameAction } from './manual-command.js';
-import { ballotsOpenedBy } from './script-runner.js';
-import { nodeOfMemberId } from '../../paxos/members.js';
+import {
+  ballotsOpenedBy,
+  identityRenaming,
+  type ManualAction,
+  type ManualCommand,
+  renameAction,
+} from './manual-command.js';
 import { messageKeyText } from '../../views/trace/step.js';
 
 /** The part of a trace that is converted. */
@@ -42,8 +44,9 @@ export function commandsFromTrace(
   trace: readonly TraceRecord[],
   configuration: ClusterLayout,
   focus: TraceSelection,
+  guessCauses: GuessCauses,
 ): readonly ManualCommand[] {
-  const commands = new TraceReader(configuration, focus, countDeliveries(trace)).readCommands(trace);
+  const commands = new TraceReader(configuration, focus, guessCauses, countDeliveries(trace)).readCommands(trace);
   if (focus.decree === null) return commands;
   const names = { ...identityRenaming, decree: () => firstDecree };
   return commands.map((command) => ({ ...command, action: renameAction(command.action, names) }));
@@ -63,6 +66,7 @@ class TraceReader {
   constructor(
     private readonly configuration: ClusterLayout,
     private readonly selection: TraceSelection,
+    private readonly guessCauses: GuessCauses,
     /** Number of times that each message was received. */
     private readonly copies: Map<string, number>,
   ) {}
@@ -188,10 +192,8 @@ class TraceReader {
   }
 
   #causesOf(node: NodeId, record: PersistRecord, recovered: readonly PersistRecord[]): readonly ManualCommand[] {
-    if (!isSingleDecreeRecord(record)) return commandsCausingLogWrite(node, record);
-    return this.#isSelected(record.decree)
-      ? commandsCausingWrite(node, record, recovered, this.configuration, this.#requests)
-      : [];
+    if (isSingleDecreeRecord(record) && !this.#isSelected(record.decree)) return [];
+    return this.guessCauses({ node, record, recovered, layout: this.configuration, requests: this.#requests });
   }
 
   #insert(place: number, commands: readonly ManualCommand[]): void {
@@ -249,16 +251,6 @@ function countDeliveries(trace: readonly TraceRecord[]): Map<string, number> {
   return copies;
 }
 
-// A process may write to its disk, and then crash before it reports that step. The trace then lacks the step. These
-// functions reconstruct such steps from the content of the disk.
-
-/** The request of a client to a proposer. */
-type ClientRequest = {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly message: Extract<Message, { type: 'request' }>;
-};
-
 /**
  * Guesses which message or timer made the node write `record`, and returns commands for all guesses.
  *
@@ -269,68 +261,25 @@ type ClientRequest = {
  * - The crash erases any change to the node's memory.
  * - We deliver copies of messages, so the originals stay in flight.
  */
-function commandsCausingWrite(
-  node: NodeId,
-  record: SingleDecreeRecord,
-  recovered: readonly PersistRecord[],
-  { proposers, acceptors, learners }: ClusterLayout,
-  requests: readonly ClientRequest[],
-): readonly ManualCommand[] {
-  const { decree } = record;
-  const from = (senders: readonly NodeId[], message: Message): readonly ManualCommand[] =>
-    senders.flatMap((sender) => duplicateAndDeliver(sender, node, message, null));
-  switch (record.type) {
-    case 'promised':
-      return from([record.ballot.node], { type: 'prepare', decree, ballot: record.ballot });
-    case 'accepted':
-      return from([record.proposal.ballot.node], { type: 'accept', decree, proposal: record.proposal });
-    case 'decided':
-      return [
-        ...from(acceptors, { type: 'accepted', decree, proposal: record.proposal }),
-        ...from([...learners, ...proposers], { type: 'decision', decree, proposal: record.proposal }),
-      ];
-    case 'round': {
-      const opens = { round: record.round, node };
-      const asked = requests.filter(({ to, message }) => to === node && message.decree === decree);
-      return [
-        ...backOffTimers(node, record, recovered).map((act) => ({ action: act, openedBallot: opens, nth: 1 })),
-        ...asked.flatMap(({ from: client, message }) => duplicateAndDeliver(client, node, message, opens)),
-      ];
-    }
-  }
-}
+export type GuessCauses = (write: UnreportedWrite) => readonly ManualCommand[];
 
-/**
- * Guesses the commands that made a replica write `record` just before it crashed. The trace does not show that step.
- *
- * We guess only for promises and votes. The replica can learn everything else later, for example decisions.
- */
-function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
-  switch (record.type) {
-    case 'log-promised': {
-      const { ballot } = record;
-      return duplicateAndDeliver(
-        nodeOfMemberId(ballot.node),
-        node,
-        { type: 'slot-prepare', ballot, from: firstDecree },
-        null,
-      );
-    }
-    case 'log-accepted': {
-      const { ballot, first, values } = record;
-      return duplicateAndDeliver(
-        nodeOfMemberId(ballot.node),
-        node,
-        { type: 'slot-accept', ballot, first, decided: firstDecree, values },
-        null,
-      );
-    }
-    default:
-      return [];
-  }
-}
+export type UnreportedWrite = {
+  readonly node: NodeId;
+  readonly record: PersistRecord;
+  /** All that the node found on its disk. */
+  readonly recovered: readonly PersistRecord[];
+  readonly layout: ClusterLayout;
+  readonly requests: readonly ClientRequest[];
+};
 
-function duplicateAndDeliver(
+/** The request of a client to a proposer. */
+type ClientRequest = {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly message: Extract<Message, { type: 'request' }>;
+};
+
+export function duplicateAndDeliver(
   from: NodeId,
   to: NodeId,
   message: Message,
@@ -340,19 +289,4 @@ function duplicateAndDeliver(
     { action: { type: 'duplicate', from, to, message }, openedBallot: null, nth: 1 },
     { action: { type: 'deliver', from, to, message }, openedBallot, nth: 1 },
   ];
-}
-
-/**
- * Returns an action that makes the proposer start `round`. The action fires the back-off timer left from the round
- * before. Returns no action for the proposer's first round.
- */
-function backOffTimers(
-  node: NodeId,
-  { decree, round }: Extract<SingleDecreeRecord, { type: 'round' }>,
-  recovered: readonly PersistRecord[],
-): readonly ManualAction[] {
-  const rounds = recovered.flatMap((each) => (each.type === 'round' && each.decree === decree ? [each.round] : []));
-  const before = rounds.filter((each) => each < round).at(-1);
-  if (before === undefined) return [];
-  return [{ type: 'timer', node, timer: { type: 'back-off', decree, ballot: { round: before, node } } }];
 }

@@ -2,9 +2,10 @@
  * Replays a script, skipping any command whose message, timer or node does not exist. The result is a script that can
  * be replayed exactly: it has only the commands that ran, with the ballot numbers that actually occurred.
  */
+import { labOf } from '../../protocols/labs.js';
+import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
 import { type Ballot, formatBallot, type NodeId } from '../../paxos/ballot.js';
-import { allNodes } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
 import type { PropertyName, Violation } from '../../checker/verdict/verdict.js';
@@ -12,7 +13,6 @@ import { unknownDiskId } from '../../schema/wire/datagram.js';
 import { diskOf, endNode, isDown, openDecree, restartNode, submitInput } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
 import {
-  bootstrapCluster,
   completeHeldSync,
   createManualWorld,
   deliverMessage,
@@ -21,14 +21,19 @@ import {
   expirePendingTimer,
   holdDisk,
   type ManualWorld,
-  skipElection,
 } from '../world/manual-world.js';
 import { isWordPrefix } from '../scenario/selection.js';
-import { formatMessage, formatTimer } from '../scenario/notation/notation.js';
-import { identityRenaming, type ManualAction, type ManualCommand, renameAction } from './manual-command.js';
+import { formatMessage, formatTimer, type MessageNotation } from '../scenario/notation/notation.js';
+import {
+  ballotsOpenedBy,
+  identityRenaming,
+  type ManualAction,
+  type ManualCommand,
+  renameAction,
+} from './manual-command.js';
 import { type CausalIndex, stepKey } from './causal-past.js';
 import { type DeliveryAction, matchingDatagram, matchingTimer, similarDatagram } from './closest-match.js';
-import { byScriptProtocol, presetOfScript, type ShrinkScript } from './script.js';
+import { presetOfScript, type ShrinkScript } from './script.js';
 
 export type PlayedScript = {
   /** The commands that were carried out, up to the one that caused the violation. */
@@ -98,15 +103,14 @@ function performScript(
   };
   const preset = presetOfScript(script);
   const world = createManualWorld({ preset, seed: 0, onRecord, createMachine });
-  const skipsElection = byScriptProtocol(script, {
-    decrees: () => !hasElection,
-    log: () => {
-      bootstrapCluster(world);
-      return false;
-    },
-    broadcast: () => false,
-  });
-  if (skipsElection) skipElection(world, allNodes(preset.configuration));
+  const shrinker = hasElection ? undefined : labOf(preset.configuration).shrinker;
+  shrinker?.skipStartup?.(world);
+  const stage: Stage = {
+    world,
+    isLoose,
+    names: { notation: scenarioWordsOf(preset.configuration).notation, ballotText: formatBallot },
+    afterRestart: (node) => shrinker?.skipStartupOf?.(world, node),
+  };
   /**
    * Maps each ballot named in the script to the corresponding ballot of this replay. Ballot numbers can shift when the
    * shrinker removes commands.
@@ -116,7 +120,7 @@ function performScript(
   commandIndexOfStep.clear(); // The steps so far belong to the cluster's startup, not to any command.
   for (const command of commands) {
     opened = [];
-    const did = performAction(world, skipsElection, renameAction(command.action, names), isLoose);
+    const did = performAction(stage, renameAction(command.action, names));
     if (did === null) continue;
     discardOldTimers(world);
     const openedBallot = opened.at(-1) ?? null;
@@ -130,26 +134,20 @@ function performScript(
   return { commands: done, judge, causalIndex: { commandIndexOfStep, sendingStepOfCommand } };
 }
 
-export function ballotsOpenedBy(record: TraceRecord): readonly Ballot[] {
-  if (record.kind !== 'step') return [];
-  return record.effects.flatMap((effect) =>
-    effect.type === 'send' && (effect.message.type === 'prepare' || effect.message.type === 'slot-prepare')
-      ? [effect.message.ballot]
-      : [],
-  );
-}
+type Stage = {
+  readonly world: ManualWorld;
+  readonly isLoose: boolean;
+  readonly names: MessageNotation;
+  afterRestart(node: NodeId): void;
+};
 
 type PerformedCommand = Pick<ManualCommand, 'action' | 'nth'> & { readonly sendingStep: string | null };
 
 const performedAsRequested = (action: ManualAction): PerformedCommand => ({ action, nth: 1, sendingStep: null });
 
 /** Carries out an action. Returns null if it is impossible or has no effect. */
-function performAction(
-  world: ManualWorld,
-  skipsElection: boolean,
-  wanted: ManualAction,
-  isLoose: boolean,
-): PerformedCommand | null {
+function performAction(stage: Stage, wanted: ManualAction): PerformedCommand | null {
+  const { world } = stage;
   const { nodes } = world;
   switch (wanted.type) {
     case 'propose': {
@@ -160,9 +158,9 @@ function performAction(
     }
     case 'deliver':
     case 'duplicate':
-      return deliverOrDuplicate(world, wanted, isLoose);
+      return deliverOrDuplicate(stage, wanted);
     case 'timer':
-      return expireMatchingTimer(world, wanted, isLoose);
+      return expireMatchingTimer(stage, wanted);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
       // Discard any sync that `hold-disk` has blocked, so that the sync cannot complete after the crash. Calling
@@ -172,7 +170,7 @@ function performAction(
       return performedAsRequested(wanted);
     case 'restart':
       restartNode(nodes, wanted.node, wanted.isWiped, false);
-      if (skipsElection) skipElection(world, [wanted.node]);
+      stage.afterRestart(wanted.node);
       return performedAsRequested(wanted);
     case 'hold-disk':
       if (world.heldDisks.has(wanted.node)) return null;
@@ -187,20 +185,20 @@ function performAction(
   }
 }
 
-function deliverOrDuplicate(world: ManualWorld, wanted: DeliveryAction, isLoose: boolean): PerformedCommand | null {
+function deliverOrDuplicate({ world, isLoose, names }: Stage, wanted: DeliveryAction): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
   // A node whose disk was replaced ignores messages addressed to its old disk. So we pick the message to deliver only
   // from those addressed to its current disk.
   const mail = hasNewDisk(world, wanted.to)
     ? world.inFlight.filter((each) => isForCurrentDisk(world, each))
     : world.inFlight;
-  const exact = matchingDatagram(mail, wanted);
+  const exact = matchingDatagram(mail, wanted, names);
   const datagram = exact === null && isLoose ? similarDatagram(mail, wanted) : exact;
   if (datagram === null) return null;
   const { from, to, message } = datagram;
-  const words = formatMessage(message);
+  const words = formatMessage(message, names);
   const alike = world.inFlight.filter(
-    (other) => other.from === from && other.to === to && isWordPrefix(words, formatMessage(other.message)),
+    (other) => other.from === from && other.to === to && isWordPrefix(words, formatMessage(other.message, names)),
   );
   const nth = alike.indexOf(datagram) + 1;
   if (wanted.type === 'deliver') deliverMessage(world, datagram);
@@ -221,15 +219,14 @@ function isForCurrentDisk({ nodes }: ManualWorld, { to, header }: Datagram): boo
 }
 
 function expireMatchingTimer(
-  world: ManualWorld,
+  { world, isLoose, names }: Stage,
   wanted: Extract<ManualAction, { type: 'timer' }>,
-  isLoose: boolean,
 ): PerformedCommand | null {
   const own = world.timers.filter(({ node }) => node === wanted.node);
-  const pending = matchingTimer(own, wanted.timer, isLoose);
+  const pending = matchingTimer(own, wanted.timer, isLoose, names);
   if (pending === null) return null;
-  const words = formatTimer(pending.timer);
-  const nth = own.filter(({ timer }) => isWordPrefix(words, formatTimer(timer))).indexOf(pending) + 1;
+  const words = formatTimer(pending.timer, names);
+  const nth = own.filter(({ timer }) => isWordPrefix(words, formatTimer(timer, names))).indexOf(pending) + 1;
   expirePendingTimer(world, pending);
   return { action: { type: 'timer', node: wanted.node, timer: pending.timer }, nth, sendingStep: null };
 }

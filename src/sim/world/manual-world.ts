@@ -3,7 +3,6 @@
  * and the playground run in it, with the same nodes as the simulation.
  */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
-import { consensusNodes } from '../../paxos/configuration.js';
 import type { Timer } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
@@ -25,7 +24,6 @@ import {
   type SimulatedEnvironment,
   type SimulatedNodes,
   startAllNodes,
-  submitInput,
   type WorldOptions,
 } from './nodes.js';
 import type { Datagram, DeliveryFault } from './process.js';
@@ -123,43 +121,6 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
     nodesRepeatingSession,
     injectedMessageCount: 0,
   });
-}
-
-/**
- * Skips the leader election by handing these nodes its result, a 'start' message that names the leader. Removes all
- * other messages and timers of the election.
- */
-export function skipElection(world: ManualWorld, nodes: Iterable<NodeId>): void {
-  const { configuration } = world.nodes.options.preset;
-  const leader = consensusNodes(configuration).at(-1);
-  if (leader === undefined) throw new RangeError('cannot pick a leader: the cluster has no nodes');
-  const { proposers, acceptors, learners } = configuration;
-  const message: Message = { type: 'start', election: 1, leader, roles: { proposers, acceptors, learners } };
-  const before = new Set(world.inFlight);
-  for (const node of nodes) submitInput(world.nodes, node, { type: 'message', from: leader, message });
-  retainItems(world.inFlight, (datagram) => before.has(datagram) && hasDecree(datagram.message));
-  retainItems(world.timers, ({ timer }) => 'decree' in timer);
-}
-
-const bootstrapMessageTypes: ReadonlySet<Message['type']> = new Set(['join', 'join-reply'] as const);
-
-/**
- * Bootstraps a log by delivering the probes, and the messages between the initial members. No message of the bootstrap
- * remains in flight.
- */
-export function bootstrapCluster(world: ManualWorld): void {
-  const members = new Set(world.nodes.options.preset.configuration.log?.members);
-  const isFounding = ({ from, to, message }: Datagram): boolean =>
-    message.type === 'bootstrap-probe' ||
-    message.type === 'bootstrap-empty' ||
-    (bootstrapMessageTypes.has(message.type) && members.has(from) && members.has(to));
-  for (let next = world.inFlight.find(isFounding); next !== undefined; next = world.inFlight.find(isFounding)) {
-    removeItem(world.inFlight, next);
-    deliverDatagram(world.nodes, next, null);
-  }
-  const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
-  retainItems(world.inFlight, ({ message, to }) => message.type !== 'join-reply' && members.has(to));
-  retainItems(world.timers, (pending) => !isAsking(pending));
 }
 
 /**
@@ -289,12 +250,12 @@ export function discardOldTimers(world: ManualWorld): void {
 
 const hasDecree = (message: Message): message is Message & { decree: Decree } => 'decree' in message;
 
-function removeItem<Item>(items: Item[], item: Item): void {
+export function removeItem<Item>(items: Item[], item: Item): void {
   const place = items.indexOf(item);
   if (place < 0) throw new Error('the simulator tried to remove a message or timer that is no longer pending');
   items.splice(place, 1);
 }
 
-function retainItems<Item>(items: Item[], isKept: (item: Item) => boolean): void {
+export function retainItems<Item>(items: Item[], isKept: (item: Item) => boolean): void {
   items.splice(0, items.length, ...items.filter(isKept));
 }

@@ -44,7 +44,7 @@ export function broadcastSwarmPreset(quirks: readonly BugName[]): Preset {
     ...quirks.map((name) => `quirk=${name}`),
   ]);
   if (!parsed.ok) throw new Error(parsed.reason);
-  const { preset } = parsed;
+  const { preset } = parsed.value;
   const clients = preset.clients.map((plan) => ({
     ...plan,
     values: { given: values, count: 0, seed: plan.node },

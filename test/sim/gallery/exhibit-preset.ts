@@ -2,10 +2,11 @@
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { isBroadcastBug, isLogBug, type BugName } from '../../../src/paxos/bugs.js';
 import { singleDecreeBugSetupOf } from '../../../src/protocols/decrees/lab/bug-setups.js';
+import { layoutWithSeparateRoles } from '../../../src/protocols/decrees/lab/scenario/cluster.js';
 import { logBugSetupOf } from '../../../src/protocols/log/lab/bug-setups.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { BrokenVersion } from '../../../src/sim/gallery/gallery.js';
-import { clusterPreset, layoutWithSeparateRoles } from '../../../src/sim/scenario/cluster.js';
+import { clusterPreset } from '../../../src/sim/scenario/cluster.js';
 import { broadcastSwarmPreset } from './broadcast-swarms.js';
 import { logSwarmPreset } from './log-swarm-preset.js';
 

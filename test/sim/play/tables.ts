@@ -1,7 +1,7 @@
 /** Creates playgrounds for tests, either from the text of a scenario or with fresh nodes. */
 import { createMachine } from '../../../src/protocols/machines.js';
 import type { Playground } from '../../../src/schema/playground.js';
-import { createPlayground } from '../../../src/protocols/decrees/lab/playground.js';
+import { createPlayground } from '../../../src/sim/play/create-playground.js';
 import { parseScript } from '../../../src/sim/play/script.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 

@@ -1,8 +1,9 @@
 /** Converts a trace to commands of a scenario: a scenario is played and traced, and the trace is converted back. */
 import { describe, expect, test } from 'vitest';
 import { decreeNumber } from '../../../src/paxos/ballot.js';
-import { ballotFormatterOf, labelOf } from '../../../src/paxos/configuration.js';
+import { guessDecreeCauses } from '../../../src/protocols/decrees/lab/shrinker.js';
 import { createMachine } from '../../../src/protocols/machines.js';
+import { notationOf } from '../../../src/protocols/scenarios.js';
 import { moveOfCommand } from '../../../src/sim/shrink/manual-command.js';
 import { formatMove } from '../../../src/sim/scenario/move.js';
 import { commandsFromTrace, type TraceSelection } from '../../../src/sim/shrink/script-from-trace.js';
@@ -25,8 +26,8 @@ function taped(commands: readonly string[], focus = decree0, cluster = ''): read
   const [run] = replay.trace;
   if (run?.kind !== 'run') throw new Error('a trace begins with the record of its run');
   const { configuration } = run.preset;
-  return commandsFromTrace(replay.trace, configuration, focus).map((command) =>
-    formatMove(moveOfCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration))),
+  return commandsFromTrace(replay.trace, configuration, focus, guessDecreeCauses).map((command) =>
+    formatMove(moveOfCommand(command, notationOf(configuration))),
   );
 }
 

@@ -13,6 +13,7 @@ import { presetOfScript, scenarioText } from '../../../src/sim/shrink/script.js'
 import { type ShrunkSeed, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { runPreset, runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
+import { roleWords } from '../../../src/sim/shrink/smaller-cluster.js';
 import { forgetsOnRestart, ignoresItsPromise, learnsFromOneVote, type MachineFactory } from '../broken-machines.js';
 import { presetNamed, verdictAlone } from '../judged.js';
 
@@ -96,11 +97,11 @@ describe('a failing seed shrinks to a short scenario with the same violation', (
 describe('shrinking keeps only what the violation needs', () => {
   test('seven acceptors become three, seven clients become one, and values are simplified', () => {
     const counts = { proposers: 2, acceptors: 7, learners: 3, clients: 7 };
-    const hand = presetOfScript({ counts, quirks: ['small-phase-2-quorum'], log: null });
+    const hand = presetOfScript({ clusterWords: roleWords(counts), quirks: ['small-phase-2-quorum'] });
     const clients = hand.clients.map((client, index) => ({ ...client, value: `value no. ${index}` }));
     const [shrunk] = shrinkFirst({ ...hand, clients }, 1, createMachine);
     expect(shrunk?.before.nodes).toBe(19);
-    expect(shrunk?.script.counts).toMatchObject({ acceptors: 3, clients: 1 });
+    expect(shrunk?.script.clusterWords).toEqual(expect.arrayContaining(['acceptors=3', 'clients=1']));
     const values = shrunk?.script.commands.flatMap(({ action }) => (action.type === 'propose' ? [action.value] : []));
     expect(values?.[0]).toBe('x');
   });

@@ -5,6 +5,7 @@ import { slotCoverage } from '../../slots/lab/coverage.js';
 import { broadcastCombinations, broadcastCoverageGoals } from './coverage.js';
 import { runBroadcastWalk } from './run-walk.js';
 import { runBroadcastSchedule } from './schedule.js';
+import { broadcastShrinker } from './shrinker.js';
 
 /**
  * A random-fault run of an atomic broadcast continues until it has this many events. The number is higher than for a
@@ -17,5 +18,6 @@ export const broadcastLab: Lab = {
   scheduleFor: () => (options) => runBroadcastSchedule({ ...options, eventsMin: broadcastEventsMin }),
   coverage: slotCoverage(broadcastCoverageGoals),
   walk: { run: runBroadcastWalk, combinations: broadcastCombinations },
+  shrinker: broadcastShrinker,
   borrowedBugs: logBugNames,
 };

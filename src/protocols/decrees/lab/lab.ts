@@ -5,6 +5,7 @@ import { singleDecreeBugSetupOf } from './bug-setups.js';
 import { decreeCoverage } from './coverage.js';
 import { defaultDecreeProfile, type SingleDecreeFaultProfile } from './faults.js';
 import { runSingleDecreeSchedule } from './schedule.js';
+import { decreeShrinker } from './shrinker.js';
 
 /** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
@@ -16,6 +17,7 @@ export const decreesLab: Lab = {
     return (options) => runSingleDecreeSchedule({ ...options, profile, eventsMin: singleDecreeEventsMin });
   },
   coverage: decreeCoverage,
+  shrinker: decreeShrinker,
 };
 
 function decreeProfileFor(bug: BugName | null): SingleDecreeFaultProfile {

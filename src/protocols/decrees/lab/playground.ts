@@ -8,7 +8,7 @@
 import { isSameMessageKey } from '../../../faults/held-messages.js';
 import { createJudge, type Judge } from '../../../checker/judge.js';
 import { type PropertyName, sortAgreementFirst } from '../../../checker/verdict/verdict.js';
-import type { Machine, MachineOptions } from '../../../paxos/machine-options.js';
+import type { Message } from '../../../paxos/message.js';
 import type {
   Playground,
   PlayedCommand,
@@ -38,7 +38,7 @@ import { commandNames, parseMove, playedMove } from '../../../sim/scenario/parse
 import { isInjectedMessage } from '../../../sim/world/manual-world.js';
 import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../../../sim/scenario/scenario-world.js';
 import { moveSentence } from '../../../sim/play/move-sentence.js';
-import type { ScenarioScript } from '../../../sim/play/script.js';
+import type { PlaygroundOptions } from '../../../sim/play/script.js';
 import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
 import { nothingLine } from '../../../sim/scenario/notation/terms.js';
@@ -47,13 +47,6 @@ import { isWordPrefix } from '../../../sim/scenario/selection.js';
 import { formatMessage, formatTimer } from '../../../sim/scenario/notation/notation.js';
 import { readEffect } from '../../../views/trace/step-events.js';
 import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
-
-type PlaygroundOptions = {
-  readonly title: string;
-  /** The commands to step through. The first one creates a cluster, and none of them fails. */
-  readonly script: ScenarioScript;
-  readonly createMachine: (options: MachineOptions) => Machine;
-};
 
 type PlaygroundWorld = {
   readonly scenario: ScenarioState;
@@ -71,7 +64,7 @@ type PlaygroundWorld = {
   records: TraceRecord[];
 };
 
-export function createPlayground(options: PlaygroundOptions): Playground {
+export function createDecreePlayground(options: PlaygroundOptions): Playground {
   return new PlaygroundSession(options);
 }
 
@@ -392,15 +385,19 @@ function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
   const { inFlight, heldMessages } = cluster.world;
   const flying = inFlight.map((datagram, place) => {
     const messages = messageSelector(datagram, inFlight.slice(0, place), cluster);
-    const [type, to] = [datagram.message.type, cluster.label(datagram.to)];
+    const ofType = { kind: 'all', begin: datagram.message.type } as const;
+    const to = cluster.label(datagram.to);
     return {
       ...describeDatagram(datagram, cluster),
       isHeld: false,
       deliverCommand: formatMove({ type: 'deliver', messages }),
       dropCommand: formatMove({ type: 'drop', messages }),
       duplicateCommand: formatMove({ type: 'duplicate', messages }),
-      deliverSameTypeCommand: `deliver all ${type} to=${to}`,
-      dropSameTypeCommand: `drop all ${type}`,
+      deliverSameTypeCommand: formatMove({
+        type: 'deliver',
+        messages: { ...ofType, ends: [{ side: 'to', node: to }] },
+      }),
+      dropSameTypeCommand: formatMove({ type: 'drop', messages: { ...ofType, ends: [] } }),
     };
   });
   const waiting = heldMessages.map((datagram, place) => {
@@ -421,31 +418,30 @@ function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
 
 function describeDatagram(
   { from, to, message }: Datagram,
-  { label, ballotText }: ScenarioCluster,
+  cluster: ScenarioCluster,
 ): Pick<PlayMessage, 'from' | 'to' | 'description'> {
-  return { from: label(from), to: label(to), description: formatMessage(message, ballotText) };
+  return { from: cluster.label(from), to: cluster.label(to), description: formatMessage(message, cluster) };
 }
 
 /**
  * Returns the text that selects this message in a command, such as "Amy->Ben accept 1.Amy". If an earlier message has
  * the same text, the position among the matches is appended, such as "[2]".
  */
-function messageSelector(
-  datagram: Datagram,
-  earlier: readonly Datagram[],
-  { label, ballotText }: ScenarioCluster,
-): LinkSelector {
-  const begin = withoutValue(formatMessage(datagram.message, ballotText));
+function messageSelector(datagram: Datagram, earlier: readonly Datagram[], cluster: ScenarioCluster): LinkSelector {
+  const { label } = cluster;
+  const begin = notationWithoutValue(datagram.message, cluster);
   const isMeant = ({ from, to, message }: Datagram): boolean =>
-    from === datagram.from && to === datagram.to && isWordPrefix(begin, formatMessage(message, ballotText));
+    from === datagram.from && to === datagram.to && isWordPrefix(begin, formatMessage(message, cluster));
   const nth = earlier.filter(isMeant).length + 1;
   return { kind: 'link', from: label(datagram.from), to: [label(datagram.to)], begin, nth };
 }
 
-/** Removes the value from a message's description. A value may contain any text, which could break a command. */
-function withoutValue(words: string): string {
-  if (words.startsWith('request ')) return 'request';
-  return words.replace(/ (?:=|\().*$/, '');
+/** Returns the notation of a message up to its ballot. A value may contain any text, which could break a command. */
+function notationWithoutValue(message: Message, cluster: ScenarioCluster): string {
+  if (message.type === 'request') return message.type;
+  if ('proposal' in message) return `${message.type} ${cluster.ballotText(message.proposal.ballot)}`;
+  const hasDetails = message.type === 'rejected' || (message.type === 'promise' && message.accepted !== null);
+  return hasDetails ? `${message.type} ${cluster.ballotText(message.ballot)}` : formatMessage(message, cluster);
 }
 
 /** The order in which timers are listed. Timers that make a proposer act come first; all others come last. */
@@ -456,10 +452,11 @@ const timerRank = ({ type }: Timer): number => {
   return place === -1 ? timerOrder.length : place;
 };
 
-function playTimersOf({ world, label, ballotText }: ScenarioCluster, ballotStatus: VotingStatus): readonly PlayTimer[] {
+function playTimersOf(cluster: ScenarioCluster, ballotStatus: VotingStatus): readonly PlayTimer[] {
+  const { world, label } = cluster;
   const seen: string[] = [];
   const timers = world.timers.flatMap(({ node, timer }) => {
-    const words = formatTimer(timer, ballotText);
+    const words = formatTimer(timer, cluster);
     const earlier = seen.filter((known) => isWordPrefix(`${node} ${words}`, known)).length;
     seen.push(`${node} ${words}`);
     if (isTimerObsolete(node, timer, ballotStatus)) return [];

@@ -10,6 +10,7 @@ import { runLogWalk } from './run-walk.js';
 import { defaultLogProfile, type LogFaultProfile } from './schedule/log-faults.js';
 import { runLogSchedule } from './schedule/log-schedule.js';
 import { smallPresetOf } from './schedule/small-copy.js';
+import { logShrinker } from './shrinker.js';
 
 /**
  * A random-fault run of a replicated log continues until it has this many events. That is enough for one period of
@@ -29,6 +30,7 @@ export const logLab: Lab = {
   coverage: slotCoverage(logCoverageGoals),
   walk: { run: runLogWalk, combinations: logCombinations },
   smallPresetOf,
+  shrinker: logShrinker,
   // The notation has a result as it was recorded.
   effectWords: (effect, label, ballotText) =>
     effect.type === 'respond' ? logEffectWords(effect, label, ballotText) : null,

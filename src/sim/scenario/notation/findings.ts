@@ -1,8 +1,7 @@
 /** The notation of the commands `verdict` and `obstacle`: a kind, then fields as NAME=VALUE. */
 import type { Obstacle, Reach, UnavailableNode } from '../../../checker/verdict/obstacle.js';
 import { subject, type Verdict, type Violation } from '../../../checker/verdict/verdict.js';
-import { operationTerm } from '../../../protocols/slots/lab/scenario/notation.js';
-import type { NodeLabel } from './terms.js';
+import { type NodeLabel, operationTerm } from './terms.js';
 
 export const holdsLine = 'all properties hold so far';
 export const incompleteLine = 'the check is incomplete';

@@ -1,75 +1,29 @@
 /**
  * The notation of scenarios: a line for each input of a node, and an indented line for each effect.
  *
- * Users' files contain this notation and are compared with it exactly, so nothing in this folder is ever reworded, and
- * nothing here imports the wording of a screen. Reasons and results appear as the core recorded them. A new kind of
+ * Users' files contain this notation and are compared with it exactly, so nothing in this folder or in a
+ * protocol's `ProtocolNotation` is ever reworded, and nothing here imports the wording of a screen.
+ * Reasons and results appear as the core recorded them. A new kind of
  * message, timer or effect gets a new line; the lines of the others stay as they are.
  */
-import { type BallotFormatter, formatBallot, nodeId, type NodeId } from '../../../paxos/ballot.js';
-import type { Protocol } from '../../../paxos/configuration.js';
-import {
-  type Effect,
-  type Input,
-  isBroadcastTimer,
-  isLogEffect,
-  isLogTimer,
-  type PersistRecord,
-  type Timer,
-  unreachable,
-} from '../../../paxos/effect.js';
-import { isLogMessage, type Message } from '../../../paxos/message.js';
+import { type BallotFormatter, nodeId, type NodeId } from '../../../paxos/ballot.js';
+import { type Effect, type Input, type PersistRecord, type Timer, unreachable } from '../../../paxos/effect.js';
+import type { Message } from '../../../paxos/message.js';
 import { isNodeFaultEvent, type NodeFaultEvent } from '../../../schema/node-faults.js';
 import { currentMessageType } from '../../../schema/released-names.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
-import { isBroadcastMessage } from '../../../schema/wire/messages.js';
-import {
-  addresseeTerm,
-  broadcastNotation,
-  formatBroadcastMessage,
-  formatBroadcastTimer,
-} from '../../../protocols/broadcast/lab/scenario/notation.js';
-import {
-  decreeNotation,
-  formatDecreeMessage,
-  formatDecreeTimer,
-} from '../../../protocols/decrees/lab/scenario/notation.js';
-import {
-  formatLogEffect,
-  formatLogMessage,
-  formatLogTimer,
-  logNotation,
-  slotsTerm,
-} from '../../../protocols/slots/lab/scenario/notation.js';
-import { decreeTerm, messageTerm, type NodeLabel, type ProtocolNotation, proposalTerm, quorumTerm } from './terms.js';
-
-const notationsByProtocol: { readonly [Name in Protocol]: ProtocolNotation } = {
-  decrees: decreeNotation,
-  log: logNotation,
-  broadcast: broadcastNotation,
-  guests: {
-    ...logNotation,
-    effect(effect) {
-      if (effect.type === 'decide') return `decides ${effect.proposal.value}`;
-      return effect.type === 'print' ? effect.text : null;
-    },
-  },
-  course: logNotation,
-};
+import { type ClusterNotation, decreeTerm, messageTerm, proposalTerm, quorumTerm } from './terms.js';
 
 /**
  * Returns the output lines for a trace record. Some records produce none.
  *
  * In a replicated log or an atomic broadcast, a record's `decree` field holds a slot number.
  */
-export function describeRecord(
-  record: TraceRecord,
-  label: NodeLabel,
-  ballotText: BallotFormatter,
-  protocol: Protocol = 'decrees',
-): string[] {
+export function describeRecord(record: TraceRecord, names: ClusterNotation): string[] {
+  const { label } = names;
   switch (record.kind) {
     case 'step':
-      return describeStep(record, label, ballotText, protocol);
+      return describeStep(record, names);
     case 'refused': {
       const from = record.message === null ? 'an unknown sender' : label(record.message.from);
       return [`${label(record.node)} refuses a datagram from ${from}: ${record.reason}`];
@@ -86,69 +40,39 @@ export function describeRecord(
   }
 }
 
-export const describeSend = (
-  from: NodeId,
-  to: readonly NodeId[],
-  message: Message,
-  label: NodeLabel,
-  ballotText: BallotFormatter,
-): string => `${label(from)} -> ${to.map(label).join(', ')} ${formatMessage(message, ballotText)}`;
+export const describeSend = (from: NodeId, to: readonly NodeId[], message: Message, names: ClusterNotation): string =>
+  `${names.label(from)} -> ${to.map(names.label).join(', ')} ${formatMessage(message, names)}`;
+
+export type MessageNotation = Omit<ClusterNotation, 'label'>;
 
 /** Describes a message, such as "prepare 1.0". Commands such as `deliver` name a message by this text or its start. */
-export function formatMessage(message: Message, ballotText: BallotFormatter = formatBallot): string {
-  if (message.type === 'json') return message.body;
-  if (isBroadcastMessage(message)) return formatBroadcastMessage(message, ballotText);
-  if (isLogMessage(message)) return `${formatLogMessage(message, ballotText)}${addresseeTerm(message)}`;
-  return formatDecreeMessage(message, ballotText);
-}
+export const formatMessage = (message: Message, { notation, ballotText }: MessageNotation): string =>
+  notation?.message(message, ballotText) ?? message.type;
 
 /** Returns the text by which a scenario command selects the timer. The command may give just the first words. */
-export function formatTimer(timer: Timer, ballotText: BallotFormatter = formatBallot): string {
-  if (isBroadcastTimer(timer)) return formatBroadcastTimer(timer, ballotText);
-  return isLogTimer(timer) ? formatLogTimer(timer, ballotText) : formatDecreeTimer(timer, ballotText);
-}
+export const formatTimer = (timer: Timer, { notation, ballotText }: MessageNotation): string =>
+  notation?.timer(timer, ballotText) ?? timer.type;
 
 /** Describes a disk record in its stored form, since scenarios show what each write puts on the disk. */
-export function formatPersist(
-  record: PersistRecord,
-  ballotText: BallotFormatter,
-  protocol: Protocol = 'decrees',
-): string {
-  const own = notationsByProtocol[protocol].record(record, ballotText);
+export function formatPersist(record: PersistRecord, { notation, ballotText }: MessageNotation): string {
+  const own = notation?.record?.(record, ballotText) ?? null;
   if (own !== null) return own;
-  const decree = decreeTerm('decree' in record ? record.decree : null);
   switch (record.type) {
     case 'round':
-    case 'log-round':
-      return `round ${record.round}${decree}`;
+      return `round ${record.round}${decreeTerm(record.decree)}`;
     case 'promised':
-    case 'log-promised':
-      return `promised ${ballotText(record.ballot)}${decree}`;
+      return `promised ${ballotText(record.ballot)}${decreeTerm(record.decree)}`;
     case 'accepted':
     case 'decided':
-      return `${record.type} ${proposalTerm(record.proposal, ballotText)}${decree}`;
-    case 'log-accepted':
-      return `accepted ${ballotText(record.ballot)} in ${slotsTerm(record.first, record.values.length)}`;
-    case 'log-decided':
-      return `decided ${slotsTerm(record.first, record.proposals.length)}`;
-    case 'log-known':
-      return `decided below slot ${record.decided}`;
-    case 'log-members':
-      return `members of ${record.configurations.map(({ number }) => `configuration ${number}`).join(', ')}`;
-    case 'log-snapshot':
-      return `snapshot below slot ${record.slot}`;
-    case 'checkpoint':
-      return `checkpoint of ${record.records.map((each) => formatPersist(each, ballotText)).join(', ')}`;
+      return `${record.type} ${proposalTerm(record.proposal, ballotText)}${decreeTerm(record.decree)}`;
     default:
-      return unreachable(record);
+      return record.type;
   }
 }
 
-function describeStep(record: StepRecord, label: NodeLabel, ballotText: BallotFormatter, protocol: Protocol): string[] {
-  const effects = record.effects.map(
-    (effect) => `  ${describeEffect(record.node, effect, label, ballotText, protocol)}`,
-  );
-  const title = `${label(record.node)} ${describeInput(record.input, label, ballotText, protocol)}`;
+function describeStep(record: StepRecord, names: ClusterNotation): string[] {
+  const effects = record.effects.map((effect) => `  ${describeEffect(record.node, effect, names)}`);
+  const title = `${names.label(record.node)} ${describeInput(record.input, names)}`;
   return [title, ...(effects.length === 0 ? ['  (nothing)'] : effects)];
 }
 
@@ -156,37 +80,33 @@ function describeStep(record: StepRecord, label: NodeLabel, ballotText: BallotFo
  * Describes only the main events of a record, one line each: new leaders, proposals, decisions, applied values and
  * replies to clients.
  */
-export function describeMilestones(
-  record: TraceRecord,
-  label: NodeLabel,
-  ballotText: BallotFormatter,
-  protocol: Protocol,
-): string[] {
-  if (record.kind !== 'step') return describeRecord(record, label, ballotText, protocol);
+export function describeMilestones(record: TraceRecord, names: ClusterNotation): string[] {
+  if (record.kind !== 'step') return describeRecord(record, names);
   const { node, effects } = record;
   // A new leader emits both `adopted` and a `leader-changed` that names itself. Print only the first.
   const leads = effects.some(({ type }) => type === 'adopted');
-  const known = notationsByProtocol[protocol].milestoneTypes;
-  const told = effects.filter(({ type }) => known.has(type) && !(leads && type === 'leader-changed'));
-  return told.map((effect) => `${label(node)} ${describeEffect(node, effect, label, ballotText, protocol)}`);
+  const known = names.notation?.milestoneTypes;
+  const told = effects.filter(({ type }) => known?.has(type) === true && !(leads && type === 'leader-changed'));
+  return told.map((effect) => `${names.label(node)} ${describeEffect(node, effect, names)}`);
 }
 
-function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatter, protocol: Protocol): string {
+function describeInput(input: Input, names: ClusterNotation): string {
+  const { label, notation } = names;
   switch (input.type) {
     case 'boot': {
       const disk =
         input.recovered.length === 0
           ? 'an empty disk'
-          : input.recovered.map((record) => formatPersist(record, ballotText, protocol)).join(', ');
-      return `starts with ${disk}${input.canVote ? '' : notationsByProtocol[protocol].notMemberText}`;
+          : input.recovered.map((record) => formatPersist(record, names)).join(', ');
+      return `starts with ${disk}${input.canVote ? '' : (notation?.notMemberText ?? '')}`;
     }
     case 'message':
-      return `receives from ${label(input.from)}: ${formatMessage(input.message, ballotText)}`;
+      return `receives from ${label(input.from)}: ${formatMessage(input.message, names)}`;
     case 'timer':
-      return `handles timer "${formatTimer(input.timer, ballotText)}"`;
+      return `handles timer "${formatTimer(input.timer, names)}"`;
     case 'propose': {
       const at = input.proposer === null ? '' : ` via ${label(input.proposer)}`;
-      return `is asked to ${notationsByProtocol[protocol].request(input.value)}${at}${decreeTerm(input.decree)}`;
+      return `is asked to ${notation?.request(input.value) ?? input.value}${at}${decreeTerm(input.decree)}`;
     }
     case 'open-decree':
       return `opens decree ${input.decree}`;
@@ -202,25 +122,19 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
 }
 
 /** Describes an effect, such as "wins election 1". */
-export function describeEffect(
-  node: NodeId,
-  effect: Effect,
-  label: NodeLabel,
-  ballotText: BallotFormatter,
-  protocol: Protocol = 'decrees',
-): string {
-  const own = notationsByProtocol[protocol].effect(effect, ballotText);
+export function describeEffect(node: NodeId, effect: Effect, names: ClusterNotation): string {
+  const { label, ballotText, notation } = names;
+  const own = notation?.effect?.(effect, label, ballotText) ?? null;
   if (own !== null) return own;
-  if (isLogEffect(effect)) return formatLogEffect(effect, label, ballotText);
   const decree = decreeTerm('decree' in effect ? effect.decree : null);
   switch (effect.type) {
     case 'send':
-      if (effect.group === undefined) return describeSend(node, effect.to, effect.message, label, ballotText);
-      return `${label(node)} -> ${effect.group} ${formatMessage(effect.message, ballotText)}`;
+      if (effect.group === undefined) return describeSend(node, effect.to, effect.message, names);
+      return `${label(node)} -> ${effect.group} ${formatMessage(effect.message, names)}`;
     case 'persist':
-      return `persists ${formatPersist(effect.record, ballotText, protocol)}`;
+      return `persists ${formatPersist(effect.record, names)}`;
     case 'set-timer':
-      return `sets timer "${formatTimer(effect.timer, ballotText)}" to fire in ${effect.minMs}-${effect.maxMs} ms`;
+      return `sets timer "${formatTimer(effect.timer, names)}" to fire in ${effect.minMs}-${effect.maxMs} ms`;
     case 'elected':
       return `wins election ${effect.election}`;
     case 'started': {
@@ -230,7 +144,7 @@ export function describeEffect(
     case 'suspect':
       return `skips ${label(effect.node)}`;
     case 'preempted': {
-      const where = notationsByProtocol[protocol].preemptedIn(effect.decree);
+      const where = notation?.preemptedIn?.(effect.decree) ?? '';
       return `${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}${where}`;
     }
     case 'propose': {
@@ -253,14 +167,8 @@ export function describeEffect(
       return `refuses ${label(effect.from)}: ${reasonTerm(effect.reason, ballotText)}`;
     case 'print':
       return `prints ${effect.text}`;
-    case 'state':
-    case 'read':
-    case 'timer-named':
-    case 'timer-cancelled':
-    case 'warning':
-      return effect.type; // Only a user's own protocol has these effects, and no scenario runs one.
     default:
-      return unreachable(effect);
+      return effect.type;
   }
 }
 

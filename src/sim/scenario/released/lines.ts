@@ -184,3 +184,6 @@ export function decisionInLine(line: string): ReportedDecision | null {
   if (value === undefined || (slot !== undefined && value === 'no-op')) return null;
   return { place: slot === undefined ? `decree ${decree}` : `slot ${slot}`, value };
 }
+
+/** What `hold` printed in earlier releases. The line begins with the name of a command, but is none. */
+export const isReleasedHoldLine = (line: string): boolean => line.startsWith('held from now on:');

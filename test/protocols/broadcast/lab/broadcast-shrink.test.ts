@@ -3,12 +3,14 @@
  * needed.
  */
 import { expect, test } from 'vitest';
+import { broadcastClusterWords } from '../../../../src/protocols/broadcast/lab/shrinker.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
+import { roleCountsOf } from '../../../../src/sim/shrink/smaller-cluster.js';
 import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js';
-import { scenarioText, clusterArguments } from '../../../../src/sim/shrink/script.js';
+import { layoutOfScript, scenarioText } from '../../../../src/sim/shrink/script.js';
 import { shrinkSeed } from '../../../../src/sim/shrink/shrink.js';
 import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
 import { verdictAlone } from '../../../sim/judged.js';
@@ -41,10 +43,9 @@ test('a failing seed of founds-alone shrinks to a minimal scenario that violates
   throw new Error(`no seed of ${seedsMax} fails`);
 });
 
-test('clusterArguments lists all settings of a broadcast cluster', () => {
-  const counts = { proposers: 2, acceptors: 3, learners: 1, clients: 2 };
-  const broadcast = { spareAcceptors: 2, window: 8, batchMax: 3 };
-  expect(clusterArguments({ counts, log: null, broadcast, quirks: [quirk] }).join(' ')).toBe(
-    'broadcast proposers=2 acceptors=3 learners=1 clients=2 acceptors-max=5 window=8 batch=3 quirk=founds-alone',
-  );
+test('a script lists all settings of a broadcast cluster, and keeps its spare seats when it shrinks', () => {
+  const words = 'broadcast proposers=2 acceptors=5 learners=1 clients=2 acceptors-max=7 window=8 batch=3';
+  const layout = layoutOfScript({ clusterWords: words.split(' '), quirks: [] });
+  expect(broadcastClusterWords(layout).join(' ')).toBe(words);
+  expect(broadcastClusterWords(layout, { ...roleCountsOf(layout), acceptors: 3 })).toContain('acceptors-max=5');
 });

@@ -30,7 +30,7 @@ function drawCluster(seed: number): Preset {
   };
   const parsed = parseCluster(['broadcast', ...Object.entries(counts).map(([role, count]) => `${role}=${count}`)]);
   if (!parsed.ok) throw new Error(parsed.reason);
-  return parsed.preset;
+  return parsed.value.preset;
 }
 
 /** Tracks the pending operations of clients, and how many slots each learner has applied. */

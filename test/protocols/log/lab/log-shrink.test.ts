@@ -4,16 +4,18 @@
  */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../../src/paxos/ballot.js';
-import { ballotFormatterOf, labelOf } from '../../../../src/paxos/configuration.js';
+import { logClusterWords } from '../../../../src/protocols/log/lab/shrinker.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import type { LogBugName } from '../../../../src/paxos/bugs.js';
+import { notationOf } from '../../../../src/protocols/scenarios.js';
+import { guessSlotCauses } from '../../../../src/protocols/slots/lab/scripts.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
 import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { moveOfCommand } from '../../../../src/sim/shrink/manual-command.js';
 import { formatMove } from '../../../../src/sim/scenario/move.js';
 import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js';
-import { scenarioText, clusterArguments, presetOfScript, logClusterSpecOf } from '../../../../src/sim/shrink/script.js';
+import { layoutOfScript, scenarioText } from '../../../../src/sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../../../src/sim/shrink/shrink.js';
 import { commandsFromTrace, wholeTrace } from '../../../../src/sim/shrink/script-from-trace.js';
 import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
@@ -83,10 +85,8 @@ describe('commandsFromTrace for a log', () => {
     const [run] = replay.trace;
     if (run?.kind !== 'run') throw new Error('a trace begins with the record of its run');
     const { configuration } = run.preset;
-    const told = commandsFromTrace(replay.trace, configuration, wholeTrace);
-    const lines = told.map((command) =>
-      formatMove(moveOfCommand(command, (node) => labelOf(configuration, node), ballotFormatterOf(configuration))),
-    );
+    const told = commandsFromTrace(replay.trace, configuration, wholeTrace, guessSlotCauses);
+    const lines = told.map((command) => formatMove(moveOfCommand(command, notationOf(configuration))));
     const first = lines.findIndex((line) => line.startsWith('propose'));
     expect(lines.slice(first)).toEqual([
       'propose c3 value=put a 1 filled=100',
@@ -102,16 +102,9 @@ describe('commandsFromTrace for a log', () => {
   });
 });
 
-test('clusterArguments lists all settings of a log cluster', () => {
+test('a script lists all settings of a log cluster', () => {
   const words = 'replicas=5 joiners=1 clients=2 app=bank window=3 batch=2 snapshot-every=9 quorums=4+2 skip-slot=1';
-  const replay = replayScenario(`cluster ${words}`, createMachine);
-  const [run] = replay.ok ? replay.trace : [];
-  const log = run?.kind === 'run' ? run.preset.configuration.log : undefined;
-  if (log === undefined) throw new Error('no log');
-  const counts = { proposers: 0, acceptors: 0, learners: 0, clients: 2 };
-  expect(clusterArguments({ counts, log: logClusterSpecOf(log), quirks: [] }).join(' ')).toBe(words);
-  expect(presetOfScript({ counts, log: logClusterSpecOf(log), quirks: [] }).configuration.clients).toEqual([
-    nodeId(6),
-    nodeId(7),
-  ]);
+  const layout = layoutOfScript({ clusterWords: words.split(' '), quirks: [] });
+  expect(logClusterWords(layout).join(' ')).toBe(words);
+  expect(layout.clients).toEqual([nodeId(6), nodeId(7)]);
 });

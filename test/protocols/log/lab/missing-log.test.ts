@@ -24,7 +24,7 @@ function drawCluster(seed: number): Preset {
   const words = ['app=kv', `replicas=${replicas}`, `clients=${clients}`, `snapshot-every=${snapshotEvery}`];
   const parsed = parseCluster(joiners === 0 ? words : [...words, `joiners=${joiners}`]);
   if (!parsed.ok) throw new Error(parsed.reason);
-  return parsed.preset;
+  return parsed.value.preset;
 }
 
 function endingOf(seed: number): Ending {

@@ -4,11 +4,11 @@ import type { ClusterLayout } from '../../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../../../paxos/settings/groups.js';
 import type { ParseResult } from '../../../../faults/grammar/fault-grammar.js';
+import { invalidSetting } from '../../../../sim/scenario/cluster-usage.js';
+import type { ScenarioLayout } from '../../../../sim/scenario/protocol-scenarios.js';
 
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
-
-export const isBroadcastCluster = (words: readonly string[]): boolean => words.includes('broadcast');
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };
@@ -32,25 +32,22 @@ type BroadcastClusterOptions = typeof defaultBroadcastOptions;
  * The option `acceptors-max` defaults to the number of acceptors, and determines the quorum size. With
  * `acceptors-max=5`, a quorum is 3.
  */
-export function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayout> {
-  const invalid = (text: string, usage: string): ParseResult<ClusterLayout> => ({
-    ok: false,
-    reason: `"${text}" is not valid; ${usage}`,
-  });
+export function parseBroadcastLayout(words: readonly string[]): ParseResult<ScenarioLayout> | null {
+  if (!words.includes('broadcast')) return null;
   const draft: BroadcastClusterOptions = { ...defaultBroadcastOptions };
   for (const word of words) {
     if (word === 'broadcast') continue;
     const [name = '', value = ''] = word.split('=');
-    if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
+    if (!isBroadcastOptionName(name)) return invalidSetting(word, broadcastClusterUsage);
     if (!/^[1-9]\d{0,4}$/.test(value))
-      return invalid(word, `expected a positive whole number of at most 5 digits, as in "${name}=3"`);
+      return invalidSetting(word, `expected a positive whole number of at most 5 digits, as in "${name}=3"`);
     draft[name] = Number(value);
   }
   const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];
   const isCrowded = groupNames.some((group) => draft[group] >= idsPerGroup) || acceptorsMax >= idsPerGroup;
-  if (isCrowded) return invalid(words.join(' '), `each role can have at most ${idsPerGroup - 1} nodes`);
+  if (isCrowded) return invalidSetting(words.join(' '), `each role can have at most ${idsPerGroup - 1} nodes`);
   if (acceptorsMax < draft.acceptors) {
-    return invalid(
+    return invalidSetting(
       words.join(' '),
       `acceptors-max limits the number of acceptors, so it must be at least ${draft.acceptors}`,
     );
@@ -80,7 +77,7 @@ export function parseBroadcastLayout(words: readonly string[]): ParseResult<Clus
       acceptorsMax,
     },
   };
-  return { ok: true, value: layout };
+  return { ok: true, value: { layout } };
 }
 
 const isBroadcastOptionName = (name: string): name is keyof BroadcastClusterOptions =>

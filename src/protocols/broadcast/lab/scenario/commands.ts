@@ -1,8 +1,9 @@
 /** The commands that only scenarios of an atomic broadcast have. */
+import { groupOf } from '../../../../paxos/settings/groups.js';
+import { refuseSecondProcess } from '../../../../sim/scenario/missing-commands.js';
 import { hasOtherDisk } from '../../core/configurations.js';
 import type { MemberConfiguration } from '../../../../paxos/members.js';
 import { requestRejected } from '../../../../schema/session.js';
-import { multicastGroupOf } from '../../../../paxos/configuration.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { TraceRecord } from '../../../../schema/trace.js';
 import { nodeOfProcess, submitInput, startSecondProcess } from '../../../../sim/world/nodes.js';
@@ -37,12 +38,7 @@ export function startAgainCommand(scenario: ScenarioState, cluster: ScenarioClus
   const { nodes } = cluster.world;
   return runWithNode(cluster, name, (place) => {
     const node = nodeOfProcess(place);
-    if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
-      return requestRejected(
-        `"again" would start a second process with the same id as ${name}. ` +
-          'That works only for proposers, in a scenario that begins with "cluster broadcast"',
-      );
-    }
+    if (groupOf(node) !== 'proposers') return refuseSecondProcess(cluster, name);
     const twin = startSecondProcess(nodes, node);
     cluster.nodesByName.set(cluster.label(twin), twin);
     return describeNewRecords(scenario, cluster);

@@ -3,9 +3,9 @@ import { decreeNumber, type NodeId } from '../../../../paxos/ballot.js';
 import type { Message } from '../../../../paxos/message.js';
 import type { Member, MemberConfiguration } from '../../../../paxos/members.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
-import { nthDiskId } from './notation.js';
+import { parseNodeWithDisk } from '../../../../sim/scenario/disk-names.js';
 import { withNodeNumbers } from '../../../../sim/scenario/released/names.js';
-import { parseLogMessage } from '../../../log/lab/scenario/message-parser.js';
+import { parseLogMessage } from '../../../slots/lab/scenario/message-parser.js';
 
 type NodesByName = ReadonlyMap<string, NodeId>;
 
@@ -51,17 +51,4 @@ function acceptorStatusOf(configuration: MemberConfiguration | null): Message | 
     configuration,
     isActive: true,
   };
-}
-
-/**
- * Parses a node with a disk number: "a2#3" means a2 with its third disk. A scenario may name a disk that the node never
- * had, to forge a stray message from another cluster.
- */
-export function parseNodeWithDisk(
-  text: string,
-  nodes: NodesByName,
-): { readonly node: NodeId; readonly disk: string } | null {
-  const [, name = '', nth = '1'] = /^([^#]+)(?:#([1-9]))?$/.exec(text) ?? [];
-  const node = nodes.get(name);
-  return node === undefined ? null : { node, disk: nthDiskId(node, Number(nth)) };
 }

@@ -1,20 +1,21 @@
 /** The notation of an atomic broadcast, where it differs from that of a replicated log. */
 import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
+import { isBroadcastMessage } from '../../../../schema/wire/messages.js';
+import { nthDiskId } from '../../../../sim/scenario/disk-names.js';
 import { isSameConfiguration, noDisk } from '../../core/configurations.js';
-import { type BroadcastTimer, type Effect, type PersistRecord, unreachable } from '../../../../paxos/effect.js';
+import {
+  type BroadcastTimer,
+  type Effect,
+  isBroadcastTimer,
+  type PersistRecord,
+  unreachable,
+} from '../../../../paxos/effect.js';
 import type { Member, MemberConfiguration } from '../../../../paxos/members.js';
-import type { BroadcastMessage, Message } from '../../../../paxos/message.js';
+import { type BroadcastMessage, isLogMessage, type Message } from '../../../../paxos/message.js';
 import { groupOf, idInGroup } from '../../../../paxos/settings/groups.js';
-import { hexId } from '../../../../sim/world/disk.js';
 import { secondProcessKey } from '../../../../sim/world/nodes.js';
-import { batchTerm, formatSlotEffect, operationTerm, slotsTerm } from '../../../slots/lab/scenario/notation.js';
-import { messageTerm, type ProtocolNotation } from '../../../../sim/scenario/notation/terms.js';
-
-/** The fixed seed of all scenarios. Disk ids derive from the seed, so they are the same in every replay. */
-export const scenarioSeed = 0;
-
-/** Returns the hexadecimal id of a node's n-th disk. The first disk has n = 1. */
-export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSeed, node + 1, nth - 1);
+import { batchTerm, formatLogMessage, logNotation, slotsTerm } from '../../../slots/lab/scenario/notation.js';
+import { messageTerm, operationTerm, type ProtocolNotation } from '../../../../sim/scenario/notation/terms.js';
 
 /**
  * A node gets a new disk with each wipe. Its first nine disks are shown by number: "a2#3" is the third disk of a2. Any
@@ -24,8 +25,15 @@ const namedDisksMax = 9;
 const namedProcessesMax = 3;
 
 export const broadcastNotation: ProtocolNotation = {
-  record: describeBroadcastRecord,
-  effect: (effect, ballotText) => describeBroadcastEffect(effect, ballotText) ?? formatSlotEffect(effect, ballotText),
+  message(message, ballotText) {
+    if (isBroadcastMessage(message)) return `${messageTerm(message.type)} ${messageBody(message, ballotText)}`;
+    return isLogMessage(message) ? `${formatLogMessage(message, ballotText)}${addresseeTerm(message)}` : null;
+  },
+  timer: (timer, ballotText) =>
+    isBroadcastTimer(timer) ? formatBroadcastTimer(timer, ballotText) : logNotation.timer(timer, ballotText),
+  record: (record, ballotText) => describeBroadcastRecord(record, ballotText) ?? logNotation.record(record, ballotText),
+  effect: (effect, label, ballotText) =>
+    describeBroadcastEffect(effect, ballotText) ?? logNotation.effect(effect, label, ballotText),
   milestoneTypes: new Set<Effect['type']>([
     ...(['configured', 'scout', 'adopted', 'preempted', 'leader-changed', 'propose', 'decide'] as const),
     ...(['chat-log', 'respond', 'ignored'] as const),
@@ -33,11 +41,7 @@ export const broadcastNotation: ProtocolNotation = {
   // The printed configuration already lists the voters.
   notMemberText: '',
   request: (value) => `submit ${operationTerm(value)}`,
-  preemptedIn: () => '',
 };
-
-export const formatBroadcastMessage = (message: BroadcastMessage, ballotText: BallotFormatter): string =>
-  `${messageTerm(message.type)} ${messageBody(message, ballotText)}`;
 
 function messageBody(message: BroadcastMessage, ballotText: BallotFormatter): string {
   switch (message.type) {
@@ -69,12 +73,12 @@ function messageBody(message: BroadcastMessage, ballotText: BallotFormatter): st
 }
 
 /** A promise of a broadcast names the process that it is for. Returns '' for any other message. */
-export const addresseeTerm = (message: Message): string =>
+const addresseeTerm = (message: Message): string =>
   message.type === 'slot-promise' && message.to !== undefined
     ? `, for ${describeProcess(message.ballot.node, message.to)}`
     : '';
 
-export const formatBroadcastTimer = (timer: BroadcastTimer, ballotText: BallotFormatter): string =>
+const formatBroadcastTimer = (timer: BroadcastTimer, ballotText: BallotFormatter): string =>
   timer.type === 'lead' ? `${timer.type} ${ballotText(timer.ballot)}` : timer.type;
 
 /** Example: "configuration 1 of a1 a2#2 a3", where "a2#2" means acceptor a2 with its second disk. */
@@ -119,10 +123,6 @@ function describeBroadcastRecord(record: PersistRecord, ballotText: BallotFormat
 /** Describes an effect of an atomic broadcast. Returns null to fall back to the text for a replicated log. */
 function describeBroadcastEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   switch (effect.type) {
-    case 'persist': {
-      const words = describeBroadcastRecord(effect.record, ballotText);
-      return words === null ? null : `persists ${words}`;
-    }
     case 'configured': {
       const { number, members } = effect.configuration;
       const acceptors = members.map(describeMember).join(', ');

@@ -9,6 +9,7 @@ import type { BugName } from '../../../../paxos/bugs.js';
 import { replayScenario } from '../../../../sim/scenario/replay.js';
 import { verdictSentences } from '../../../../sim/scenario/verdict.js';
 import { formatMessage, formatTimer } from '../../../../sim/scenario/notation/notation.js';
+import { decreeNotation } from '../scenario/notation.js';
 import { describeSingleDecreeBounds, type SingleDecreeBounds, valueOfProposer } from './bounds.js';
 import type { Finding } from './properties.js';
 import { type MoveType, moveTypes } from './node-steps.js';
@@ -124,8 +125,9 @@ const isSameMessage =
 
 function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId) => string): string {
   const ballotText: BallotFormatter = ({ round, node }) => `${round}.${name(node)}`;
-  if (input?.type === 'message') return `${name(input.from)}->${name(to)} ${formatMessage(input.message, ballotText)}`;
-  return input?.type === 'timer' ? `${name(node)} ${formatTimer(input.timer, ballotText)}` : name(node);
+  const names = { notation: decreeNotation, ballotText };
+  if (input?.type === 'message') return `${name(input.from)}->${name(to)} ${formatMessage(input.message, names)}`;
+  return input?.type === 'timer' ? `${name(node)} ${formatTimer(input.timer, names)}` : name(node);
 }
 
 /** One step on the path to a violation. `input` is null if the node crashes without handling an input. */

@@ -1,6 +1,3 @@
-/** The commands that only scenarios of single-decree Paxos have. */
-import { requestRejected } from '../../../../schema/session.js';
-import { paxosProtocolOf } from '../../../../paxos/configuration.js';
 import type { Ballot, Decree, NodeId } from '../../../../paxos/ballot.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
 import { expireTimer } from '../../../../sim/world/nodes.js';
@@ -15,11 +12,7 @@ import {
 
 /** Lets a proposer abandon its current ballot and begin the next one. */
 export function ballotCommand(scenario: ScenarioState, cluster: ScenarioCluster, name: string): CommandResult {
-  const { preset, world, trace } = cluster;
-  if (paxosProtocolOf(preset.configuration) !== 'decrees')
-    return requestRejected(
-      'this cluster has no "ballot" command; use "campaign NODE", which makes the node start phase 1',
-    );
+  const { world, trace } = cluster;
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
     if (seat?.state !== 'up') return impossibleNow(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);

@@ -1,7 +1,7 @@
 /** The notation of single-decree Paxos and its election. */
 import type { BallotFormatter } from '../../../../paxos/ballot.js';
-import { type BroadcastTimer, type LogTimer, type Timer, unreachable } from '../../../../paxos/effect.js';
-import type { HostedMessage, Message, SlotMessage } from '../../../../paxos/message.js';
+import type { Timer } from '../../../../paxos/effect.js';
+import type { Message } from '../../../../paxos/message.js';
 import { quorumsIntersect } from '../../../../paxos/quorum.js';
 import {
   decreeTerm,
@@ -10,25 +10,25 @@ import {
   proposalTerm,
 } from '../../../../sim/scenario/notation/terms.js';
 
-type DecreeMessage = Exclude<Message, SlotMessage | HostedMessage>;
-
 export const decreeNotation: ProtocolNotation = {
-  record: () => null,
-  effect: () => null,
+  message: formatDecreeMessage,
+  timer: formatDecreeTimer,
   milestoneTypes: new Set(['elected', 'started', 'preempted', 'propose', 'chosen', 'decide', 'ignored'] as const),
   notMemberText: lostDiskTerm,
   request: (value) => `propose ${value}`,
   preemptedIn: decreeTerm,
 };
 
-export function formatDecreeMessage(message: DecreeMessage, ballotText: BallotFormatter): string {
-  if (!('election' in message))
-    return `${messageBody(message, ballotText)}${decreeTerm('decree' in message ? message.decree : null)}`;
+function formatDecreeMessage(message: Message, ballotText: BallotFormatter): string | null {
+  if (!('election' in message)) {
+    const body = messageBody(message, ballotText);
+    return body === null ? null : `${body}${decreeTerm('decree' in message ? message.decree : null)}`;
+  }
   const candidate = 'candidate' in message ? ` ${message.candidate}` : '';
   return `${message.type === 'start' ? 'START' : message.type}${candidate} of election ${message.election}`;
 }
 
-function messageBody(message: Exclude<DecreeMessage, { election: number }>, ballotText: BallotFormatter): string {
+function messageBody(message: Message, ballotText: BallotFormatter): string | null {
   switch (message.type) {
     case 'request':
       return `request ${message.value}`;
@@ -49,14 +49,11 @@ function messageBody(message: Exclude<DecreeMessage, { election: number }>, ball
     case 'query':
       return message.type;
     default:
-      return unreachable(message);
+      return null;
   }
 }
 
-export function formatDecreeTimer(
-  timer: Exclude<Timer, LogTimer | BroadcastTimer>,
-  ballotText: BallotFormatter,
-): string {
+function formatDecreeTimer(timer: Timer, ballotText: BallotFormatter): string | null {
   switch (timer.type) {
     case 'token-resend':
       return `token-resend ${timer.candidate} of election ${timer.election}`;
@@ -76,7 +73,7 @@ export function formatDecreeTimer(
     case 'learn-query':
       return `${timer.type}${decreeTerm(timer.decree)}`;
     default:
-      return unreachable(timer);
+      return null;
   }
 }
 

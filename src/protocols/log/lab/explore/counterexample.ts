@@ -6,6 +6,7 @@ import { type BugName, noBugs } from '../../../../paxos/bugs.js';
 import { type Counterexample, stepsAlongTrail } from '../../../decrees/lab/explore/counterexample.js';
 import type { Finding } from '../../../decrees/lab/explore/properties.js';
 import type { SearchResult } from '../../../../sim/explore/search.js';
+import { formatLogMessage } from '../../../slots/lab/scenario/notation.js';
 import { createLogWorld, type LogMove, logStateSpaceOf, type LogWorldOptions } from './world.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../../paxos/configuration.js';
@@ -17,7 +18,6 @@ import type { LogMessage } from '../../../../paxos/message.js';
 import { formatQuantity } from '../../../../views/words/words.js';
 import { replayScenario } from '../../../../sim/scenario/replay.js';
 import { verdictSentences } from '../../../../sim/scenario/verdict.js';
-import { formatMessage } from '../../../../sim/scenario/notation/notation.js';
 import { clientOfLeader, describeLogBounds, type LogBounds, operationOf } from './bounds.js';
 
 /** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
@@ -118,7 +118,7 @@ function scenarioCommandsOf(move: LogMove, later: ReadonlySet<string>): readonly
 
 function deliveryTextsOf(move: LogMove): readonly string[] {
   const words = (from: NodeId, to: NodeId, message: LogMessage): string =>
-    `r${from}->r${to} ${formatMessage(message, formatLogBallot)}`;
+    `r${from}->r${to} ${formatLogMessage(message, formatLogBallot)}`;
   if (move.type === 'hear') return move.deliveries.map(({ from, message }) => words(from, move.who, message));
   if (move.type !== 'refuse') return [];
   return [words(move.who, move.rejectedBy, move.request), words(move.rejectedBy, move.who, move.rejection)];

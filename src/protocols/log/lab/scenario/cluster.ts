@@ -1,14 +1,15 @@
 /** The cluster of a log: "replicas=3 joiners=1 clients=1 app=kv window=4". */
+import { parsedValue, type ParseResult } from '../../../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId, type Slot } from '../../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import { invalidSetting } from '../../../../sim/scenario/cluster-usage.js';
+import type { ScenarioLayout } from '../../../../sim/scenario/protocol-scenarios.js';
 import { formatList } from '../../../../views/words/words.js';
 import { appNames } from '../../../../paxos/settings/app.js';
 import type { LogSettings } from '../../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 
-export const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
-
-export const logClusterUsage =
+const logClusterUsage =
   'an option has a wrong name or value. Write options such as replicas=3, clients=2 or app=kv. ' +
   `The apps are ${formatList(appNames)}. See docs/scenarios.md for more options`;
 
@@ -30,12 +31,21 @@ const defaultLogOptions: LogClusterOptions = {
   'snapshot-every': 100,
 };
 
+/** With "by-hand", the replicas have no supervisor, as if users had started each in a terminal. */
+export function parseLogLayout(words: readonly string[]): ParseResult<ScenarioLayout> | null {
+  if (!words.some((word) => word.startsWith('replicas='))) return null;
+  const options = words.filter((word) => word !== 'by-hand');
+  const layout = layoutOfOptions(options);
+  if (layout === null) return invalidSetting(options.join(' '), logClusterUsage);
+  return parsedValue({ layout, isStandalone: options.length < words.length });
+}
+
 /**
  * Parses the `cluster` options of a replicated log. Ids go first to the initial members, then to replicas that join
  * later, then to clients, as in "r0 r1 r2 r3 c4". By default, 4 slots may be in flight, each slot holds one client
  * command, and snapshots are rare. Returns null for an unknown option.
  */
-export function parseLogLayout(words: readonly string[]): ClusterLayout | null {
+function layoutOfOptions(words: readonly string[]): ClusterLayout | null {
   const draft = { ...defaultLogOptions };
   let app: LogSettings['app'] = 'kv';
   let quorums: LogSettings['quorums'] | null = null;

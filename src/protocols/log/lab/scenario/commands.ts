@@ -1,7 +1,6 @@
-/** The commands that only scenarios of a replicated log have. */
-import { requestRejected } from '../../../../schema/session.js';
-import { logSettingsOf, paxosProtocolOf } from '../../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../../paxos/configuration.js';
 import { replicasOf } from '../../../../paxos/settings/log-settings.js';
+import { refuseCollision } from '../../../../sim/scenario/missing-commands.js';
 import { LogProgress } from '../schedule/progress.js';
 import {
   type CommandResult,
@@ -16,10 +15,8 @@ import { hashTerm } from '../../../../sim/scenario/notation/terms.js';
 export function collideCommand(scenario: ScenarioState, cluster: ScenarioCluster, name: string): CommandResult {
   const { preset, world } = cluster;
   return runWithNode(cluster, name, (node) => {
-    if (!preset.configuration.clients.includes(node))
-      return requestRejected('expected the name of one client after "collide"');
-    if (paxosProtocolOf(preset.configuration) !== 'log' || world.nodes.options.isStandalone !== true)
-      return requestRejected('"collide" needs a log that is started by hand, as in "cluster replicas=3 by-hand"');
+    if (!preset.configuration.clients.includes(node) || world.nodes.options.isStandalone !== true)
+      return refuseCollision(cluster, name);
     world.nodesRepeatingSession.add(node);
     return restartAndDescribe(scenario, cluster, node, true);
   });

@@ -1,32 +1,43 @@
 /** The notation of a replicated log. An atomic broadcast uses it, too, where it has none of its own. */
 import type { BallotFormatter, Slot } from '../../../../paxos/ballot.js';
-import { type Effect, type LogEffect, type LogTimer, unreachable } from '../../../../paxos/effect.js';
+import {
+  type Effect,
+  isLogEffect,
+  isLogTimer,
+  isSingleDecreeRecord,
+  type LogEffect,
+  type LogRecord,
+  type LogTimer,
+  unreachable,
+} from '../../../../paxos/effect.js';
 import { answersOf, commandsOf, noOp } from '../../../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../../paxos/members.js';
-import { ballotOf, type LogMessage } from '../../../../paxos/message.js';
+import { ballotOf, isLogMessage, type LogMessage } from '../../../../paxos/message.js';
 import {
   hashTerm,
   lostDiskTerm,
   messageTerm,
   type NodeLabel,
+  operationTerm,
   type ProtocolNotation,
   quorumTerm,
 } from '../../../../sim/scenario/notation/terms.js';
 
-const operationLengthMax = 40;
 const listedCommandsMax = 3;
 
-export const logNotation: ProtocolNotation = {
-  record: () => null,
-  effect: formatSlotEffect,
+export const logNotation = {
+  message: (message, ballotText) => (isLogMessage(message) ? formatLogMessage(message, ballotText) : null),
+  timer: (timer, ballotText) => (isLogTimer(timer) ? formatLogTimer(timer, ballotText) : null),
+  record: (record, ballotText) => (isSingleDecreeRecord(record) ? null : formatLogRecord(record, ballotText)),
+  effect: (effect, label, ballotText) =>
+    isLogEffect(effect) ? formatLogEffect(effect, label, ballotText) : formatSlotEffect(effect, ballotText),
   milestoneTypes: new Set<Effect['type']>([
     ...(['preempted', 'propose', 'chosen', 'decide', 'ignored', 'scout', 'adopted', 'leader-changed'] as const),
     ...(['applied', 'snapshot', 'compacted', 'configured', 'respond', 'read-served'] as const),
   ]),
   notMemberText: lostDiskTerm,
   request: (value) => `propose "${operationTerm(value)}"`,
-  preemptedIn: () => '',
-};
+} satisfies ProtocolNotation;
 
 export function formatLogMessage(message: LogMessage, ballotText: BallotFormatter): string {
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
@@ -109,7 +120,7 @@ function answersTerm(text: string): string {
 const membersTerm = (configuration: MemberConfiguration | undefined): string =>
   configuration === undefined ? '' : `members ${configuration.members.map(({ node }) => node).join(' ')}`;
 
-export function formatLogTimer(timer: LogTimer, ballotText: BallotFormatter): string {
+function formatLogTimer(timer: LogTimer, ballotText: BallotFormatter): string {
   switch (timer.type) {
     case 'scout-resend':
     case 'commander-resend':
@@ -130,7 +141,30 @@ export function formatLogTimer(timer: LogTimer, ballotText: BallotFormatter): st
   }
 }
 
-export function formatLogEffect(effect: LogEffect, label: NodeLabel, ballotText: BallotFormatter): string {
+function formatLogRecord(record: LogRecord, ballotText: BallotFormatter): string {
+  switch (record.type) {
+    case 'log-round':
+      return `round ${record.round}`;
+    case 'log-promised':
+      return `promised ${ballotText(record.ballot)}`;
+    case 'log-accepted':
+      return `accepted ${ballotText(record.ballot)} in ${slotsTerm(record.first, record.values.length)}`;
+    case 'log-decided':
+      return `decided ${slotsTerm(record.first, record.proposals.length)}`;
+    case 'log-known':
+      return `decided below slot ${record.decided}`;
+    case 'log-members':
+      return `members of ${record.configurations.map(({ number }) => `configuration ${number}`).join(', ')}`;
+    case 'log-snapshot':
+      return `snapshot below slot ${record.slot}`;
+    case 'checkpoint':
+      return `checkpoint of ${record.records.map((each) => formatLogRecord(each, ballotText)).join(', ')}`;
+    default:
+      return unreachable(record);
+  }
+}
+
+function formatLogEffect(effect: LogEffect, label: NodeLabel, ballotText: BallotFormatter): string {
   switch (effect.type) {
     case 'scout':
       return `prepares ballot ${ballotText(effect.ballot)} for all slots from ${effect.from} on`;
@@ -183,7 +217,7 @@ function blockedTerm({ nodes, leaving, change }: Extract<LogEffect, { type: 'blo
 }
 
 /** A proposal or decision in a slot. Returns null for other effects. */
-export function formatSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
+function formatSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   const { decree: slot, proposal } = effect;
   const batch = proposal.value === noOp ? 'no-op' : `"${batchTerm(proposal.value)}"`;
@@ -204,12 +238,6 @@ export function batchTerm(batch: string): string {
   const listed = commands.slice(0, listedCommandsMax).map(({ operation }) => operationTerm(operation));
   const more = commands.length - listedCommandsMax;
   return `${listed.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
-}
-
-/** An operation without its padding, with short disk ids, and cut off if it is still too long. */
-export function operationTerm(operation: string): string {
-  const bare = operation.replace(/[. ]{4,}$/, '…').replace(/:([0-9a-f]{4})[0-9a-f]{12}\b/g, ':$1…');
-  return bare.length <= operationLengthMax ? bare : `${bare.slice(0, operationLengthMax - 1)}…`;
 }
 
 /** A result as the state machine returned it. A refusal is kept whole. */
