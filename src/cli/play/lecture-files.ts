@@ -54,7 +54,7 @@ function figureOf({ records, event }: LectureStep, previous: LectureStep | undef
   }
   const lines = log.lines.filter((line) => line.event === event);
   const line = lines.findLast(({ level }) => level !== 'debug') ?? lines.at(-1);
-  const lastEvent = line === undefined ? '' : `${line.label}: ${line.text}`.replace(/^: /, '');
+  const lastEvent = line === undefined ? '' : `${line.label === '' ? '' : `${line.label}: `}${line.text}`;
   const caption = violation === undefined ? lastEvent : `VIOLATED ${violation.property}: ${violation.text}`;
   const rows = slideRowsOf(shown, after, layout);
   return { records, layout, downNodes, nodeViews: cluster.nodes, rows, caption, isViolation: violation !== undefined };

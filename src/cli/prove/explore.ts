@@ -2,8 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import type { PropertyName } from '../../checker/verdict/verdict.js';
-import type { Counterexample } from '../../protocols/decrees/lab/explore/counterexample.js';
+import type { Counterexample } from '../../sim/explore/counterexample.js';
 import { describeExplorationBounds, type Exploration, findCounterexample } from '../../sim/explore/exploration.js';
+import type { ExploreOptions } from '../../sim/explore/explorer.js';
 import {
   type SendShardTask,
   type SearchProgress,
@@ -12,9 +13,9 @@ import {
   type ShardResult,
   type ShardTask,
 } from '../../sim/explore/search.js';
-import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import { formatCount, formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import { explorationSubject, type ExploreOptions, missedBugText } from './explore-options.js';
+import { explorationOf, missedBugText } from './explore-options.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../../system/writable.js';
@@ -30,11 +31,10 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
   const { only, out, cores } = options;
   const quirks = parseBugNames(options.quirk === undefined ? [] : [options.quirk]);
   if (typeof quirks === 'string') return exitWithUsageError(quirks);
-  const subject = explorationSubject(options, quirks);
-  if (typeof subject === 'string') return exitWithUsageError(subject);
+  const exploration = explorationOf(options, quirks);
+  if (typeof exploration === 'string') return exitWithUsageError(exploration);
   const problem = whyNotWritable('--out', out);
   if (problem !== null) return exitWithUsageError(problem);
-  const exploration: Exploration = { subject, quirks, checkedProperties: only === undefined ? null : [only] };
   const count = cores ?? availableParallelism();
   const interruption = watchForInterruption();
   reportBugs({ quirks });
@@ -95,7 +95,7 @@ function printExploration(
   writtenTo: string | null,
 ): void {
   const { states, depth, end } = result;
-  const size = `${formatQuantity(states, 'state').replace(/^\d+/, (count) => formatThousands(Number(count)))}`;
+  const size = formatCount(states, 'state');
   const held = only === null ? 'all properties hold' : `the property "${only}" holds`;
   const checked = `checked ${size}, in runs of up to ${formatQuantity(depth, 'step')}`;
   const lines: string[] = [];
@@ -123,14 +123,14 @@ function violationLines(
 }
 
 function printExplorationJson(
-  { subject }: Exploration,
+  { bounds }: Exploration,
   { end, states, transitions, depth, frontier, bytes }: SearchResult,
   found: Counterexample | null,
   seconds: number,
   cores: number,
 ): void {
   const counts = { states, depth, steps: transitions, frontier, bytes, seconds, cores };
-  process.stdout.write(`${JSON.stringify({ end: end.state, bounds: subject.bounds, ...counts, violation: found })}\n`);
+  process.stdout.write(`${JSON.stringify({ end: end.state, bounds, ...counts, violation: found })}\n`);
 }
 
 // The threads of an exploration. Each thread searches one shard of the states.

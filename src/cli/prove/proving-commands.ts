@@ -1,5 +1,6 @@
 /** The commands `sim`, `scenario`, `gallery` and `explore`, which run Paxos in a simulated world. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { ExploreOptions } from '../../sim/explore/explorer.js';
 import type { Installation } from '../basics/installation.js';
 import { wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions, SeedRange, Shard, SimOptions } from '../basics/run-options.js';
@@ -7,7 +8,6 @@ import type { ScenarioOptions } from './scenario.js';
 import { decreePropertyNames } from '../../checker/verdict/verdict.js';
 import { singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
 import { logBoundsMax, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
-import type { ExploreOptions } from './explore-options.js';
 
 const simHelpText = `
 This command simulates a cluster. The preset describes the cluster. The seed

@@ -3,8 +3,10 @@
  * thread or in worker threads. The search moves on to the next depth once every shard has expanded its states at the
  * current depth, and all successors have reached their shards.
  */
-import type { Finding } from '../../protocols/decrees/lab/explore/properties.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
 import { createVectorList, drainVectors, pushNumber, pushVector, type VectorList } from './intern.js';
+
+export type Finding = { readonly property: PropertyName; readonly text: string };
 
 /** Sends a task to a shard. */
 export type SendShardTask = (task: ShardTask) => Promise<ShardResult> | ShardResult;

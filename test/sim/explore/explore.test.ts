@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { singleDecreeFunctions } from '../../../src/protocols/decrees/core/machine.js';
 import type { SingleDecreeBounds } from '../../../src/protocols/decrees/lab/explore/bounds.js';
-import { findSingleDecreeCounterexample } from '../../../src/sim/explore/exploration.js';
+import { findSingleDecreeCounterexample } from '../../../src/protocols/decrees/lab/explore/counterexample.js';
 import type { SingleDecreeWorldOptions } from '../../../src/protocols/decrees/lab/explore/world.js';
 import { brokenCores, small } from './broken-cores.js';
 import { exploreHere } from './explore-here.js';

@@ -4,6 +4,7 @@
  */
 import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
+import { type Counterexample, stepsAlongTrail } from '../../../../sim/explore/counterexample.js';
 import type { SingleDecreeFunctions } from '../../core/machine.js';
 import type { BugName } from '../../../../paxos/bugs.js';
 import { replayScenario } from '../../../../sim/scenario/replay.js';
@@ -11,24 +12,18 @@ import { verdictSentences } from '../../../../sim/scenario/verdict.js';
 import { formatMessage, formatTimer } from '../../../../sim/scenario/notation/notation.js';
 import { decreeNotation } from '../scenario/notation.js';
 import { describeSingleDecreeBounds, type SingleDecreeBounds, valueOfProposer } from './bounds.js';
-import type { Finding } from './properties.js';
 import { type MoveType, moveTypes } from './node-steps.js';
 import { canonicalKeyOf } from '../../../../sim/explore/plain-data.js';
 import type { Input } from '../../../../paxos/effect.js';
 import { itemOf } from '../../../../sim/explore/intern.js';
 import type { NodeOutcome } from './node-states.js';
-import type { Fingerprint, StateSpace } from '../../../../sim/explore/search.js';
-import { type SingleDecreeWorld, singleDecreeStateSpaceOf } from './world.js';
-
-export type Counterexample = {
-  readonly findings: readonly Finding[];
-  /** Number of steps from the initial state. */
-  readonly depth: number;
-  /** The whole scenario including the output of its commands. */
-  readonly text: string;
-  /** The verdict of the full checker at the end. */
-  readonly verdict: readonly string[];
-};
+import type { Finding, Fingerprint, SearchResult } from '../../../../sim/explore/search.js';
+import {
+  createSingleDecreeWorld,
+  singleDecreeStateSpaceOf,
+  type SingleDecreeWorld,
+  type SingleDecreeWorldOptions,
+} from './world.js';
 
 export type ViolationTrace = {
   readonly core: SingleDecreeFunctions;
@@ -39,14 +34,21 @@ export type ViolationTrace = {
   readonly steps: readonly TrailStep[];
 };
 
-export function counterexampleOf({
-  core,
-  configuration,
-  bounds,
-  quirks,
-  findings,
-  steps,
-}: ViolationTrace): Counterexample {
+/** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
+export function findSingleDecreeCounterexample(
+  { end }: SearchResult,
+  options: SingleDecreeWorldOptions,
+  quirks: readonly BugName[],
+): Counterexample | null {
+  if (end.state !== 'violated') return null;
+  const world = createSingleDecreeWorld(options);
+  const { steps, findings } = retraceTrail(world, [...end.trail, end.violatingStep.to]);
+  const { configuration } = world;
+  const { core, bounds } = options;
+  return counterexampleOf({ core, configuration, bounds, quirks, findings, steps });
+}
+
+function counterexampleOf({ core, configuration, bounds, quirks, findings, steps }: ViolationTrace): Counterexample {
   const label = (node: NodeId): string => labelOf(configuration, node);
   const { proposers, acceptors, learners, clients } = configuration;
   const counts = [
@@ -160,43 +162,6 @@ export function retraceTrail(
     },
   );
   return { steps: taken.map(({ step }) => step), findings: taken.at(-1)?.findings ?? [] };
-}
-
-/**
- * Finds the steps that lead through the states of `trail`, from the initial state to the violation. `expand` lists the
- * successors of a state, each with the step that leads to it.
- */
-export function stepsAlongTrail<Step>(
-  space: StateSpace,
-  trail: readonly Fingerprint[],
-  expand: (
-    state: Int32Array,
-    reach: (next: Int32Array, findings: readonly Finding[], step: () => Step) => void,
-  ) => void,
-): readonly Step[] {
-  const steps: Step[] = [];
-  let state = space.initialState();
-  for (const [index, [a, b]] of trail.entries()) {
-    if (index === 0) continue;
-    const found: { readonly step: Step; readonly next: Int32Array }[] = [];
-    const isLast = index === trail.length - 1;
-    expand(state, (next, findings, step) => {
-      if (found.length > 0 || (isLast && findings.length === 0)) return;
-      const sorted = next.slice();
-      space.canonicalize(sorted);
-      space.fingerprint(sorted);
-      if (space.lastFingerprint[0] === a && space.lastFingerprint[1] === b)
-        found.push({ step: step(), next: next.slice() });
-    });
-    const [taken] = found;
-    if (taken === undefined)
-      throw new Error(
-        `bug in "explore": cannot rebuild the run that was found, because a step is missing (hash ${a} ${b})`,
-      );
-    steps.push(taken.step);
-    state = taken.next;
-  }
-  return steps;
 }
 
 /** Converts the arguments of a `VisitSuccessor` call into a step. */

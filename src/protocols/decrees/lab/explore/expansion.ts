@@ -1,6 +1,7 @@
 /** The model checker's inner loop, which lists all successors of a state. It uses the cached steps of each node. */
 import type { NodeId } from '../../../../paxos/ballot.js';
 import { allNodes, ballotFormatterOf, type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
+import type { Finding } from '../../../../sim/explore/search.js';
 import {
   clusterLayoutFor,
   type SingleDecreeBounds,
@@ -21,7 +22,7 @@ import {
   type MoveType,
   moveTypes,
 } from './node-steps.js';
-import { checkProperties, type Finding, type HistoryOfNode, type PropertyContext } from './properties.js';
+import { checkProperties, type HistoryOfNode, type PropertyContext } from './properties.js';
 import { type Envelopes, envelopesMax, type ProposerLearnerLinks } from './envelopes.js';
 import type { PropertyName } from '../../../../checker/verdict/verdict.js';
 import { createVectorMap, itemOf } from '../../../../sim/explore/intern.js';

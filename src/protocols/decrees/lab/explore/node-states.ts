@@ -5,28 +5,21 @@
 import type { NodeId } from '../../../../paxos/ballot.js';
 import { ballotFormatterOf, type ClusterLayout, consensusNodes } from '../../../../paxos/configuration.js';
 import type { Effect, Input, PersistRecord, Timer } from '../../../../paxos/effect.js';
+import type { Finding } from '../../../../sim/explore/search.js';
 import type { SingleDecreeFunctions, SingleDecreeNode } from '../../core/machine.js';
 import type { SingleDecreeMessage } from '../../../../paxos/message.js';
 import type { SingleDecreeBounds } from './bounds.js';
 import { createInternTable, hashOfText, intern, type InternTable, itemOf } from '../../../../sim/explore/intern.js';
 import {
-  durableBallotsOf,
-  emptyHistory,
-  type Finding,
-  findingsOfRestart,
-  historyAfterStep,
-  type NodeHistory,
-} from './properties.js';
-import {
-  copyNode,
-  canonicalKeyOf,
-  keyOfNode,
   acceptorOccurrencesOf,
+  copyNode,
+  keyOfNode,
   restoreSerializableNode,
   type SerializableNode,
   serializableNodeOf,
-  type NodeRenaming,
-} from '../../../../sim/explore/plain-data.js';
+} from './node-data.js';
+import { durableBallotsOf, emptyHistory, findingsOfRestart, historyAfterStep, type NodeHistory } from './properties.js';
+import { canonicalKeyOf, type NodeRenaming } from '../../../../sim/explore/plain-data.js';
 
 type NodeState = {
   readonly id: NodeId;

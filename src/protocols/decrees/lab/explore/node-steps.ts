@@ -4,6 +4,7 @@
  * An acceptor's steps depend only on its state and on the messages in flight to and from it. `AcceptorWithLinks` holds
  * both, and serves as the cache key. A variable named `column` holds an `AcceptorWithLinks` or its id.
  */
+import type { Finding } from '../../../../sim/explore/search.js';
 import type { SingleDecreeBounds } from './bounds.js';
 import {
   createInternTable,
@@ -15,7 +16,6 @@ import {
   mixHashLaneA,
   mixHashLaneB,
 } from '../../../../sim/explore/intern.js';
-import type { Finding } from './properties.js';
 import type { NodeOutcome, NodeStates } from './node-states.js';
 import {
   type Envelopes,

@@ -12,7 +12,7 @@ import {
 } from '../../../../paxos/ballot.js';
 import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../../../paxos/effect.js';
 import type { Message } from '../../../../paxos/message.js';
-import type { PropertyName } from '../../../../checker/verdict/verdict.js';
+import type { Finding } from '../../../../sim/explore/search.js';
 import { formatQuantity } from '../../../../views/words/words.js';
 import { type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
@@ -28,8 +28,6 @@ export type NodeHistory = {
   /** Proposals that the node considered chosen or decided. */
   readonly decisions: readonly Proposal[];
 };
-
-export type Finding = { readonly property: PropertyName; readonly text: string };
 
 export type HistoryWithFindings = { readonly history: NodeHistory; readonly findings: readonly Finding[] };
 

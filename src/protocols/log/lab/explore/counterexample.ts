@@ -3,9 +3,8 @@
  * scenario that a user can replay.
  */
 import { type BugName, noBugs } from '../../../../paxos/bugs.js';
-import { type Counterexample, stepsAlongTrail } from '../../../decrees/lab/explore/counterexample.js';
-import type { Finding } from '../../../decrees/lab/explore/properties.js';
-import type { SearchResult } from '../../../../sim/explore/search.js';
+import { type Counterexample, stepsAlongTrail } from '../../../../sim/explore/counterexample.js';
+import type { Finding, SearchResult } from '../../../../sim/explore/search.js';
 import { formatLogMessage } from '../../../slots/lab/scenario/notation.js';
 import { createLogWorld, type LogMove, logStateSpaceOf, type LogWorldOptions } from './world.js';
 import type { NodeId } from '../../../../paxos/ballot.js';

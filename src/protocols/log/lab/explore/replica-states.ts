@@ -13,6 +13,7 @@ import {
   type Slot,
 } from '../../../../paxos/ballot.js';
 import type { Effect, Input, PersistRecord } from '../../../../paxos/effect.js';
+import type { Finding } from '../../../../sim/explore/search.js';
 import type { LogNode, LogNodeFunctions } from '../../core/replica.js';
 import type { LogMessage } from '../../../../paxos/message.js';
 import type {
@@ -27,7 +28,6 @@ import type {
 } from '../../core/state.js';
 import type { Bugs } from '../../../../paxos/bugs.js';
 import { createInternTable, hashOfText, intern, type InternTable, itemOf } from '../../../../sim/explore/intern.js';
-import type { Finding } from '../../../decrees/lab/explore/properties.js';
 import { clientOfLeader, commandOf, diskIdOf, initialMembersRecord, type LogBounds, logSettingsFor } from './bounds.js';
 import { canonicalKeyOf } from '../../../../sim/explore/plain-data.js';
 import {

@@ -12,7 +12,6 @@ import type { LogMessage } from '../../../../paxos/message.js';
 import type { Bugs } from '../../../../paxos/bugs.js';
 import type { PropertyName } from '../../../../checker/verdict/verdict.js';
 import { batchWords } from '../../../../views/words/log-words.js';
-import type { Finding } from '../../../decrees/lab/explore/properties.js';
 import { finishHash, itemOf, mixHashLaneA, mixHashLaneB } from '../../../../sim/explore/intern.js';
 import { canonicalKeyOf } from '../../../../sim/explore/plain-data.js';
 import { type LogBounds, logSettingsFor } from './bounds.js';
@@ -32,7 +31,12 @@ import {
   type ReplicaOutcome,
   type ReplicaStates,
 } from './replica-states.js';
-import { numbersPerFingerprintPair, type StateBatch, type StateSpace } from '../../../../sim/explore/search.js';
+import {
+  type Finding,
+  numbersPerFingerprintPair,
+  type StateBatch,
+  type StateSpace,
+} from '../../../../sim/explore/search.js';
 import { formatQuantity } from '../../../../views/words/words.js';
 import { getOrAdd } from '../../../../collections/update.js';
 

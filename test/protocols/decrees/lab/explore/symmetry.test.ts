@@ -8,7 +8,7 @@ import {
   type SingleDecreeFunctions,
 } from '../../../../../src/protocols/decrees/core/machine.js';
 import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
-import { findSingleDecreeCounterexample } from '../../../../../src/sim/explore/exploration.js';
+import { findSingleDecreeCounterexample } from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
 import { type SendShardTask, createShard, searchStates } from '../../../../../src/sim/explore/search.js';
 import {
   type SingleDecreeWorld,
