@@ -1,13 +1,7 @@
 /** Parses the first command of a scenario, `cluster`, which lists the nodes and options of the cluster. */
 import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
-import {
-  allNodes,
-  type ClusterLayout,
-  labelOf,
-  labelsDifferFromIds,
-  paxosProtocolOf,
-} from '../../paxos/configuration.js';
+import { allNodes, type ClusterLayout, labelOf, labelsDifferFromIds, protocolOf } from '../../paxos/configuration.js';
 import { crashPoints } from '../../paxos/node-runner.js';
 import { allScenarioWords } from '../../protocols/scenarios.js';
 import { parseMessageType } from '../../views/words/message-words.js';
@@ -139,7 +133,7 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
   // In most clusters, the number in a label is the node id. There we ignore the letter: "a2" and "x2" are both node 2.
   const id = isByLabel ? (named ?? -1) : Number(digits ?? -1);
   const knownPoint = crashPointByWord.get(point);
-  const knownType = parseMessageType(on, paxosProtocolOf(configuration));
+  const knownType = parseMessageType(on, protocolOf(configuration));
   if (id < 0 || knownPoint === undefined || knownType === null || !/^[1-9]\d*$/.test(nth)) return null;
   return { node: nodeId(id), point: knownPoint, on: knownType, nth: Number(nth) };
 }

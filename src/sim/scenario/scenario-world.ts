@@ -3,13 +3,7 @@
  * the result type of commands.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import {
-  allNodes,
-  ballotFormatterOf,
-  labelOf,
-  type PaxosProtocol,
-  paxosProtocolOf,
-} from '../../paxos/configuration.js';
+import { allNodes, ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
@@ -52,7 +46,7 @@ export type ScenarioState = {
 
 export type ScenarioCluster = ClusterNotation & {
   readonly preset: Preset;
-  readonly protocol: PaxosProtocol;
+  readonly protocol: Protocol;
   readonly world: ManualWorld;
   /** Makes the values in a line of output readable. In an atomic broadcast, values are stored as bytes. */
   readonly decodeValues: (line: string) => string;
@@ -83,7 +77,7 @@ export function createScenarioCluster(
   const { configuration } = preset;
   const label: NodeLabel = (place) =>
     `${labelOf(configuration, nodeOfProcess(place))}${"'".repeat(processNumberOf(place))}`;
-  const protocol = paxosProtocolOf(configuration);
+  const protocol = protocolOf(configuration);
   const late = nodesStartedLater(preset);
   const booted = allNodes(configuration).filter((node) => !late.has(node));
   const ballotText = ballotFormatterOf(configuration);

@@ -3,7 +3,7 @@
  * all of them, and the notation, to one form. They are complete: later files state their format.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
-import type { PaxosProtocol } from '../../../paxos/configuration.js';
+import type { Protocol } from '../../../paxos/configuration.js';
 import {
   withCurrentConfigurationWords,
   withCurrentMessageDetails,
@@ -12,7 +12,7 @@ import {
   withNodeNumbers,
 } from './names.js';
 
-export type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
+export type NamesOfCluster = { readonly protocol: Protocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /** Applied in order, to released lines and to the notation alike. */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [

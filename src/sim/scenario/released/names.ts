@@ -1,6 +1,6 @@
 /** How earlier releases spelled ballots, messages and timers. Commands still accept these spellings. */
 import type { NodeId } from '../../../paxos/ballot.js';
-import type { PaxosProtocol } from '../../../paxos/configuration.js';
+import type { Protocol } from '../../../paxos/configuration.js';
 import { memberIdStride } from '../../../paxos/members.js';
 import type { MessageType } from '../../../paxos/message.js';
 import { currentTimerType } from '../../../schema/released-names.js';
@@ -23,7 +23,7 @@ const namedBallotPattern = /(?<![\w.])(\d+)\.(\p{L}[\p{L}\p{M}\d_-]*)(?:#(\d+))?
 export const withCurrentTimerName = (words: string): string => words.replace(/^[a-z-]+/, currentTimerType);
 
 /** Replaces old names of messages and timers with the current names, in a line of a command's output. */
-export const withCurrentNames = (line: string, protocol: PaxosProtocol): string =>
+export const withCurrentNames = (line: string, protocol: Protocol): string =>
   line.replace(
     /((?:-> |, )[^\s,]+ |^\S+ (?=[a-z-]+$)|receives |wakes for |handles timer |sets |held from now on: )([a-z][a-z\d-]*)/g,
     (_whole, before: string, name: string) => before + withCurrentMessageName(currentTimerType(name), protocol),
@@ -54,7 +54,7 @@ export const withCurrentPromiseWords = (text: string): string =>
 const reportedVotesWords = { nothing: 'no votes', slot: 'a vote in slot', slots: 'votes in slots' };
 
 /** Replaces the older name of a message by the current one: "p2a 1.r0" becomes "accept 1.r0". */
-export function withCurrentMessageName(words: string, protocol: PaxosProtocol): string {
+export function withCurrentMessageName(words: string, protocol: Protocol): string {
   const [name = ''] = words.split(' ', 1);
   const type = parseMessageType(name, protocol);
   if (type === null) return words;
