@@ -1,3 +1,4 @@
+/** Checks the options of `explore` and turns them into the bounds of an exploration. */
 import type { BugName } from '../../paxos/bugs.js';
 import { explorers } from '../../protocols/explorers.js';
 import { labNamed } from '../../protocols/labs.js';

@@ -27,7 +27,6 @@ import {
   messageWords,
 } from '../../views/words/message-words.js';
 import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
-import { decisionWords } from '../../views/words/words.js';
 
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 

@@ -1,3 +1,4 @@
+/** Describes a command of a scenario in plain English, for readers who do not know the syntax. */
 import { groupNames } from '../../paxos/settings/groups.js';
 import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import type { TraceRecord } from '../../schema/trace.js';

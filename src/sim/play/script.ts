@@ -1,3 +1,7 @@
+/**
+ * Parses a scenario into steps for the playground: its commands, each with the comment before it. The recorded output
+ * of the commands is left out.
+ */
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type { CommandBlock } from '../scenario/replay.js';
 

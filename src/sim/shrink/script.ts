@@ -1,3 +1,7 @@
+/**
+ * Defines the script that the shrinker minimises: the description of a cluster, and a list of commands to run on that
+ * cluster.
+ */
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { BugName } from '../../paxos/bugs.js';
 import { notationOf, scenarioWordsOf } from '../../protocols/scenarios.js';

@@ -1,3 +1,7 @@
+/**
+ * Shrinks a failing seed: runs its random schedule, converts the steps of the nodes to commands, and removes as many
+ * commands as possible. The result is the same on every machine.
+ */
 import { allNodes } from '../../paxos/configuration.js';
 import type { PropertyName, Violation } from '../../checker/verdict/verdict.js';
 import { labOf } from '../../protocols/labs.js';

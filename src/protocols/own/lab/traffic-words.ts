@@ -2,7 +2,8 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { decisionWords, stateWords } from '../view/own-protocol-words.js';
+import { decisionWords } from '../../../views/words/words.js';
+import { stateWords } from '../view/own-protocol-words.js';
 
 /** Returns a function that gives a text for each effect of a step, or null for one that is printed as usual. */
 export function createOwnTrafficWords(): (step: StepRecord) => readonly (string | null)[] {

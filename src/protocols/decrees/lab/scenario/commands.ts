@@ -1,3 +1,4 @@
+/** The commands that only scenarios of single-decree Paxos have. */
 import type { Ballot, Decree, NodeId } from '../../../../paxos/ballot.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
 import { expireTimer } from '../../../../sim/world/nodes.js';

@@ -1,3 +1,4 @@
+/** The commands that only scenarios of a replicated log have. */
 import { logSettingsOf } from '../../../../paxos/configuration.js';
 import { replicasOf } from '../../../../paxos/settings/log-settings.js';
 import { refuseCollision } from '../../../../sim/scenario/missing-commands.js';
