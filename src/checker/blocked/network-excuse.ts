@@ -20,8 +20,7 @@ const shortBurstLeaveRatio = 0.1;
  * The choice is greedy. It may miss a quorum, and so excuse a stall, but it never invents one.
  */
 export function soundPartOf(view: ClusterView, settings: FaultSettings, waiting: NodeId): ClusterView | null {
-  const isSound = (one: NodeId, other: NodeId): boolean =>
-    one === other || (isSoundLink(settings, one, other) && isSoundLink(settings, other, one));
+  const isSound = (one: NodeId, other: NodeId): boolean => haveSoundLinks(settings, one, other);
   const running = [...view.nodes.values()].filter(isReachable).map(({ node }) => node);
   const soundLinks = new Map(running.map((node) => [node, running.filter((other) => isSound(node, other)).length]));
   if (!soundLinks.has(waiting)) return null;
@@ -41,11 +40,19 @@ export function soundPartOf(view: ClusterView, settings: FaultSettings, waiting:
 
 export const isReachable = ({ processState, lossRatio }: NodeView): boolean => processState === 'up' && lossRatio < 1;
 
-function isSoundLink({ rules, groups }: FaultSettings, from: NodeId, to: NodeId): boolean {
+export type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
+
+export const haveSoundLinks = (faults: NetworkFaults, one: NodeId, other: NodeId): boolean =>
+  one === other || (isSoundLink(faults, one, other) && isSoundLink(faults, other, one));
+
+const coversLink = (rule: FaultRule, from: NodeId | null, to: NodeId | null): boolean =>
+  (rule.from ?? from) === from && (rule.to ?? to) === to;
+
+function isSoundLink({ rules, groups }: NetworkFaults, from: NodeId, to: NodeId): boolean {
   if (arePartitioned(groups, from, to)) return false;
   let arrivalRatio = 1;
   for (const rule of rules) {
-    if ((rule.from ?? from) === from && (rule.to ?? to) === to) arrivalRatio *= 1 - lastingLossRatio(rule);
+    if (coversLink(rule, from, to)) arrivalRatio *= 1 - lastingLossRatio(rule);
   }
   return arrivalRatio > 1 - harmlessLossRatio;
 }
@@ -59,6 +66,14 @@ export function lastingLossRatio({ lossRatio, burst, isHeld }: FaultRule): numbe
   return burstShare * burst.lossRatio + (1 - burstShare) * lossRatio;
 }
 
-/** Returns the longest time that the rules add to the way of one message, at full pace. */
-export const longestDelayMs = (settings: FaultSettings | null): number =>
-  settings?.rules.reduce((sum, { delayMaxMs }) => sum + delayMaxMs, 0) ?? 0;
+/** Returns the longest time that the rules add to one message between two running nodes, at full pace. */
+export function longestDelayMs(rules: readonly FaultRule[], isRunning: (node: NodeId) => boolean): number {
+  const delays = rules.filter(({ delayMaxMs }) => delayMaxMs > 0);
+  // Null stands for the nodes that no rule names.
+  const ends = (side: 'from' | 'to'): readonly (NodeId | null)[] =>
+    [...new Set([null, ...delays.map((rule) => rule[side])])].filter((node) => node === null || isRunning(node));
+  const delayMs = (from: NodeId | null, to: NodeId | null): number =>
+    delays.reduce((sum, rule) => sum + (coversLink(rule, from, to) ? rule.delayMaxMs : 0), 0);
+  const receivers = ends('to');
+  return Math.max(...ends('from').flatMap((from) => receivers.map((to) => delayMs(from, to))));
+}

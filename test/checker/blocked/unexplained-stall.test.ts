@@ -115,8 +115,18 @@ describe('a fault excuses a stall only if it keeps the client from a quorum', ()
     ['long bursts', burst(0.01, 0.01), 100, 'holds'],
     ['a delay, for less than a hundred times as long', slow, 190, 'holds'],
     ['a delay, for longer', slow, 210, 'violated'],
+    ['two delays on one link', { rules: [...slow.rules, { ...noFault, to: r1, delayMaxMs: 2_000 }] }, 370, 'holds'],
+    ['delays on two links', { rules: [r1, r2].map((to) => ({ ...noFault, to, delayMaxMs: 2_000 })) }, 210, 'violated'],
   ])('%s', (_what, faults, seconds, state) => {
     expect(judgedAfter(stalled(faults), seconds).state).toBe(state);
+  });
+
+  test('a delay towards a dead replica buys no time', () => {
+    const script = up().exits(r2) as LogScript;
+    const settings = { seed: 1, groups: [], ...rule({ to: r2, delayMinMs: 10_000, delayMaxMs: 10_000 }) };
+    script.supervisor({ kind: 'faults', settings });
+    script.invokes(2, 'put a 2');
+    expect(judgedAfter(script, 100).state).toBe('violated');
   });
 
   test('a stall is unknown if the records of the client stop, since its answer may be among the missing', () => {

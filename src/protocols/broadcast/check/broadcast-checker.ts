@@ -75,8 +75,8 @@ class BroadcastChecker {
   }
 
   advanceTime(passedMs: number, faultFreeTime: FaultFreeTime, record: TraceRecord): void {
-    const offered = faultFreeTime.isNetworkWhole ? this.#offered : null;
-    this.#learners.judgeProgress(passedMs, offered, faultFreeTime.clientWaitMaxMs, record);
+    this.#offered.observeNetwork(faultFreeTime.network);
+    this.#learners.judgeProgress(passedMs, this.#offered, faultFreeTime.clientWaitMaxMs, record);
     this.#learners.advanceTime(passedMs, faultFreeTime.isFaultFree, faultFreeTime.clientWaitMaxMs, record);
   }
 

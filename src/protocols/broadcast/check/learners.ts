@@ -104,12 +104,12 @@ export class LearnerChecker {
 
   /**
    * Reports a running learner that has not learned its next slot, although the acceptors have offered it for more than
-   * `boundMs`. Other nodes may be down meanwhile. `offered` is null while faults of the network excuse the learners.
+   * `boundMs`. Other nodes may be down or cut off meanwhile.
    */
-  judgeProgress(passedMs: number, offered: OfferedSlots | null, boundMs: number, origin: EvidenceRecord): void {
+  judgeProgress(passedMs: number, offered: OfferedSlots, boundMs: number, origin: EvidenceRecord): void {
     for (const learner of this.#byNode.values()) {
       const { node, nextSlot } = learner;
-      const isOffered = offered?.isRunning(node) === true && nextSlot < offered.offeredBelow;
+      const isOffered = offered.isRunning(node) && nextSlot < offered.offeredBelow(node);
       learner.offeredForMs = isOffered ? learner.offeredForMs + passedMs : 0;
       if (learner.offeredForMs <= boundMs || learner.hasViolation) continue;
       learner.hasViolation = true;

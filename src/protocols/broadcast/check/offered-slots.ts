@@ -2,6 +2,8 @@
  * Which decided slots a learner can get right now. A learner needs no proposer, and not every acceptor: it needs a
  * quorum to tell it the configuration, and one acceptor of that quorum to know the decision.
  */
+import { haveSoundLinks, type NetworkFaults } from '../../../checker/blocked/network-excuse.js';
+import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { isSameRun } from '../core/configurations.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
@@ -14,8 +16,26 @@ export class OfferedSlots {
   readonly #offers = new Map<NodeId, Offer>();
   /** Nodes that are down or paused. */
   readonly #silentNodes = new Set<NodeId>();
-  /** A quorum of acceptors is running, and offers all slots below this one. 0 if there is no such quorum. */
-  offeredBelow = 0;
+  #network: NetworkFaults = { rules: [], groups: [] };
+  /** Caches `offeredBelow`, which is asked at every record. */
+  readonly #offeredBelowByLearner = new Map<NodeId, number>();
+
+  /** A quorum of acceptors has sound links to the learner, and offers all slots below this one. 0 if there is none. */
+  offeredBelow(learner: NodeId): number {
+    return getOrAdd(this.#offeredBelowByLearner, learner, () => {
+      const offers = [...this.#offers].flatMap(([node, offer]) =>
+        haveSoundLinks(this.#network, node, learner) ? [offer] : [],
+      );
+      const hasQuorum = ({ configuration }: Offer): boolean =>
+        offers.filter((other) => isSameRun(other.configuration, configuration)).length >= configuration.quorums.phase2;
+      return Math.max(0, ...offers.filter(hasQuorum).map(({ decidedBelow }) => decidedBelow));
+    });
+  }
+
+  observeNetwork(network: NetworkFaults): void {
+    if (network !== this.#network) this.#offeredBelowByLearner.clear();
+    this.#network = network;
+  }
 
   isRunning(node: NodeId): boolean {
     return !this.#silentNodes.has(node);
@@ -25,7 +45,7 @@ export class OfferedSlots {
     if (type === 'ready' || type === 'resumed' || type === 'reporting') this.#silentNodes.delete(subject);
     if (type !== 'paused' && type !== 'ending' && type !== 'exited' && type !== 'not-reporting') return;
     this.#silentNodes.add(subject);
-    if (this.#offers.delete(subject)) this.#update();
+    if (this.#offers.delete(subject)) this.#offeredBelowByLearner.clear();
   }
 
   observeStep({ node, effects }: StepRecord): void {
@@ -36,14 +56,7 @@ export class OfferedSlots {
       const before = this.#offers.get(node);
       if (before?.decidedBelow === decidedBelow && before.configuration.number === configuration.number) continue;
       this.#offers.set(node, { configuration, decidedBelow });
-      this.#update();
+      this.#offeredBelowByLearner.clear();
     }
-  }
-
-  #update(): void {
-    const offers = [...this.#offers.values()];
-    const hasQuorum = ({ configuration }: Offer): boolean =>
-      offers.filter((other) => isSameRun(other.configuration, configuration)).length >= configuration.quorums.phase2;
-    this.offeredBelow = Math.max(0, ...offers.filter(hasQuorum).map(({ decidedBelow }) => decidedBelow));
   }
 }

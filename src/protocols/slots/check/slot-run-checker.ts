@@ -20,7 +20,7 @@ import { LogProperties } from './log-properties.js';
 import { isChecked, type LogPropertyName } from '../../../checker/verdict/log-property-names.js';
 import type { SlotHistory } from './slots.js';
 import { paces } from '../../../faults/pace.js';
-import type { FaultSettings } from '../../../faults/settings.js';
+import { longestDelayMs, type NetworkFaults } from '../../../checker/blocked/network-excuse.js';
 import { breaksPaxos } from '../../../faults/grammar/node-fault-kinds.js';
 import type { RecomputeDigest } from './applied-slots.js';
 
@@ -322,6 +322,7 @@ const slowLinkMinMs = 1_000;
 const slowHopsMax = 40;
 
 export class FaultFreeTime {
+  #network: NetworkFaults;
   #isNetworkWhole: boolean;
   #stretch: number;
   #clockSpeed = 1;
@@ -336,13 +337,14 @@ export class FaultFreeTime {
     /** Tells clients from other nodes. A client's exit is not a fault. */
     private readonly isClient: (node: NodeId) => boolean,
   ) {
-    this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });
+    this.#isNetworkWhole = hasNoNetworkFaults(preset);
+    this.#network = preset;
     this.#stretch = paces[preset.pace].timeScale;
-    this.#delayMs = totalDelayMs(preset);
+    this.#delayMs = longestDelayMs(preset.rules, () => true);
   }
 
-  get isNetworkWhole(): boolean {
-    return this.#isNetworkWhole;
+  get network(): NetworkFaults {
+    return this.#network;
   }
 
   get isFaultFree(): boolean {
@@ -361,12 +363,20 @@ export class FaultFreeTime {
       recordGapMaxMs * this.#stretch,
     );
     this.#lastAtMs = Math.max(this.#lastAtMs, record.atMs);
-    if (record.kind === 'faults') this.#delayMs = Math.max(this.#delayMs, totalDelayMs(record.settings));
     if (record.kind === 'process') this.#process(record);
-    else if (record.kind === 'faults') this.#isNetworkWhole = hasNoNetworkFaults(record.settings);
+    else if (record.kind === 'faults') this.#setNetwork(record.settings);
     else if (record.kind === 'pace') this.#stretch = paces[record.pace].timeScale;
     else if (record.kind === 'clock') this.#clockSpeed = record.speed;
+    if (record.kind === 'process' || record.kind === 'faults') {
+      const isRunning = (node: NodeId): boolean => !this.#unavailableNodes.has(node);
+      this.#delayMs = Math.max(this.#delayMs, longestDelayMs(this.#network.rules, isRunning));
+    }
     return passedMs;
+  }
+
+  #setNetwork(network: NetworkFaults): void {
+    this.#network = network;
+    this.#isNetworkWhole = hasNoNetworkFaults(network);
   }
 
   #process({ subject, event }: ProcessRecord): void {
@@ -384,9 +394,6 @@ export class FaultFreeTime {
  * Whether the network's faults are negligible: no partition, no held messages, and loss below 20%. A correct
  * cluster still answers its clients in time under these conditions.
  */
-const hasNoNetworkFaults = ({ rules, groups }: FaultSettings): boolean =>
+const hasNoNetworkFaults = ({ rules, groups }: NetworkFaults): boolean =>
   groups.length === 0 &&
   rules.every(({ lossRatio, burst, isHeld }) => Math.max(lossRatio, burst?.lossRatio ?? 0) < 0.2 && !isHeld);
-
-const totalDelayMs = ({ rules }: Pick<FaultSettings, 'rules'>): number =>
-  rules.reduce((sum, { delayMaxMs }) => sum + delayMaxMs, 0);
