@@ -1,11 +1,8 @@
-/**
- * Saves parts of the open run: its recording, a figure of the screen, the user's actions, or the log. Also copies panes
- * to the clipboard.
- */
+/** Saves parts of the open run: its recording, a figure of the screen, the user's actions, or the log. */
 import type { Session, SessionRequest } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { isDiagramFocused, type SaveRequest, currentListPage } from './state/state.js';
-import { diagramPageRows, plainDiagramText } from './panes/diagram-pane.js';
+import { isDiagramFocused, type SaveRequest } from './state/state.js';
+import { diagramPageRows } from './panes/diagram-pane.js';
 import type { HomeTarget } from './state/menu.js';
 import { currentLayout } from './panes/layout.js';
 import { panePageRows, updatePanes, updateLogAndMessages } from './panes/live-panes.js';
@@ -14,15 +11,10 @@ import type { Timeline } from '../timeline/timeline.js';
 import { join } from 'node:path';
 import { LineFile } from '../system/line-file.js';
 import { printable } from '../views/words/printable.js';
-import { formatThousands, formatQuantity } from '../views/words/words.js';
+import { formatThousands } from '../views/words/words.js';
 import { readForwards } from './state/whole-run.js';
 import { eventLogMatcher, plainLogLineText } from './panes/event-log-pane.js';
 import { startBackgroundSearch } from './search-and-scroll.js';
-import { nodeLabelIn, nodeOf } from './state/facts.js';
-import { listClipboardText } from './screens/fault-panel.js';
-import { plainMessageText } from './panes/message-pane.js';
-import { currentPage, plainPageText } from './screens/page.js';
-import type { WindowPage } from './state/list-window.js';
 import type { EventLogLine } from '../views/sentences/sentence.js';
 
 /** A request that this dashboard has sent. `atMs` is when it was sent, on the run's clock. */
@@ -135,67 +127,4 @@ export async function saveEventLog(
   return isWanted
     ? { isSaved: true, text: `Saved ${lines} to ${path}.` }
     : { isSaved: false, text: `Saved only ${lines} to ${path}.` };
-}
-
-// The `c` key copies the open page as plain text, or the focused pane if no page is open.
-
-export function clipboardText(store: Store): { readonly text: string; readonly description: string } {
-  const { state, facts, panes } = store;
-  const list = currentListPage(state);
-  if (list !== null) {
-    return {
-      text: listClipboardText(state, facts),
-      description: list.type === 'held' ? 'the held messages' : 'the list of faults',
-    };
-  }
-  const page = currentPage(state, facts);
-  if (page !== null) return { text: plainPageText(page), description: 'this page' };
-  updatePanes(panes, state, facts);
-  const layout = currentLayout(state, facts);
-  if (isDiagramFocused(state)) {
-    return {
-      text: plainDiagramText(state, facts, panes.diagram, layout.livePanes.rows - 1),
-      description: 'the visible diagram',
-    };
-  }
-  if (state.focus === 'messages') {
-    const messages = shownItems(panes.messages.page(panePageRows(layout, 'messages')));
-    const text = messages.map((message) => plainMessageText(message, facts)).join('\n');
-    return { text, description: formatQuantity(messages.length, 'message') };
-  }
-  const node = nodeOf(facts, state.selected);
-  if (state.focus === 'nodes' && node !== null) {
-    const nodePage = currentPage({ ...state, overlay: { type: 'node' } }, facts);
-    return {
-      text: nodePage === null ? '' : plainPageText(nodePage),
-      description: `the state of ${nodeLabelIn(facts, node.node)}`,
-    };
-  }
-  const lines = shownItems(panes.eventLog.page(panePageRows(layout, 'eventLog')));
-  return {
-    text: lines.map(plainLogLineText).join('\n'),
-    description: `${formatQuantity(lines.length, 'line')} of the log`,
-  };
-}
-
-const shownItems = <Item>({ items, itemsBelow }: WindowPage<Item>): readonly Item[] => [...items, ...itemsBelow];
-
-// By default, tmux blocks the escape sequence that sets the clipboard (OSC 52). So we copy with a tmux command.
-
-/** Copies the text to tmux's buffer and, if tmux can, to the terminal's clipboard. Resolves to false outside tmux. */
-export async function copyToTmux(text: string, { TMUX = '' } = process.env): Promise<boolean> {
-  // The option -w also copies to the clipboard. Older versions of tmux do not know this option, so a second attempt
-  // omits it.
-  return TMUX !== '' && ((await loadBuffer(text, ['-w'])) || (await loadBuffer(text, [])));
-}
-
-async function loadBuffer(text: string, options: readonly string[]): Promise<boolean> {
-  // Loaded here, since the first screen does not need execa.
-  const { execa } = await import('execa');
-  const { failed } = await execa('tmux', ['load-buffer', ...options, '-'], {
-    input: text,
-    timeout: 5_000,
-    reject: false,
-  });
-  return !failed;
 }

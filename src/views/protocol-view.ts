@@ -25,6 +25,8 @@ export type ProtocolView = {
   outcome(run: DecidingRun, isShort: boolean): readonly Outcome[];
   /** What has become of the newest typed request; null if there is none. */
   typedOutcome?(run: ShownRun): TypedOutcome | null;
+  /** Whether to count the messages and the time that each request costs. */
+  readonly measuresCost?: boolean;
   readonly clientRequests: ClientRequestRules;
   /** Without these rules, a run fast-forwards only while a request is open or a node has just restarted. */
   readonly silence?: SilenceRules;

@@ -5,43 +5,46 @@
 import { multicastGroupOf } from '../../paxos/configuration.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../../tui/state/facts.js';
-import type { NodePageRows, ProtocolScreen } from '../../tui/parts/protocol-screen.js';
-import {
-  courseCheckRows,
-  courseCheckRowsWanted,
-  parseSubmittedValue,
-} from '../../protocols/broadcast/screen/screen.js';
-import { outcomeSegment } from '../../tui/terminal/look.js';
-import { pageRow } from '../../tui/state/state.js';
-import { hostedColumns, noHostedDecisionsReason } from './hosted.js';
-import { logScreen } from '../../protocols/log/screen/screen.js';
+import { type NodePageRows, type ProtocolScreen, parseSubmittedValue } from '../../tui/parts/protocol-screen.js';
+import { pageRow, type ParsedCommand, type State } from '../../tui/state/state.js';
+import { noHostedDecisionsReason } from './hosted.js';
 import type { FaultExample } from '../../tui/state/faults-in-force.js';
-import { coursePicture } from './program-cards.js';
-import { courseProgramCells, valueCountText, courseView } from '../view/course.js';
+import { courseProgramCells, valueCountText } from '../view/course.js';
+import { courseCheckRows, courseCheckRowsWanted } from '../../tui/parts/output-checks-pane.js';
+import { hostedColumns, plainScreen } from '../../tui/parts/plain-screen.js';
+import type { Picture } from '../../tui/picture/model.js';
+import { broadcastGroups, checkCaptions, printedValues } from '../../tui/picture/output-cards.js';
+import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
+import { programContent, programMessageLabel } from '../../tui/picture/plain-picture.js';
 
 const columns = hostedColumns(courseProgramCells);
 
+const coursePicture = (facts: RunFacts): Picture => ({
+  groups: broadcastGroups(facts, programContent, programContent),
+  log: printedValues(facts),
+  captions: checkCaptions(facts),
+  cornerText: '',
+  labelOf: programMessageLabel,
+});
+
+/** A session of our own nodes converts typed text to bytes itself. A session of students' programs takes bytes. */
+const parseValueAsBytes = (text: string, state: State, facts: RunFacts): ParsedCommand =>
+  parseSubmittedValue(text, state, facts, bytesOfText(text));
+
 export const courseScreen: ProtocolScreen = {
-  ...logScreen,
+  ...plainScreen,
   isHosted: true,
   columns,
   clientColumns: columns,
-  stateText: ({ processState }) => processState,
   picture: coursePicture,
-  cellText: courseView.nodeTable.shortText,
   nodeRows,
   wipeWarning: () => 'The program will start afresh.',
-  outcomeSegments: (facts, isShort) => courseView.outcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
   messageColumnWidths: { label: 4, ballot: 0 },
-  routineMessagesText: null,
-  inputPrompt: () => 'Submit:',
   inputHint: () => 'Type any line of text. A new client will start and submit this line.',
-  parseProposalInput: parseSubmittedValue,
-  parseProposeCommand: parseSubmittedValue,
-  extraCommandVerbs: () => [],
-  nextWordCompletions: () => [],
+  parseProposalInput: parseValueAsBytes,
+  parseProposeCommand: parseValueAsBytes,
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
     whyNoLoad:

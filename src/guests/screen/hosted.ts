@@ -4,7 +4,7 @@ import { asHostedSettings, type HostedSettings } from '../../schema/hosted-setti
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../../tui/state/state.js';
-import { throughputSummary, throughputRows } from '../../tui/parts/load-pane.js';
+import { throughputSummary, throughputRows, trafficRowsWanted } from '../../tui/parts/load-pane.js';
 import { titleRow } from '../../tui/parts/list-pane.js';
 import {
   type NodePageRows,
@@ -14,66 +14,32 @@ import {
 } from '../../tui/parts/protocol-screen.js';
 import type { Segment } from '../../tui/parts/rows.js';
 import type { RunFacts } from '../../tui/state/facts.js';
-import {
-  columnsByScreen,
-  nameColumn,
-  stateAndFaultColumn,
-  stateColumn,
-  pidColumn,
-  numberColumn,
-  lostMessagesLook,
-  faultsColumn,
-  textColumn,
-} from '../../tui/parts/column.js';
 import { dim, outcomeSegment, type Glyphs, looks, warn } from '../../tui/terminal/look.js';
-import { logScreen } from '../../protocols/log/screen/screen.js';
-import type { FaultExample } from '../../tui/state/faults-in-force.js';
-import { hostedPicture } from './program-cards.js';
-import { hostedProgramCells, plainNodeTable } from '../../views/cluster/plain-cells.js';
 import { requestSyntax, parseRequest } from '../view/hosted-requests.js';
 import { hostedView } from '../view/hosted.js';
-
-// biome-ignore format: keeps the columns of this table aligned.
-export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
-  columnsByScreen(
-  [   40,    80,   100,   120], [
-  [[   5,     5,     5,     5], nameColumn],
-  [[  14,    20,    20,     0], stateAndFaultColumn(({ processState }) => processState)],
-  [[   0,     0,     0,    12], stateColumn(({ processState }) => processState)],
-  [[   0,     0,     8,     8], pidColumn],
-  [[  13,    13,    13,    13], numberColumn(...figure)],
-  [[   0,     8,     8,     8], numberColumn('in', (node) => formatThousands(node.receivedMessages))],
-  [[   0,     8,     8,     8], numberColumn('out', (node) => formatThousands(node.sentMessages))],
-  [[   0,     0,     7,     7], numberColumn('lost', (node) => formatThousands(node.lostMessages), lostMessagesLook)],
-  [[   0,     0,     0,    20], faultsColumn],
-  [['14+', '14+', '14+', '14+'], textColumn(`  ${title}`, (node, run) => `  ${lastWords(node, run)}`, () => looks.dim)],
-]);
-
-const programColumns = hostedColumns(hostedProgramCells);
+import { plainPicture } from '../../tui/picture/plain-picture.js';
+import { plainScreen } from '../../tui/parts/plain-screen.js';
 
 export const noHostedDecisionsReason =
   'The nodes of this run are external programs, so the dashboard cannot see what they decide.';
 
 export const hostedScreen: ProtocolScreen = {
-  ...logScreen,
+  ...plainScreen,
   isHosted: true,
-  columns: programColumns,
-  clientColumns: programColumns,
-  stateText: ({ processState }) => processState,
-  picture: hostedPicture,
-  cellText: plainNodeTable.shortText,
+  picture: (facts) => ({
+    ...plainPicture(facts),
+    cornerText: facts.cluster.preset?.configuration.guests?.workload ?? '',
+  }),
   nodeRows,
   wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
   outcomeSegments,
+  statisticsRowsWanted: trafficRowsWanted,
   statisticsRows,
   messageColumnWidths: { label: 7, ballot: 0 },
-  routineMessagesText: null,
   inputPrompt: () => 'Ask:',
   inputHint,
   parseProposalInput: parseHostedRequest,
   parseProposeCommand: parseHostedRequest,
-  extraCommandVerbs: () => [],
-  nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
     whyNoLoad:
@@ -85,7 +51,6 @@ export const hostedScreen: ProtocolScreen = {
       '":delay".',
     whyNoCertificate: noHostedDecisionsReason,
   },
-  faultExample: hostedFaultExample,
 };
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
@@ -173,23 +138,4 @@ function parseHostedRequest(text: string, state: State, facts: RunFacts): Parsed
     request: { type: 'propose', value, proposer: null, client },
     doneText: `Asked: ${text.trim()}.`,
   });
-}
-
-function hostedFaultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
-  const { label: nodeLabel } = node;
-  const programs = nodes.filter(({ roles }) => roles.includes('guest'));
-  const others = programs.filter((other) => other !== node).map((other) => other.label);
-  const [peer = 'all'] = others;
-  const half = Math.floor(others.length / 2);
-  const partitionSides = `${[nodeLabel, ...others.slice(0, half)].join(' ')} | ${others.slice(half).join(' ')}`;
-  // We cannot observe the steps inside a hosted program. So the example crash commands name only the node, without a
-  // crash point such as "before-persist".
-  return {
-    nodeLabel,
-    linkText: `${nodeLabel} -> ${peer}`,
-    replyText: `${peer} -> ${nodeLabel}`,
-    crashArguments: nodeLabel,
-    tornWriteArguments: nodeLabel,
-    partitionSides,
-  };
 }

@@ -15,6 +15,7 @@ export const hostedView: ProtocolView = {
     answeredRequestsOutcome(run),
     ...(run.traffic.hadFaults ? [] : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
   ],
+  measuresCost: true,
   markOf: hostedProgramMark,
 };
 

@@ -11,7 +11,6 @@ import {
   moveChosenItem,
 } from '../screens/fault-panel.js';
 import { healNetwork, mayUndoChange, removeFault, undoLastChange } from './fault-requests.js';
-import { runPage } from '../screens/page.js';
 import {
   type KeyEffect,
   type ListPage,
@@ -24,6 +23,7 @@ import {
 } from '../state/state.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
+import { runPage } from '../screens/pages/run-page.js';
 
 const mayRemoveFault: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);

@@ -31,12 +31,6 @@ import { type KeySection, mayControl } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
 import { askForScenarioFile, maySavePlay } from './play-keys.js';
 import { parsePlayInput, playCommandCompletions } from './play-input.js';
-import {
-  isDecreeSettled,
-  lateProposalHint,
-  lateProposalPrompt,
-  parseCurrentDecreeProposal,
-} from '../../protocols/decrees/screen/proposal.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
@@ -199,9 +193,9 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
     parse: (text, state, facts) => protocolScreenOf(facts).parseProposalInput(text, state, facts),
   },
   'propose-late': {
-    prompt: (_state, facts) => lateProposalPrompt(facts),
-    hint: lateProposalHint,
-    parse: parseCurrentDecreeProposal,
+    prompt: (_state, facts) => protocolScreenOf(facts).lateProposal?.prompt(facts) ?? '',
+    hint: (text, state, facts) => protocolScreenOf(facts).lateProposal?.hint(text, state, facts) ?? '',
+    parse: (text, state, facts) => protocolScreenOf(facts).parseProposeCommand(text, state, facts),
   },
   filter: {
     prompt: () => 'Filter:',
@@ -297,7 +291,11 @@ function completeInput(state: State, facts: RunFacts): Transition {
   // A value has no completions. After a decision, Tab switches between the next decree and the decided one.
   if (overlay.purpose === 'propose-late')
     return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose' } });
-  if (overlay.purpose === 'propose' && facts.playState === null && isDecreeSettled(facts))
+  if (
+    overlay.purpose === 'propose' &&
+    facts.playState === null &&
+    protocolScreenOf(facts).lateProposal?.isPossible(facts)
+  )
     return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose-late' } });
   const characters = [...overlay.text];
   const before = characters.slice(0, overlay.cursor).join('');

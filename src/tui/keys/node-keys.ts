@@ -12,7 +12,6 @@ import {
   type UndoableChange,
 } from '../state/state.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
-import { couldStartSecondBroadcast } from '../../protocols/broadcast/view/split-brain.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
@@ -152,12 +151,10 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (node === null) return transitionTo(state);
   const command = restartNode(node, wipe);
   const isForgetful = wipe || facts.cluster.preset?.storage === 'memory';
-  const isRisky = isForgetful && node.roles.includes('acceptor') && couldStartSecondBroadcast(facts.cluster, node.node);
-  if (!wipe && !isRisky) return transitionTo(state, command);
+  const { wipeWarning, unsafeWipeWarning } = protocolScreenOf(facts);
+  const danger = isForgetful ? (unsafeWipeWarning?.(node, facts) ?? null) : null;
+  if (!wipe && danger === null) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
-  const warning = isRisky
-    ? 'This is unsafe. Together with any other acceptors that have no data, this node could form a quorum and ' +
-      'overwrite a decision.'
-    : protocolScreenOf(facts).wipeWarning(node);
+  const warning = danger ?? wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

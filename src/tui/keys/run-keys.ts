@@ -4,7 +4,6 @@ import { signalExitCodes } from '../../system/signal-codes.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
-import { runPage } from '../screens/page.js';
 import type { Direction } from '../state/list-window.js';
 import { toggleLoad } from '../parts/load-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -20,6 +19,7 @@ import {
 } from '../state/state.js';
 import { continuesGame, nextStepTarget, withTourStep } from '../state/tour.js';
 import { ask, type KeySection, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
+import { runPage } from '../screens/pages/run-page.js';
 
 const mayPropose: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);

@@ -264,12 +264,18 @@ function sentMessagesText(messages: readonly MessageView[], diagramNames: Diagra
   return [...byWords].map(([words, receivers]) => `${words} to ${formatList(receivers)}`).join('; ');
 }
 
-export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: MessageView): string {
-  if (endedAtMs !== null && (state === 'delivered' || state === 'duplicated')) {
-    return ` after ${(endedAtMs - sentAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
-  }
-  return ` (${state}${stateDetail === '' ? '' : `: ${stateDetail}`})`;
+function deliveryText(message: MessageView): string {
+  return ` ${deliveryDelayText(message) ?? `(${messageStateText(message)})`}`;
 }
+
+/** Returns a text such as "after 3.0 ms", or null if the message was not delivered in time. */
+export function deliveryDelayText({ state, endedAtMs, sentAtMs }: MessageView): string | null {
+  if (endedAtMs === null || (state !== 'delivered' && state !== 'duplicated')) return null;
+  return `after ${(endedAtMs - sentAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
+}
+
+export const messageStateText = ({ state, stateDetail }: MessageView): string =>
+  stateDetail === '' ? state : `${state}: ${stateDetail}`;
 
 /** Returns a text with example filters for this run: a node, a ballot and a decree, as in "a3, 1.p0 or decree 0". */
 export function filterExample(facts: RunFacts): string {

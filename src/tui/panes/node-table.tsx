@@ -21,6 +21,7 @@ import {
   textColumn,
   worstFaultText,
 } from '../parts/column.js';
+import { protocolViews } from '../../protocols/views.js';
 
 type Props = {
   readonly state: State;
@@ -119,7 +120,14 @@ const cellColumns = columnsByScreen(
   [
     [[5, 5], nameColumn],
     [[9, 17], stateColumn(cellStateText)],
-    [['1+', '1+'], textColumn('progress', (node, run) => protocolScreenOf(run).cellText(node, run), cellTextLook)],
+    [
+      ['1+', '1+'],
+      textColumn(
+        'progress',
+        (node, run) => protocolViews[run.cluster.protocol].nodeTable.shortText(node, run),
+        cellTextLook,
+      ),
+    ],
   ],
 );
 

@@ -1,16 +1,17 @@
-/** The interface that each protocol implements to supply its own tables, texts and inputs to the dashboard. */
+/** The tables, texts and inputs that a protocol supplies to the dashboard. plain-screen.ts has a default for each. */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 import type { DecisionUnit } from '../../paxos/configuration.js';
-import { typedRequestId } from '../../schema/session.js';
+import { typedRequestId, requestRejected } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 import type { Segment } from './rows.js';
-import type { PageRow, ParsedCommand, ScreenCommand, State } from '../state/state.js';
+import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parsedCommands } from '../state/state.js';
 import type { Picture } from '../picture/model.js';
 import type { Column } from './column.js';
 import type { Glyphs } from '../terminal/look.js';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
 
 export type ProtocolScreen = {
   /** What this protocol calls one instance of consensus: "decree" or "slot". */
@@ -30,11 +31,11 @@ export type ProtocolScreen = {
   clientColumns(width: number): readonly Column[];
   /** The node's state, for the small cell that replaces the node's row in a crowded table. */
   stateText(node: NodeView, facts: RunFacts): string;
-  /** The node's progress, for the small cell that replaces the node's row in a crowded table. */
-  cellText(node: NodeView, facts: RunFacts): string;
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
   /** The warning shown before the user wipes this node's disk. */
   wipeWarning(node: NodeView): string;
+  /** The warning shown in its place if a decision could be overwritten once the node forgets its data; else null. */
+  unsafeWipeWarning?(node: NodeView, facts: RunFacts): string | null;
 
   /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
   outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
@@ -51,6 +52,12 @@ export type ProtocolScreen = {
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
+  /** A second form of the input line, which Tab switches to: it proposes a value although the decision is made. */
+  readonly lateProposal?: {
+    isPossible(facts: RunFacts): boolean;
+    prompt(facts: RunFacts): string;
+    hint(text: string, state: State, facts: RunFacts): string;
+  };
   /** The protocol's own commands for the `:` command line. */
   extraCommandVerbs(facts: RunFacts): readonly string[];
   /** The words that Tab offers after `words`. */
@@ -101,21 +108,22 @@ export const submitOperation = (facts: RunFacts, operation: string, client: Node
   doneText: submittedText(facts, `"${operation}"`, client),
 });
 
-/**
- * Submits a line to an atomic broadcast, through `client`, or through any client if `client` is null. A session of our
- * own nodes converts the text to bytes itself. A session of students' programs takes bytes.
- */
-export const submitValue = (facts: RunFacts, line: string, client: NodeId | null): ScreenCommand => ({
-  type: 'request',
-  request: {
-    type: 'propose',
-    value: facts.cluster.protocol === 'course' ? bytesOfText(line) : line,
-    proposer: null,
-    client,
-    requestId: typedRequestId,
-  },
-  doneText: submittedText(facts, line, client),
-});
+/** Submits any line of text, through the selected client if there is one. `value` is what the session gets. */
+export function parseSubmittedValue(text: string, state: State, facts: RunFacts, value = text): ParsedCommand {
+  const bytes = bytesOfText(text);
+  if (text.trim() === '') return requestRejected('Type a value, such as 99.');
+  if (bytes.length > operationLengthMax) {
+    return requestRejected(
+      `This value is too long: it has ${bytes.length} bytes, and the limit is ${operationLengthMax} bytes.`,
+    );
+  }
+  const client = selectedRunningClient(state, facts);
+  return parsedCommands({
+    type: 'request',
+    request: { type: 'propose', value, proposer: null, client, requestId: typedRequestId },
+    doneText: submittedText(facts, text, client),
+  });
+}
 
 function submittedText(facts: RunFacts, what: string, client: NodeId | null): string {
   const submitted = `Submitted ${what}${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`;

@@ -3,7 +3,6 @@ import type { Proposal, NodeId } from '../../paxos/ballot.js';
 import type { TurningPoint } from '../trace/turning-points.js';
 import type { ShownRun } from './node-cells.js';
 import type { ClusterView } from '../trace/node-view.js';
-import type { TrafficView } from '../trace/traffic.js';
 import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { shortOperation } from '../words/log-words.js';
 
@@ -23,7 +22,11 @@ export type DecidingRun = ShownRun & {
    * yet.
    */
   readonly chosenProposal: Proposal | null;
-  readonly traffic: Pick<TrafficView, 'answeredOperations' | 'invokedOperations' | 'hadFaults'>;
+  readonly traffic: {
+    readonly answeredOperations: number;
+    readonly invokedOperations: number;
+    readonly hadFaults: boolean;
+  };
 };
 
 /** Returns the proposal that a quorum has accepted in the current decree (Paxos instance), or null. */

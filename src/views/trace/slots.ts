@@ -292,3 +292,9 @@ export class ClientSessions {
     keepNewest(this.clients, sessionsMax);
   }
 }
+
+/** Returns the commands that were decided in the slot, or null if they are unknown. */
+export function decidedBatchAt(slots: SlotsView, slot: number): string | null {
+  const view = slots.slotAt(slot);
+  return view?.decision == null ? null : (currentProposal(view)?.value ?? null);
+}

@@ -6,6 +6,7 @@ import { getOrAdd, keepNewest } from '../../collections/update.js';
 import { LatencyHistogram } from './latency-histogram.js';
 import { RunCostFold } from './run-cost.js';
 import { forkInto } from './fork.js';
+import { protocolViewOf } from '../../protocols/views.js';
 
 /** One second of a run. */
 type TrafficSecond = {
@@ -33,7 +34,7 @@ export type TrafficView = {
   /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
   /**
-   * Returns the message count and response times of users' own programs (protocol 'guests'). Null for other protocols.
+   * Returns the message count and response times of the requests. Null unless the protocol measures its cost.
    */
   cost(): RunCost | null;
   /** If false, the screen warns that the run has had no faults so far. */
@@ -102,8 +103,7 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   get hadFaults(): boolean {
-    // We track faults only for users' own programs (protocol 'guests'). For other protocols, return true to hide the
-    // warning about a run without faults.
+    // Faults are tracked together with the cost. Without that, true hides the warning about a run without faults.
     return this.costFold?.hadFaults ?? true;
   }
 
@@ -112,7 +112,8 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   fold(record: TraceRecord): void {
-    if (record.kind === 'run' && record.preset.configuration.guests !== undefined) this.costFold = new RunCostFold();
+    if (record.kind === 'run' && protocolViewOf(record.preset.configuration).measuresCost)
+      this.costFold = new RunCostFold();
     this.costFold?.fold(record);
     if (record.kind === 'step') this.#foldStep(record);
     if (record.kind === 'process' && record.event.type === 'exited') this.#forget(record.subject);

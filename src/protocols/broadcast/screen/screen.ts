@@ -3,14 +3,12 @@
  * checks of the learners' output.
  */
 import { formatBallotIn, logViewOf, learnedViewOf, learnerLag } from '../../../views/cluster/node-cells.js';
-import { bytesOfText, textOfBytes } from '../../../paxos/encoding/value-bytes.js';
-import { operationLengthMax } from '../../../paxos/encoding/command.js';
-import { requestRejected } from '../../../schema/session.js';
+import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { type NodeView, currentConfiguration, type ReplicaView } from '../../../views/trace/node-view.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
-import { type State, type ParsedCommand, parsedCommands, pageRow, type PageRow } from '../../../tui/state/state.js';
-import { outcomeSegment, looks, type Glyphs, accent, bad, dim, good } from '../../../tui/terminal/look.js';
+import { type State, pageRow, type PageRow } from '../../../tui/state/state.js';
+import { looks } from '../../../tui/terminal/look.js';
 import {
   columnsByScreen,
   nameColumn,
@@ -26,22 +24,17 @@ import {
   lostVoteWarning,
   type NodePageRows,
   type ProtocolScreen,
-  submitValue,
-  selectedRunningClient,
   selectedClientText,
 } from '../../../tui/parts/protocol-screen.js';
 import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
-import { logScreen } from '../../log/screen/screen.js';
-import { partitionAround, peerLabelOf } from '../../decrees/screen/screen.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { type LearnerOutputCheck, learnerOutputChecks } from '../../../views/cluster/course-checks.js';
-import { titleRow } from '../../../tui/parts/list-pane.js';
-import { rateText } from '../../../tui/parts/load-pane.js';
-import { alignLeft } from '../../../tui/terminal/width.js';
 import { broadcastPicture } from './cards.js';
-import { broadcastOutcome } from '../view/outcome.js';
-import { tolerableAcceptorFailures } from '../view/split-brain.js';
-import { broadcastCells, broadcastNodeTable } from '../view/cells.js';
+import { tolerableAcceptorFailures, couldStartSecondBroadcast } from '../view/split-brain.js';
+import { broadcastCells } from '../view/cells.js';
+import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
+import { courseCheckRows, courseCheckRowsWanted } from '../../../tui/parts/output-checks-pane.js';
+import { plainScreen } from '../../../tui/parts/plain-screen.js';
+import { slotStateText } from '../../slots/screen/state-text.js';
 
 const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
   ...numberColumn(...column),
@@ -68,27 +61,23 @@ const columns = columnsByScreen(
   [[0,  0,  0, '12+', '12+'], faultsColumn],
 ]);
 
-/** Height of the pane that checks the learners' output: a title, and one row for each of the three checks. */
-export const courseCheckRowsWanted = 4;
-
 export const broadcastScreen: ProtocolScreen = {
-  ...logScreen,
+  ...plainScreen,
   columns,
   clientColumns: columns,
+  stateText: slotStateText,
   picture: broadcastPicture,
-  cellText: broadcastNodeTable.shortText,
   nodeRows,
-  wipeWarning: ({ roles }) =>
-    roles.includes('acceptor') ? lostVoteWarning : 'The node will forget everything and start afresh.',
-  outcomeSegments: (facts, isShort) => broadcastOutcome(facts, isShort).map(outcomeSegment),
+  wipeWarning: (node) => (node.roles.includes('acceptor') ? lostVoteWarning : plainScreen.wipeWarning(node)),
+  unsafeWipeWarning: ({ node, roles }, { cluster }) =>
+    roles.includes('acceptor') && couldStartSecondBroadcast(cluster, node)
+      ? 'This is unsafe. Together with any other acceptors that have no data, this node could form a quorum and ' +
+        'overwrite a decision.'
+      : null,
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
-  inputPrompt: () => 'Submit:',
+  routineMessagesText: 'heartbeats',
   inputHint,
-  parseProposalInput: parseSubmittedValue,
-  parseProposeCommand: parseSubmittedValue,
-  extraCommandVerbs: () => [],
-  nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: 'The load generator is not available for an atomic broadcast. Press p to submit one value.',
@@ -237,18 +226,6 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   ];
 }
 
-/** Parses a value for an atomic broadcast. Any line is valid, and its bytes are submitted. */
-export function parseSubmittedValue(text: string, state: State, facts: RunFacts): ParsedCommand {
-  const bytes = bytesOfText(text);
-  if (text.trim() === '') return requestRejected('Type a value, such as 99.');
-  if (bytes.length > operationLengthMax) {
-    return requestRejected(
-      `This value is too long: it has ${bytes.length} bytes, and the limit is ${operationLengthMax} bytes.`,
-    );
-  }
-  return parsedCommands(submitValue(facts, text, selectedRunningClient(state, facts)));
-}
-
 function inputHint(_text: string, state: State, facts: RunFacts): string {
   const client = selectedClientText(state, facts);
   return `Submit any line of text${client}. Each learner will print the line once.`;
@@ -303,51 +280,3 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
     partitionSides,
   };
 }
-
-// The rest of this file paints the pane that checks the learners' output:
-// 1. All learners print the values in the same order.
-// 2. Only proposed values are learned.
-// 3. All values are learned.
-
-const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
-const nameColumnWidth = 15;
-const stateColumnWidth = 8;
-
-/** Returns exactly `rows` rows. If the full list does not fit, all checks share one row, without a title. */
-export function courseCheckRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] {
-  if (rows === 0) return [];
-  const checks = learnerOutputChecks(facts.cluster);
-  const blank = ' '.repeat(width);
-  if (checks.length === 0) {
-    const untold = alignLeft(` ${learnerOutputUnknownText}`, width);
-    const lines = rows < courseCheckRowsWanted ? [untold] : [courseChecksTitle(facts, width, glyphs), untold];
-    return Array.from({ length: rows }, (_, row) => lines[row] ?? blank);
-  }
-  if (rows < courseCheckRowsWanted) {
-    const text = checks.map(({ name, state }) => `${name}: ${courseCheckStateText(state)}`).join('   ');
-    return [alignLeft(` ${text}`, width), ...Array.from({ length: rows - 1 }, () => blank)];
-  }
-  const painted = checks.map(({ name, state, text }) => {
-    const stateCell = checkStatePaint(state)(alignLeft(courseCheckStateText(state), stateColumnWidth));
-    const head = ` ${dim(alignLeft(name, nameColumnWidth))}${stateCell}`;
-    const room = width - 1 - nameColumnWidth - stateColumnWidth;
-    return room < 1 ? alignLeft(` ${name} ${courseCheckStateText(state)}`, width) : `${head}${alignLeft(text, room)}`;
-  });
-  return [courseChecksTitle(facts, width, glyphs), ...painted].slice(0, rows);
-}
-
-function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
-  const { traffic, cluster, elapsedMs } = facts;
-  const { operationsPerSecond } = traffic.currentTraffic(elapsedMs);
-  const parts = [{ text: "learners' output", paint: dim }];
-  if (operationsPerSecond > 0 && facts.endReason === null)
-    parts.push({ text: `${rateText(operationsPerSecond)} values/s`, paint: accent });
-  const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};
-  const allValues = formatThousands(submittedCount + unsubmittedCount);
-  const rightText = `${formatThousands(submittedCount)} of ${allValues} values submitted`;
-  return titleRow({ name: 'Checks', focused: false, parts, rightText, width, glyphs });
-}
-
-const courseCheckStateText = (state: LearnerOutputCheck['state']): string => (state === 'open' ? '...' : state);
-
-const checkStatePaint = (state: LearnerOutputCheck['state']) => ({ OK: good, open: accent, Failed: bad })[state];

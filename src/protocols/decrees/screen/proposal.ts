@@ -8,7 +8,7 @@ import { type ParsedCommand, parsedCommands, type ScreenCommand, type State } fr
 
 /** The value that a quorum has accepted in the current decree, whether or not a node knows that. */
 const settledValue = ({ cluster, chosenProposal }: RunFacts): string | null =>
-  cluster.protocol === 'decrees' ? ((cluster.chosenProposal ?? chosenProposal)?.value ?? null) : null;
+  (cluster.chosenProposal ?? chosenProposal)?.value ?? null;
 
 /** Whether no other value can win the current decree. */
 export const isDecreeSettled = (facts: RunFacts): boolean => settledValue(facts) !== null;

@@ -7,7 +7,7 @@ import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 import { currentWaits } from '../../../views/cluster/waits.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import { pageRow } from '../../../tui/state/state.js';
-import { outcomeSegment, looks } from '../../../tui/terminal/look.js';
+import { looks } from '../../../tui/terminal/look.js';
 import {
   worstFaultText,
   columnsByScreen,
@@ -22,12 +22,20 @@ import {
   faultsColumn,
 } from '../../../tui/parts/column.js';
 import { lostVoteWarning, type NodePageRows, type ProtocolScreen } from '../../../tui/parts/protocol-screen.js';
-import { parseCurrentDecreeProposal, parseProposalInput, proposalHint, proposalPrompt } from './proposal.js';
-import { logScreen } from '../../log/screen/screen.js';
+import {
+  parseCurrentDecreeProposal,
+  parseProposalInput,
+  proposalHint,
+  proposalPrompt,
+  isDecreeSettled,
+  lateProposalHint,
+  lateProposalPrompt,
+} from './proposal.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { decreePicture } from './cards.js';
-import { decreeOutcome } from '../view/outcome.js';
-import { decreeCells, clientRequestCell, decreeNodeTable } from '../view/cells.js';
+import { decreeCells, clientRequestCell } from '../view/cells.js';
+import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
+import { plainScreen } from '../../../tui/parts/plain-screen.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 const columnsAround = (middle: Parameters<typeof columnsByScreen>[1]) => columnsByScreen(
@@ -57,37 +65,23 @@ const columns = columnsAround([
 const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn(...clientRequestCell, () => looks.dim)]]);
 
 export const decreesScreen: ProtocolScreen = {
+  ...plainScreen,
   decisionUnit: 'decree',
-  isHosted: false,
   openDecree: ({ cluster }) => cluster.decree,
   columns,
   clientColumns,
   stateText,
   picture: decreePicture,
-  cellText: decreeNodeTable.shortText,
   nodeRows,
   wipeWarning: () => lostVoteWarning,
-  outcomeSegments: (facts, isShort) => decreeOutcome(facts, isShort).map(outcomeSegment),
-  statisticsRowsWanted: 0,
-  statisticsRows: () => [],
-  messageColumnWidths: logScreen.messageColumnWidths,
   routineMessagesText: 'acks',
   inputPrompt: proposalPrompt,
   inputHint: proposalHint,
   parseProposalInput,
   parseProposeCommand: parseCurrentDecreeProposal,
-  extraCommandVerbs: () => [],
-  nextWordCompletions: () => [],
-  unavailableReasons: {
-    whyNoSlots: 'There are no slots here: only a replicated log supports that.',
-    whyNoLoad: 'You cannot add load here, because this cluster is not a replicated log.',
-    whyNoNextDecree: null,
-    whyNoMembershipChange: 'The members cannot be changed here: only a replicated log supports that.',
-    whyNoPaceChange: null,
-    whyNoCertificate: null,
-  },
+  lateProposal: { isPossible: isDecreeSettled, prompt: lateProposalPrompt, hint: lateProposalHint },
+  unavailableReasons: { ...plainScreen.unavailableReasons, whyNoNextDecree: null, whyNoCertificate: null },
   faultExample,
-  slotPane: logScreen.slotPane,
 };
 
 /** Dims the text of a node's role until the role is assigned. A node elected at startup assigns the roles. */
@@ -166,11 +160,6 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   };
 }
 
-type Role = NodeView['roles'][number];
-
-export const peerLabelOf = (node: NodeView, nodes: readonly NodeView[], role: Role): string =>
-  nodes.find((other) => other !== node && other.roles.includes(role))?.label ?? 'all';
-
 function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
   const { label: nodeLabel, roles } = node;
   const partitionSides = partitionAround(node, nodes);
@@ -221,18 +210,4 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
     tornWriteArguments,
     partitionSides,
   };
-}
-
-/**
- * Returns an example partition, such as "p0 a3 | p1 p2 a4 a5". The left side is the smallest group that contains
- * `node`, a proposer and an acceptor.
- */
-export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
-  const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));
-  const acceptors = nodes.filter(({ roles }) => roles.includes('acceptor') && !roles.includes('proposer'));
-  const one = (seats: readonly NodeView[]): NodeView | undefined => (seats.includes(node) ? node : seats[0]);
-  const nearSide = new Set([one(proposers), one(acceptors), node].filter((seat) => seat !== undefined));
-  const rivals = [...proposers, ...acceptors].filter((seat) => !nearSide.has(seat));
-  const farSide = rivals.length > 0 ? rivals : nodes.filter((seat) => !nearSide.has(seat));
-  return `${[...nearSide].map(({ label }) => label).join(' ')} | ${farSide.map(({ label }) => label).join(' ')}`;
 }

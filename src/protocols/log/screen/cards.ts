@@ -1,42 +1,33 @@
 /** The picture of a replicated log: clients, replicas, and each replica's slots as a row of cells. */
 import type { NodeId } from '../../../paxos/ballot.js';
-import type { Message } from '../../../paxos/message.js';
-import { isSlotMessage } from '../../../schema/wire/messages.js';
-import { ballotText, formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
-import {
-  currentConfiguration,
-  type NodeView,
-  type ReplicaView,
-  slotsBehind,
-  isAlive,
-} from '../../../views/trace/node-view.js';
+import { ballotText, logViewOf } from '../../../views/cluster/node-cells.js';
+import { type NodeView, type ReplicaView, slotsBehind } from '../../../views/trace/node-view.js';
 import { batchWords, resultWords, shortOperation } from '../../../views/words/log-words.js';
-import { slotMessageParts } from '../../../views/words/message-words.js';
 import { plainResult } from '../../../views/words/recorded-words.js';
-import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { formatThousands } from '../../../views/words/words.js';
 import { loadCaptions } from '../../../tui/picture/load-caption.js';
 import {
   type CardContent,
   cardOf,
-  meterRow,
   minor,
-  namedLabel,
   nodesWithRole,
   nothing,
   progressOf,
   textRow,
   timerRow,
 } from '../../../tui/picture/cards.js';
-import {
-  type CardRow,
-  type LogCell,
-  type MessageLabel,
-  type Picture,
-  type Span,
-  span,
-} from '../../../tui/picture/model.js';
+import { type LogCell, type Picture, type Span, span } from '../../../tui/picture/model.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
 import { logRoleText } from '../view/cells.js';
+import {
+  decidedSlotsText,
+  diedAsLeader,
+  isLeading,
+  lacksLeader,
+  leadingRow,
+  leadingStanding,
+  slotMessageLabel,
+} from '../../slots/screen/cards.js';
 
 export function logPicture(facts: RunFacts): Picture {
   const replicas = nodesWithRole(facts, 'replica');
@@ -63,13 +54,6 @@ export function logPicture(facts: RunFacts): Picture {
     labelOf: (message) => slotMessageLabel(message, facts),
   };
 }
-
-export const decidedSlotsText = (facts: RunFacts): string =>
-  `${formatCount((logViewOf(facts).lastDecidedSlot ?? -1) + 1, 'slot')} decided`;
-
-/** Below the trace level `decisions`, nodes do not say who leads. */
-export const lacksLeader = ({ cluster, endReason }: RunFacts): boolean =>
-  cluster.leader === null && endReason === null && cluster.preset?.trace !== 'counters';
 
 function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
   const replica = facts.cluster.nodes.get(node)?.replica;
@@ -121,36 +105,6 @@ function replicaStanding(node: NodeView, replica: ReplicaView, facts: RunFacts):
   return leadingStanding(node) ?? (replica.isCatchingUp ? span('catching up', 'warn') : span('follower', 'dim'));
 }
 
-export const isLeading = ({ replica }: NodeView): boolean =>
-  replica?.state === 'leading' || replica?.state === 'scouting';
-
-/** Whether the node is down, and no other has led since. */
-export function diedAsLeader(node: NodeView, facts: RunFacts): boolean {
-  const { ballot } = logViewOf(facts);
-  return !isAlive(node) && ballot?.node === node.node;
-}
-
-/** The standing of a node that leads, believes so, or wants to; null for the others. */
-export function leadingStanding({ isLeader, replica }: NodeView): Span | null {
-  if (isLeader) return span('LEADER', 'accentChip');
-  if (replica?.state === 'leading') return span('old leader', 'warn');
-  return replica?.state === 'scouting' ? span('candidate', 'warn') : null;
-}
-
-/** The quorum that a candidate or leader is waiting for; null if it waits for none. */
-export function leadingRow(node: NodeView, facts: RunFacts): CardRow | null {
-  const { replica, ballot } = node;
-  const log = logViewOf(facts);
-  const configuration = currentConfiguration(log);
-  const voters = configuration?.members.map((member) => member.node) ?? log.settings.members;
-  const { phase1, phase2 } = configuration?.quorums ?? log.settings.quorums;
-  const { promises, votes, offer } = progressOf(node, facts);
-  if (replica?.state === 'scouting')
-    return meterRow('promises', promises, { decree: 0, ballot }, { voters, needed: phase1 });
-  if (replica?.state !== 'leading' || offer === null || offer.decree <= (replica.lastDecidedSlot ?? -1)) return null;
-  return meterRow('votes', votes, { decree: offer.decree, ballot }, { voters, needed: phase2 });
-}
-
 function clientContent(node: NodeView, facts: RunFacts): CardContent {
   const { invokedOperations = 0, answeredOperations = 0, lastOperation = '', lastResult = '' } = node.client ?? {};
   const open = invokedOperations - answeredOperations;
@@ -176,28 +130,4 @@ function clientContent(node: NodeView, facts: RunFacts): CardContent {
     summary: textRow('', span('waits ', 'warn'), operation),
     brief: span('waits', 'warn'),
   };
-}
-
-export function slotMessageLabel(message: Message, facts: RunFacts): MessageLabel {
-  if (!isSlotMessage(message)) return namedLabel(message, '');
-  const { ballot, value } = slotMessageParts(message, (each) => formatBallotIn(facts, each));
-  switch (message.type) {
-    case 'client-request':
-    case 'read':
-      return { name: '', detail: value, look: 'plain' };
-    case 'client-reply':
-      return { name: 'answer', detail: value, look: 'good' };
-    case 'slot-accept':
-      return namedLabel(message, batchWords(message.values[0] ?? ''));
-    case 'pre-vote-reply':
-      return { name: '', detail: value.replace('hears ', ''), look: 'plain' };
-    case 'slot-accepted':
-    case 'broadcast-accepted':
-    case 'decisions':
-    case 'redirect':
-    case 'submit':
-      return namedLabel(message, value);
-    default:
-      return namedLabel(message, ballot);
-  }
 }

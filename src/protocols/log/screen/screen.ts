@@ -10,7 +10,7 @@ import {
   currentConfiguration,
 } from '../../../views/trace/node-view.js';
 import { plainMembershipProblem, plainResult } from '../../../views/words/recorded-words.js';
-import { type CurrentWait, currentWaits, formatWaitTime } from '../../../views/cluster/waits.js';
+import { formatWaitTime } from '../../../views/cluster/waits.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
 import { outcomeSegment, looks } from '../../../tui/terminal/look.js';
@@ -36,7 +36,7 @@ import {
   selectedRunningClient,
   selectedClientText,
 } from '../../../tui/parts/protocol-screen.js';
-import { lastDecidedColumn, storeRows } from '../../slots/screen/decided-data.js';
+import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
 import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../../../tui/state/state.js';
 import type { Segment } from '../../../tui/parts/rows.js';
 import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../../../tui/parts/load-pane.js';
@@ -53,12 +53,15 @@ import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { logPicture } from './cards.js';
 import { slotOutcome, membershipOutcome } from '../../slots/view/outcome.js';
-import { replicaCells, clientProgressCell, logRoleText, logNodeTable } from '../view/cells.js';
+import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js';
+import { storeRows } from './store-rows.js';
+import { electionWaits, slotStateText } from '../../slots/screen/state-text.js';
+import { plainScreen } from '../../../tui/parts/plain-screen.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
-const state = stateColumn(stateText);
+const state = stateColumn(slotStateText);
 const stateAndFault = stateAndFaultColumn((node, facts, width) =>
-  stateText(node, facts, worstFaultText(node, facts) === undefined ? width : 0),
+  slotStateText(node, facts, worstFaultText(node, facts) === undefined ? width : 0),
 );
 
 // biome-ignore format: keeps the columns of this table aligned.
@@ -93,28 +96,21 @@ const clientColumns = columnsByScreen(
   [['10+', '10+', '10+', '10+'], textColumn(...clientProgressCell)],
 ]);
 
-const isReplica = ({ replica }: NodeView): boolean => replica !== null;
-
-/** The screen of a replicated log. The screens of the other slot-based protocols copy it and override some fields. */
 export const logScreen: ProtocolScreen = {
-  decisionUnit: 'slot',
-  isHosted: false,
-  openDecree: () => null,
+  ...plainScreen,
   columns,
   clientColumns,
-  stateText,
+  stateText: slotStateText,
   picture: logPicture,
-  cellText: logNodeTable.shortText,
   nodeRows,
   wipeWarning: (node) =>
-    isReplica(node)
+    node.replica !== null
       ? 'The replica will forget its promises, so it must stop voting. To let it vote again, type ' +
         `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
   statisticsRows: trafficRows,
-  messageColumnWidths: { label: 4, ballot: 6 },
   routineMessagesText: 'heartbeats',
   inputPrompt: () => 'Propose:',
   inputHint,
@@ -132,35 +128,7 @@ export const logScreen: ProtocolScreen = {
     whyNoCertificate: null,
   },
   faultExample,
-  slotPane: {
-    commandTitle: 'command',
-    commandNouns: ['command', 'commands'],
-    votersTitle: 'members',
-    executedTitles: ['executed', 'exec'],
-    isVoter: isReplica,
-    isExecutor: isReplica,
-    operationText: (operation) => operation,
-  },
 };
-
-/** Returns the text of the state column, such as "up" or "catching up". */
-function stateText(node: NodeView, facts: RunFacts, width = 0): string {
-  const { replica, processState } = node;
-  if (processState !== 'up' || replica === null) return processState;
-  const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other));
-  if (awaited.length > 0) {
-    const texts = [`waits for ${awaited.join(', ')}`, `waits for ${awaited.length} more`];
-    return texts.find(({ length }) => length < width) ?? 'waiting';
-  }
-  if (replica.state === 'scouting') return 'preparing';
-  const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
-  // The countdown of the election timer takes priority over "catching up". `stateColumn` shows the countdown in place
-  // of "up".
-  return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
-}
-
-const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
-  currentWaits(node, facts).filter(({ timer }) => timer.type === 'election-timeout');
 
 /** A range, since the number of the last slot alone would read as a count that is one too low. */
 function executedSlotsText({ replica }: NodeView): string {

@@ -4,7 +4,7 @@ import { parseFields, parsePairs } from '../../../paxos/encoding/base-36.js';
 import { createExecutor, type Executor, executeBatch, hasCodeOf } from '../core/state-machine.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { BugName } from '../../../paxos/bugs.js';
-import { currentProposal, type SlotsView } from '../../../views/trace/slots.js';
+import { type SlotsView, decidedBatchAt } from '../../../views/trace/slots.js';
 
 type StoreEntry = readonly [name: string, value: string];
 
@@ -42,12 +42,6 @@ export function storeAfter(
     );
   }
   return { kind: 'known', entries: [...entriesOfSavedState[app](replay.executor.app.save())] };
-}
-
-/** Returns the commands that were decided in the slot, or null if they are unknown. */
-export function decidedBatchAt(slots: SlotsView, slot: number): string | null {
-  const view = slots.slotAt(slot);
-  return view?.decision == null ? null : (currentProposal(view)?.value ?? null);
 }
 
 const entriesOfSavedState: { readonly [Name in AppName]: (saved: string) => Iterable<StoreEntry> } = {

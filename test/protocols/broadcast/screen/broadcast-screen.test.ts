@@ -122,7 +122,17 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
   /** Returns the facts as if the acceptors had no disks. */
   const inMemory = (now: RunFacts): RunFacts => {
     const { preset } = now.cluster;
-    return preset === null ? now : { ...now, cluster: { ...now.cluster, preset: { ...preset, storage: 'memory' } } };
+    return preset === null
+      ? now
+      : {
+          ...now,
+          cluster: {
+            ...now.cluster,
+            logView: now.cluster.logView,
+            learnedValues: now.cluster.learnedValues,
+            preset: { ...preset, storage: 'memory' },
+          },
+        };
   };
 
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {

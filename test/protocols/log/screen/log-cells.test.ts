@@ -11,9 +11,9 @@ import { type LogNode, logNodeFunctions } from '../../../../src/protocols/log/co
 import type { LogSettings } from '../../../../src/paxos/settings/log-settings.js';
 import { isDown, isUp } from '../../../../src/sim/world/nodes.js';
 import type { RunFacts } from '../../../../src/tui/state/facts.js';
-import { logScreen } from '../../../../src/protocols/log/screen/screen.js';
 import { createClusterView } from '../../../../src/views/cluster/cluster-view.js';
 import { appends, type Cluster, runToAnswers, startCluster } from '../lab/log-cluster.js';
+import { logNodeTable } from '../../../../src/protocols/log/view/cells.js';
 
 const replicas = [1, 2, 3, 4, 5].map(nodeId);
 const turns = 40;
@@ -120,7 +120,11 @@ test.each([1, 3, 4])('the node table matches the replicas during membership chan
       const role = roleOf(its.open, its.top, node);
       const isSlot = role === 'member' && applied >= 0;
       const cell = isSlot ? `${applied}${lag === 0 ? '' : ` lag ${lag}`}` : role;
-      const shown = { cell: logScreen.cellText(row, facts), promised: row.promisedBallot, part: row.replica?.state };
+      const shown = {
+        cell: logNodeTable.shortText(row, facts),
+        promised: row.promisedBallot,
+        part: row.replica?.state,
+      };
       expect({ turn, node, ...shown }).toEqual({
         turn,
         node,

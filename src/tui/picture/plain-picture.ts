@@ -1,16 +1,16 @@
-/** The pictures of other people's programs. Their state is unknown, so a card shows what goes in and what comes out. */
+/** A picture that fits any protocol: a card shows what goes into a node, and what comes out. */
+import { type CardContent, cardOf, minor, namedLabel, nodesWithRole, textRow } from './cards.js';
 import type { Message } from '../../paxos/message.js';
+import { type MessageLabel, type Picture, span } from './model.js';
 import type { NodeView } from '../../views/trace/node-view.js';
+import type { RunFacts } from '../state/facts.js';
 import { formatThousands } from '../../views/words/words.js';
-import { type CardContent, cardOf, minor, nodesWithRole, textRow } from '../../tui/picture/cards.js';
-import { loadCaptions } from '../../tui/picture/load-caption.js';
-import { type MessageLabel, type Picture, span } from '../../tui/picture/model.js';
-import type { RunFacts } from '../../tui/state/facts.js';
-import { broadcastGroups, checkCaptions, printedValues } from '../../protocols/broadcast/screen/cards.js';
-import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
 import { hostedMessageParts } from '../../views/words/json-words.js';
+import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
+import { loadCaptions } from './load-caption.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
 
-export function hostedPicture(facts: RunFacts): Picture {
+export function plainPicture(facts: RunFacts): Picture {
   const cards = (role: NodeView['roles'][number], content: typeof programContent) =>
     nodesWithRole(facts, role).map((node) => cardOf(node, facts, content(node, facts)));
   const groups = [
@@ -25,7 +25,9 @@ export function hostedPicture(facts: RunFacts): Picture {
     },
     {
       title: 'NODES',
-      cards: cards('guest', programContent),
+      cards: tableOrder(facts.cluster.nodes.values())
+        .filter(({ roles }) => !roles.includes('client') && !roles.includes('service'))
+        .map((node) => cardOf(node, facts, programContent(node, facts))),
       bodyRows: 3,
       textWidth: 30,
       briefWidth: 8,
@@ -46,20 +48,12 @@ export function hostedPicture(facts: RunFacts): Picture {
     groups: groups.filter((group) => group.cards.length > 0),
     log: null,
     captions: loadCaptions(facts),
-    cornerText: facts.cluster.preset?.configuration.guests?.workload ?? '',
+    cornerText: '',
     labelOf: programMessageLabel,
   };
 }
 
-export const coursePicture = (facts: RunFacts): Picture => ({
-  groups: broadcastGroups(facts, programContent, programContent),
-  log: printedValues(facts),
-  captions: checkCaptions(facts),
-  cornerText: '',
-  labelOf: programMessageLabel,
-});
-
-function programContent(node: NodeView, facts: RunFacts): CardContent {
+export function programContent(node: NodeView, facts: RunFacts): CardContent {
   const [received, sent] = [node.receivedMessages, node.sentMessages].map(formatThousands);
   const counts = textRow('', span('in ', 'dim'), span(`${received}`), span(' out ', 'dim'), span(`${sent}`));
   const answered = hostedProgramCells[0][1](node, facts);
@@ -78,7 +72,8 @@ function clientContent({ client }: NodeView): CardContent {
   return { rows: [summary], summary, brief: span(formatThousands(answeredOperations)) };
 }
 
-function programMessageLabel(message: Message): MessageLabel {
-  const { type = '', otherFields = '' } = message.type === 'json' ? hostedMessageParts(message.body) : {};
+export function programMessageLabel(message: Message): MessageLabel {
+  if (message.type !== 'json') return namedLabel(message, '');
+  const { type, otherFields } = hostedMessageParts(message.body);
   return { name: type, detail: otherFields, look: 'plain' };
 }

@@ -1,0 +1,72 @@
+/** What the pictures of a log and a broadcast share: leaders, their quorums, and the labels of messages. */
+import { type CardRow, type MessageLabel, type Span, span } from '../../../tui/picture/model.js';
+import type { Message } from '../../../paxos/message.js';
+import { type NodeView, currentConfiguration, isAlive } from '../../../views/trace/node-view.js';
+import type { RunFacts } from '../../../tui/state/facts.js';
+import { batchWords } from '../../../views/words/log-words.js';
+import { formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
+import { formatCount } from '../../../views/words/words.js';
+import { isSlotMessage } from '../../../schema/wire/messages.js';
+import { meterRow, namedLabel, progressOf } from '../../../tui/picture/cards.js';
+import { slotMessageParts } from '../../../views/words/message-words.js';
+
+export const decidedSlotsText = (facts: RunFacts): string =>
+  `${formatCount((logViewOf(facts).lastDecidedSlot ?? -1) + 1, 'slot')} decided`;
+
+/** Below the trace level `decisions`, nodes do not say who leads. */
+export const lacksLeader = ({ cluster, endReason }: RunFacts): boolean =>
+  cluster.leader === null && endReason === null && cluster.preset?.trace !== 'counters';
+
+export const isLeading = ({ replica }: NodeView): boolean =>
+  replica?.state === 'leading' || replica?.state === 'scouting';
+
+/** Whether the node is down, and no other has led since. */
+export function diedAsLeader(node: NodeView, facts: RunFacts): boolean {
+  const { ballot } = logViewOf(facts);
+  return !isAlive(node) && ballot?.node === node.node;
+}
+
+/** The standing of a node that leads, believes so, or wants to; null for the others. */
+export function leadingStanding({ isLeader, replica }: NodeView): Span | null {
+  if (isLeader) return span('LEADER', 'accentChip');
+  if (replica?.state === 'leading') return span('old leader', 'warn');
+  return replica?.state === 'scouting' ? span('candidate', 'warn') : null;
+}
+
+/** The quorum that a candidate or leader is waiting for; null if it waits for none. */
+export function leadingRow(node: NodeView, facts: RunFacts): CardRow | null {
+  const { replica, ballot } = node;
+  const log = logViewOf(facts);
+  const configuration = currentConfiguration(log);
+  const voters = configuration?.members.map((member) => member.node) ?? log.settings.members;
+  const { phase1, phase2 } = configuration?.quorums ?? log.settings.quorums;
+  const { promises, votes, offer } = progressOf(node, facts);
+  if (replica?.state === 'scouting')
+    return meterRow('promises', promises, { decree: 0, ballot }, { voters, needed: phase1 });
+  if (replica?.state !== 'leading' || offer === null || offer.decree <= (replica.lastDecidedSlot ?? -1)) return null;
+  return meterRow('votes', votes, { decree: offer.decree, ballot }, { voters, needed: phase2 });
+}
+
+export function slotMessageLabel(message: Message, facts: RunFacts): MessageLabel {
+  if (!isSlotMessage(message)) return namedLabel(message, '');
+  const { ballot, value } = slotMessageParts(message, (each) => formatBallotIn(facts, each));
+  switch (message.type) {
+    case 'client-request':
+    case 'read':
+      return { name: '', detail: value, look: 'plain' };
+    case 'client-reply':
+      return { name: 'answer', detail: value, look: 'good' };
+    case 'slot-accept':
+      return namedLabel(message, batchWords(message.values[0] ?? ''));
+    case 'pre-vote-reply':
+      return { name: '', detail: message.hearsLeader ? 'a leader' : 'no leader', look: 'plain' };
+    case 'slot-accepted':
+    case 'broadcast-accepted':
+    case 'decisions':
+    case 'redirect':
+    case 'submit':
+      return namedLabel(message, value);
+    default:
+      return namedLabel(message, ballot);
+  }
+}

@@ -1,0 +1,74 @@
+/** The `c` key copies the open page as plain text, or the focused pane if no page is open. */
+import type { Store } from './store.js';
+import type { WindowPage } from './state/list-window.js';
+import { currentLayout } from './panes/layout.js';
+import { currentListPage, isDiagramFocused } from './state/state.js';
+import { currentPage, plainPageText } from './screens/page.js';
+import { formatQuantity } from '../views/words/words.js';
+import { listClipboardText } from './screens/fault-panel.js';
+import { nodeLabelIn, nodeOf } from './state/facts.js';
+import { panePageRows, updatePanes } from './panes/live-panes.js';
+import { plainDiagramText } from './panes/diagram-pane.js';
+import { plainLogLineText } from './panes/event-log-pane.js';
+import { plainMessageText } from './panes/message-pane.js';
+
+export function clipboardText(store: Store): { readonly text: string; readonly description: string } {
+  const { state, facts, panes } = store;
+  const list = currentListPage(state);
+  if (list !== null) {
+    return {
+      text: listClipboardText(state, facts),
+      description: list.type === 'held' ? 'the held messages' : 'the list of faults',
+    };
+  }
+  const page = currentPage(state, facts);
+  if (page !== null) return { text: plainPageText(page), description: 'this page' };
+  updatePanes(panes, state, facts);
+  const layout = currentLayout(state, facts);
+  if (isDiagramFocused(state)) {
+    return {
+      text: plainDiagramText(state, facts, panes.diagram, layout.livePanes.rows - 1),
+      description: 'the visible diagram',
+    };
+  }
+  if (state.focus === 'messages') {
+    const messages = shownItems(panes.messages.page(panePageRows(layout, 'messages')));
+    const text = messages.map((message) => plainMessageText(message, facts)).join('\n');
+    return { text, description: formatQuantity(messages.length, 'message') };
+  }
+  const node = nodeOf(facts, state.selected);
+  if (state.focus === 'nodes' && node !== null) {
+    const nodePage = currentPage({ ...state, overlay: { type: 'node' } }, facts);
+    return {
+      text: nodePage === null ? '' : plainPageText(nodePage),
+      description: `the state of ${nodeLabelIn(facts, node.node)}`,
+    };
+  }
+  const lines = shownItems(panes.eventLog.page(panePageRows(layout, 'eventLog')));
+  return {
+    text: lines.map(plainLogLineText).join('\n'),
+    description: `${formatQuantity(lines.length, 'line')} of the log`,
+  };
+}
+
+const shownItems = <Item>({ items, itemsBelow }: WindowPage<Item>): readonly Item[] => [...items, ...itemsBelow];
+
+// By default, tmux blocks the escape sequence that sets the clipboard (OSC 52). So we copy with a tmux command.
+
+/** Copies the text to tmux's buffer and, if tmux can, to the terminal's clipboard. Resolves to false outside tmux. */
+export async function copyToTmux(text: string, { TMUX = '' } = process.env): Promise<boolean> {
+  // The option -w also copies to the clipboard. Older versions of tmux do not know this option, so a second attempt
+  // omits it.
+  return TMUX !== '' && ((await loadBuffer(text, ['-w'])) || (await loadBuffer(text, [])));
+}
+
+async function loadBuffer(text: string, options: readonly string[]): Promise<boolean> {
+  // Loaded here, since the first screen does not need execa.
+  const { execa } = await import('execa');
+  const { failed } = await execa('tmux', ['load-buffer', ...options, '-'], {
+    input: text,
+    timeout: 5_000,
+    reject: false,
+  });
+  return !failed;
+}

@@ -1,0 +1,92 @@
+/** The picture of a cluster whose clients submit values, and whose learners print them. */
+import { type CardContent, cardOf, minor, nodesWithRole, progressOf, textRow } from './cards.js';
+import { type CardGroup, type CellLog, type Span, span } from './model.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import type { RunFacts } from '../state/facts.js';
+import { formatThousands } from '../../views/words/words.js';
+import { learnerLag } from '../../views/cluster/node-cells.js';
+import { learnerOutputChecks } from '../../views/cluster/course-checks.js';
+import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
+
+type Content = (node: NodeView, facts: RunFacts) => CardContent;
+
+/** The four columns. Clients and learners are described by their input and output alone. */
+export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Content): readonly CardGroup[] {
+  const cards = (role: NodeView['roles'][number], content: Content) =>
+    nodesWithRole(facts, role).map((node) => cardOf(node, facts, content(node, facts)));
+  const groups: readonly CardGroup[] = [
+    {
+      title: 'CLIENTS',
+      cards: cards('client', clientContent),
+      bodyRows: 0,
+      textWidth: 12,
+      briefWidth: 7,
+      laneRank: 2,
+      stripOrder: 0,
+    },
+    { title: 'PROPOSERS', cards: cards('proposer', proposer), bodyRows: 3, textWidth: 17, briefWidth: 6, laneRank: 0 },
+    { title: 'ACCEPTORS', cards: cards('acceptor', acceptor), bodyRows: 3, textWidth: 17, briefWidth: 6, laneRank: 3 },
+    {
+      title: 'LEARNERS',
+      cards: cards('learner', learnerContent),
+      bodyRows: 3,
+      textWidth: 13,
+      briefWidth: 6,
+      laneRank: 1,
+      stripOrder: 1,
+    },
+  ];
+  return groups.filter((group) => group.cards.length > 0);
+}
+
+export function printedValues(facts: RunFacts): CellLog | null {
+  const learners = nodesWithRole(facts, 'learner');
+  if (learners.length === 0 || facts.cluster.learnedValues?.hasLearnedLines !== true) return null;
+  const end = Math.max(...learners.map((node) => progressOf(node, facts).lineCount));
+  return {
+    title: 'line',
+    firstNumber: 1,
+    nodes: learners.map(({ node }) => node),
+    end,
+    decidedEnd: end,
+    cellWidth: 7,
+    cellAt(node, index) {
+      const progress = progressOf({ node }, facts);
+      if (index >= progress.lineCount) return { state: 'empty' };
+      return { state: 'decided', text: textOfBytes(progress.lineAt(index) ?? '') };
+    },
+  };
+}
+
+/** The checks of the learners' output. */
+export function checkCaptions({ cluster }: RunFacts): readonly (readonly Span[])[] {
+  const checks = learnerOutputChecks(cluster);
+  if (checks.length === 0) return [[span("the learners' output is unknown; --set trace=steps records it", 'dim')]];
+  const marks = { OK: span('✓ ', 'good'), open: span('▶ ', 'accent'), Failed: span('✕ ', 'bad') };
+  const spans = checks.flatMap(({ name, state }) => [marks[state], span(`${name}  `, marks[state].look)]);
+  return [[span('Checks  ', 'dim'), ...spans], spans];
+}
+
+function clientContent({ client }: NodeView): CardContent {
+  const { invokedOperations = 0, answeredOperations = 0 } = client ?? {};
+  const summary =
+    answeredOperations === 0
+      ? textRow('sent', span(formatThousands(invokedOperations)))
+      : textRow('done', span(formatThousands(answeredOperations), 'good'), span(`/${invokedOperations}`, 'dim'));
+  return { rows: [summary], summary, brief: span(`${answeredOperations}/${invokedOperations}`) };
+}
+
+function learnerContent(node: NodeView, facts: RunFacts): CardContent {
+  const progress = progressOf(node, facts);
+  const isKnown = facts.cluster.learnedValues?.hasLearnedLines === true;
+  const slot = node.replica?.lastAppliedSlot ?? null;
+  const count = span(isKnown ? formatThousands(progress.lineCount) : slot === null ? '' : `slot ${slot}`, 'good');
+  const lag = isKnown ? learnerLag(node, facts) : 0;
+  const summary = textRow('learned', count);
+  const last = textRow('last', span(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), 'good'));
+  return {
+    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('missing', span(formatThousands(lag), 'warn')))])],
+    summary,
+    brief: count,
+  };
+}

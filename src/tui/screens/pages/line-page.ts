@@ -1,0 +1,53 @@
+/** The page about a log line or a message: its full text, its node and time, its fate, and an explanation. */
+import type { MessageView } from '../../../views/trace/messages.js';
+import { type Page, type PageRow, pageRow } from '../../state/state.js';
+import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
+import { deliveryDelayText, messageStateText } from '../../panes/diagram-pane.js';
+import { formatBallotIn } from '../../../views/cluster/node-cells.js';
+import { formatSeconds } from '../../../views/words/words.js';
+import { messageWords } from '../../../views/words/message-words.js';
+import { releasedMessageType } from '../../../schema/released-names.js';
+
+export function expandedLinePage(facts: RunFacts): Page {
+  const { expandedLine: shown } = facts;
+  if (shown === null) return { title: 'No line is selected', rows: [pageRow(null, 'This pane has no lines yet.')] };
+  const { event, explanation } = shown;
+  const rows = shown.type === 'eventLog' ? logLineRows(shown.line) : messageRows(shown.message, facts);
+  return {
+    title: shown.type === 'eventLog' ? `Event ${event}` : `Message sent at event ${event}`,
+    rows: [
+      ...rows,
+      ...explanation.map((text, index) => pageRow(index === 0 ? 'that is' : '', text)),
+      pageRow('', ''),
+      pageRow('Enter', 'shows the run as it was at this event'),
+      pageRow('Up, Down', 'show the details of the previous or next line'),
+    ],
+  };
+}
+
+type ShownLine = NonNullable<RunFacts['expandedLine']>;
+
+const logLineRows = ({ label, atMs, text }: Extract<ShownLine, { type: 'eventLog' }>['line']): readonly PageRow[] => [
+  pageRow('when', `${formatSeconds(atMs)} s`),
+  ...(label === '' ? [] : [pageRow('who', label)]),
+  pageRow('what', text),
+];
+
+function messageRows(message: Extract<ShownLine, { type: 'message' }>['message'], facts: RunFacts): readonly PageRow[] {
+  const { key, to, sentAtMs } = message;
+  const { type } = message.message;
+  const recorded = releasedMessageType(type);
+  const words = messageWords(message.message, (ballot) => formatBallotIn(facts, ballot));
+  return [
+    pageRow('sent', `${formatSeconds(sentAtMs)} s`),
+    pageRow('from, to', `${nodeLabelIn(facts, key.from)} to ${nodeLabelIn(facts, to)}`),
+    pageRow('message', recorded === type ? words : `${words}; "${recorded}" in recordings`),
+    pageRow('outcome', deliveryOutcomeText(message)),
+  ];
+}
+
+/** The fate of a message, such as "delivered after 3.0 ms" or "lost". */
+function deliveryOutcomeText(message: MessageView): string {
+  const delay = deliveryDelayText(message);
+  return delay === null ? messageStateText(message) : `delivered ${delay}`;
+}

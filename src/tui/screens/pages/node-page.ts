@@ -1,0 +1,45 @@
+/** The page about one node: the rows that all nodes have, and the rows of its protocol. */
+import type { Fault } from '../../../faults/grammar/fault.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+import { type Page, type PageRow, pageRow } from '../../state/state.js';
+import { type RunFacts, nodesOf } from '../../state/facts.js';
+import { affectsNode, faultSentence, faultsInForce } from '../../state/faults-in-force.js';
+import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { protocolScreenOf } from '../../../protocols/screens.js';
+
+export function nodePage(node: NodeView, facts: RunFacts): Page {
+  const { isHosted, nodeRows } = protocolScreenOf(facts);
+  const { roleRows, stateRows, messageCountNote = '' } = nodeRows(node, facts);
+  return {
+    title: `Node ${node.label}`,
+    rows: [
+      ...roleRows,
+      pageRow('process', `${node.processState}${node.pid === null ? '' : `, pid ${node.pid}`}`),
+      pageRow('incarnation', node.incarnation === 0 ? 'not started yet' : String(node.incarnation)),
+      ...(node.exitReason === null ? [] : [pageRow('how it ended', node.exitReason)]),
+      pageRow('', ''),
+      ...stateRows,
+      pageRow('', ''),
+      pageRow(
+        'messages',
+        `${formatThousands(node.receivedMessages)} in, ${formatThousands(node.sentMessages)} ` +
+          `out${messageCountNote}`,
+      ),
+      pageRow('lost', `${formatCount(node.lostMessages, 'message')} lost on the way to this node`),
+      ...(isHosted
+        ? []
+        : [pageRow('refused', `${formatThousands(node.refusedDatagrams)} invalid or misaddressed messages`)]),
+      ...faultRows(
+        faultsInForce(facts).filter((fault) => affectsNode(fault, node)),
+        facts,
+      ),
+    ],
+  };
+}
+
+export function faultRows(faults: readonly Fault[], facts: RunFacts): readonly PageRow[] {
+  if (faults.length === 0) return [pageRow('faults', 'none')];
+  return faults.map((fault, index) =>
+    pageRow(index === 0 ? 'faults' : '', faultSentence(fault, nodesOf(facts), facts.cluster.pace)),
+  );
+}

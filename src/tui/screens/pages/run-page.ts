@@ -1,0 +1,101 @@
+/** The page about the run itself: its seed, its faults, and the address for a second dashboard. */
+import { type Page, type State, pageRow } from '../../state/state.js';
+import type { RunFacts } from '../../state/facts.js';
+import { faultRows } from './node-page.js';
+import { faultsInForce } from '../../state/faults-in-force.js';
+import { formatThousands } from '../../../views/words/words.js';
+import { headerSentence } from '../../panes/header.js';
+import { paces } from '../../../faults/pace.js';
+
+export function runPage(state: State, facts: RunFacts): Page {
+  const { cluster, mayControl, kind } = facts;
+  const { preset, url } = cluster;
+  const rights = accessRightsText(kind, mayControl);
+  const attach =
+    kind === 'simulated'
+      ? [
+          pageRow(
+            'to repeat',
+            `paxos-tui ${preset?.name ?? ''} --sim --seed ${preset?.seed ?? ''} --pace ${preset?.pace ?? ''}`,
+          ),
+        ]
+      : url === null
+        ? [pageRow('address', 'none: other terminals cannot connect to this run')]
+        : [
+            pageRow('to watch', 'run this command in another terminal (read-only):'),
+            pageRow(null, `paxos-tui attach '${url}'`),
+          ];
+  if (preset === null) return { title: 'This run', rows: [pageRow('your access', rights), ...attach] };
+  const { expect } = preset;
+  const { text: now, isUrgent } = headerSentence(state, facts);
+  return {
+    title: `This run: ${preset.name}`,
+    rows: [
+      ...(isUrgent ? [pageRow('now', now)] : []),
+      pageRow('title', preset.title),
+      pageRow('teaches', preset.teaches),
+      pageRow('your access', rights),
+      ...attach,
+      pageRow('cluster', cluster.clusterId),
+      pageRow('seed', String(preset.seed)),
+      pageRow('storage', preset.storage),
+      pageRow('events', eventCountText(facts)),
+      pageRow('expected', `${expectedOutcomeTexts[expect.outcome]} within ${limitText(expect.withinMs, facts)}`),
+      ...facts.verdict.unknown.map((reason, index) => pageRow(index === 0 ? 'unknown' : '', reason)),
+      ...checkedPropertyRows(facts),
+      ...faultRows(faultsInForce(facts), facts),
+    ],
+  };
+}
+
+/** Lists which safety properties were checked and which were not. Returns no rows if all were checked. */
+function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { preset } }: RunFacts): Page['rows'] {
+  if (notChecked.length === 0) return [];
+  const level = preset?.trace ?? 'steps';
+  const names = notChecked.map((name) => (name === 'bank-total' ? `${name} (only for the application "bank")` : name));
+  const why =
+    level !== 'steps'
+      ? '. These checks need a record of every step of every node. To record that, start the run with --set ' +
+        'trace=steps.'
+      : notChecked.some((name) => name !== 'bank-total')
+        ? '. The replicas run a custom application, so the checker cannot tell which results are correct.'
+        : '';
+  return [
+    pageRow(
+      'checked',
+      checked.length === 0
+        ? level === 'counters'
+          ? `no properties: the setting "trace=${level}" records too few details of this run`
+          : 'nothing yet'
+        : `${checked.length} properties; press ? to read what they mean`,
+    ),
+    pageRow('not checked', `${names.join(', ')}${why}`),
+  ];
+}
+
+function eventCountText({ events }: RunFacts): string {
+  if (events.discarded === 0) return `${formatThousands(events.total)} in total; you can go back to any event`;
+  const discarded = formatThousands(events.discarded);
+  return (
+    `${formatThousands(events.total)} in total. The first ${discarded} events are no longer in memory, so you ` +
+    'cannot go back to them'
+  );
+}
+
+function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
+  if (kind === 'recorded') return 'you are watching a recording';
+  if (kind === 'simulated') return 'you can watch and control this simulation';
+  return mayControl ? 'you can watch and control the run' : 'you can watch the run, but not control it';
+}
+
+const expectedOutcomeTexts = {
+  decided: 'a value is decided',
+  undecided: 'nothing is decided',
+  answered: 'every request is answered',
+  learned: 'every value is learned',
+};
+
+/** Formats a time limit in seconds. In slow motion, the limit grows by the slow-motion factor. */
+function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
+  return `${(limitMs * paces[pace].timeScale) / 1_000} s`;
+}
