@@ -53,7 +53,7 @@ function paintFramed(grid: Grid, card: Card, { x, y, width, height }: CardPlace,
     const word = ` ${truncate(text, x + width - 3 - left)} `;
     grid.put(x + width - 1 - widthOf(word), row, word, look);
   };
-  // A running node has its standing in the upper edge, and its faults in the lower one. A dead one has what it was there.
+  // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
   const isUp = card.presence === 'up';
   const upper = isUp ? taggedStanding(card, height === 3 ? x + width - 3 - afterName : 0) : card.trouble;
   const lower = isUp ? card.trouble : card.presence === 'dead' && card.isLeader ? span('was leader', 'dim') : null;
