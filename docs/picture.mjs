@@ -92,7 +92,7 @@ await run.shows(/promised 1\.p0/);
 await run.type('X');
 await run.shows(/known to all learners/);
 await sleep(1_000);
-await run.type('jl20\r');
+await run.type('jl30\r');
 await sleep(700);
 await run.type('p99\r');
 await run.shows(/99 is decided[\s\S]*✓ learned/);
