@@ -38,6 +38,7 @@ export function Header({ state, facts, rows, glyphs }: Props) {
   // A short sentence is followed by as much of the outcome as fits.
   const isFollowed = !hasOutcome && sentenceRows === 1 && widthOf(sentence.text) < columns;
   const outcomeSegments = isFollowed ? protocolScreenOf(facts).outcomeSegments(facts, true) : [];
+  const followed = { ...sentence, text: sentence.text.replace(/(?<!\.)\.$/, '') };
   const room = columns - 1 - segmentsWidth(outcome) - segmentGapWidth;
   const aside = { ...sentence, text: fitWholeClauses(sentence.text, room) };
   return (
@@ -54,7 +55,7 @@ export function Header({ state, facts, rows, glyphs }: Props) {
           {...row}
         />
       )}
-      {isFollowed && <SegmentRow segments={[sentence, ...outcomeSegments]} {...row} />}
+      {isFollowed && <SegmentRow segments={[followed, ...outcomeSegments]} {...row} />}
       {sentenceRows > 0 && !isFollowed && (
         <Box paddingLeft={1}>
           <Paragraph text={sentence.text} columns={columns - 1} rowsMax={sentenceRows} {...(alarm ?? sentence.look)} />

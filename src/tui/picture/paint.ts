@@ -126,9 +126,11 @@ function rowSpans(row: CardRow, labelWidth: number, width: number): readonly Spa
 
 function meter({ answers, needed, look }: Extract<CardRow, { type: 'meter' }>, room: number): readonly Span[] {
   const count = answers.filter(Boolean).length;
-  if (answers.length > room) return [span(`${count}`, look), span(`/${needed}`, 'dim')];
   const gap = answers.length * 2 - 1 <= room ? ' ' : '';
-  const dots = answers.map((has, index) => span(`${index === 0 ? '' : gap}${has ? '●' : '○'}`, has ? look : 'dim'));
+  const dots =
+    answers.length > room
+      ? [span(`${count}`, look), span(`/${answers.length}`, 'dim')]
+      : answers.map((has, index) => span(`${index === 0 ? '' : gap}${has ? '●' : '○'}`, has ? look : 'dim'));
   const need = span(` needs ${needed}`, 'dim');
   return count < needed && spansWidth([...dots, need]) <= room ? [...dots, need] : dots;
 }
