@@ -177,6 +177,24 @@ test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in 
   expect(run.sentence()).toContain(`"${value}" is decided`);
 });
 
+test.each([
+  ['replicas', 'put k 1'],
+  ['replicas', 'get A'],
+  ['multicast', 'hello'],
+])('in %s, "%s" is followed although its client reports before or after all others', async (preset, text) => {
+  const run = await openRun(preset, 30_000);
+  const earlier = [...run.records];
+  await run.enter(['p'], text);
+  run.wait(10_000);
+  const { typedCommand } = run.facts().cluster;
+  expect(typedCommand?.answer).toBeTypeOf('string');
+  const later = run.records.slice(earlier.length);
+  const own = later.filter(({ node }) => node === typedCommand?.client);
+  const others = later.filter((record) => !own.includes(record));
+  expect(feedOf([...earlier, ...own, ...others]).cluster.typedCommand).toEqual(typedCommand);
+  expect(feedOf([...earlier, ...others, ...own]).cluster.typedCommand).toEqual(typedCommand);
+});
+
 test('the next request dismisses the end of a proposal, but not a proposal that is under way', async () => {
   const run = await openRun('run', 15_000);
   const afterKill = () => press(stateAt(80, 24, { selected: run.node('a1') }), run.facts(), 'X').state;

@@ -8,11 +8,11 @@ import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { logSettingsOf } from '../../../paxos/configuration.js';
 import { slotCountdownOf } from './timers.js';
-import { typedCommandAfterStep } from './typed-command.js';
+import { TypedCommandFold } from './typed-command.js';
 import { waitsAfterStep } from '../../../views/cluster/waits.js';
 
 export const createSlotTracker = (preset: Preset, learnedValues: LearnedValuesFold | null = null): NodeTracker =>
-  new SlotNodeTracker(new LogClusterFold(logSettingsOf(preset.configuration), preset.clients), learnedValues, null);
+  new SlotNodeTracker(new LogClusterFold(logSettingsOf(preset.configuration), preset.clients), learnedValues);
 
 class SlotNodeTracker implements NodeTracker {
   readonly admitsClients = true;
@@ -20,11 +20,15 @@ class SlotNodeTracker implements NodeTracker {
   constructor(
     readonly logView: LogClusterFold,
     readonly learnedValues: LearnedValuesFold | null,
-    public typedCommand: TypedCommand | null,
+    private readonly typedCommands = new TypedCommandFold(),
   ) {}
 
+  get typedCommand(): TypedCommand | null {
+    return this.typedCommands.typed;
+  }
+
   fork(): NodeTracker {
-    return new SlotNodeTracker(this.logView.fork(), this.learnedValues?.fork() ?? null, this.typedCommand);
+    return new SlotNodeTracker(this.logView.fork(), this.learnedValues?.fork() ?? null, this.typedCommands.fork());
   }
 
   initialize(node: MutableNode): void {
@@ -36,7 +40,7 @@ class SlotNodeTracker implements NodeTracker {
   foldStep(node: MutableNode, record: StepRecord, cluster: TrackedCluster): void {
     node.waits = waitsAfterStep(node.waits, record, slotCountdownOf);
     cluster.setLeader(this.logView.foldStep(node, record));
-    this.typedCommand = typedCommandAfterStep(this.typedCommand, record);
+    this.typedCommands.foldStep(record);
   }
 
   fold(record: TraceRecord, cluster: TrackedCluster): void {

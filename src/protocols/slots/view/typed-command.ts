@@ -4,17 +4,43 @@ import type { Effect } from '../../../paxos/effect.js';
 import { commandsOf, operationLengthMax } from '../../../paxos/encoding/command.js';
 import { typedRequestId } from '../../../schema/session.js';
 import type { StepRecord } from '../../../schema/trace.js';
+import { forkInto } from '../../../views/trace/fork.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 
-export function typedCommandAfterStep(before: TypedCommand | null, record: StepRecord): TypedCommand | null {
+/** Under more load than this covers, a command may be shown with its answer but without its slot. */
+const recentStepsMax = 64;
+
+const tellsOutcome = ({ type }: Effect): boolean => type === 'decide' || type === 'read-served' || type === 'chat-log';
+
+export class TypedCommandFold {
+  typed: TypedCommand | null = null;
+  /** Each node sends its records in batches, so a decision may be heard of before the client's request for it. */
+  private recentSteps: StepRecord[] = [];
+
+  fork(): TypedCommandFold {
+    return forkInto(new TypedCommandFold(), this);
+  }
+
+  foldStep(record: StepRecord): void {
+    const idBefore = this.typed?.id;
+    this.typed = afterStep(this.typed, record);
+    if (this.typed?.id != null && this.typed.id !== idBefore)
+      this.typed = this.recentSteps.reduce(afterEffects, this.typed);
+    if (record.effects.some(tellsOutcome) && this.recentSteps.push(record) > recentStepsMax) this.recentSteps.shift();
+  }
+}
+
+function afterStep(before: TypedCommand | null, record: StepRecord): TypedCommand | null {
   const { node, input, effects } = record;
   const isTyped = input.type === 'propose' && input.requestId === typedRequestId;
   let typed = isTyped ? newCommand(node, input.value, effects) : before;
   if (typed === null) return null;
   if (input.type === 'boot' && node === typed.client && typed.answer === null) typed = { ...typed, isForgotten: true };
-  for (const effect of effects) typed = afterEffect(typed, effect, record);
-  return typed;
+  return afterEffects(typed, record);
 }
+
+const afterEffects = (typed: TypedCommand, record: StepRecord): TypedCommand =>
+  record.effects.reduce((before, effect) => afterEffect(before, effect, record), typed);
 
 function newCommand(client: NodeId, operation: string, effects: readonly Effect[]): TypedCommand {
   return {
@@ -43,7 +69,7 @@ function afterEffect(typed: TypedCommand, effect: Effect, { node, effects }: Ste
     }
     case 'propose':
     case 'decide':
-      if (id === null || isDecided || typed.answer !== null) return typed;
+      if (id === null || isDecided || typed.isRead) return typed;
       if (commandsOf(effect.proposal.value)?.some(isOurs) !== true) return typed;
       return { ...typed, slot: effect.decree, isDecided: effect.type === 'decide' };
     case 'read-served':
