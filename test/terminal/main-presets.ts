@@ -10,7 +10,7 @@ type Walk = {
   readonly victim: readonly [label: string, place: number];
   /** The nodes that must show a decided value. */
   readonly learning: readonly string[];
-  readonly valueOf: (number: number) => string;
+  readonly valueFor: (number: number) => string;
   readonly shownAs: (value: string) => RegExp;
 };
 
@@ -20,7 +20,7 @@ const labels = (letter: string, first: number, last: number): readonly string[] 
 const decrees = {
   roles: ['CLIENTS', 'PROPOSERS', 'ACCEPTORS', 'LEARNERS'],
   settled: /known to all learners/,
-  valueOf: String,
+  valueFor: String,
   shownAs: (value: string) => new RegExp(`(?:^|decided) +${value}\\b`),
 };
 /** A vote stands in parentheses, and is cut short. */
@@ -35,7 +35,7 @@ const walks = {
     settled: /200 of 200/,
     victim: ['a1', 2],
     learning: ['l1', 'l2'],
-    valueOf: (number) => `word${number}`,
+    valueFor: (number) => `word${number}`,
     shownAs: asCell,
   },
   replicas: {
@@ -43,7 +43,7 @@ const walks = {
     settled: /│ delete A +│.*\n.*│ got ok/,
     victim: ['r2', 2],
     learning: labels('r', 0, 2),
-    valueOf: (number) => `put k ${number}`,
+    valueFor: (number) => `put k ${number}`,
     shownAs: asCell,
   },
 } satisfies { readonly [preset: string]: Walk };
@@ -55,7 +55,7 @@ const sizes = [
 
 /** Defines the tests for one cluster of real processes. It serves both sizes, since its start costs the most. */
 export function describePreset(preset: keyof typeof walks): void {
-  const { roles, settled, victim, learning, valueOf, shownAs }: Walk = walks[preset];
+  const { roles, settled, victim, learning, valueFor, shownAs }: Walk = walks[preset];
   const [label, place] = victim;
   let terminal: Terminal;
   const untilPicture = (holds: (picture: readonly string[]) => boolean): Promise<void> =>
@@ -98,7 +98,7 @@ export function describePreset(preset: keyof typeof walks): void {
       });
 
       test('a proposed value is decided, and shown at every node that learns it', async () => {
-        const value = valueOf(number);
+        const value = valueFor(number);
         terminal.press(`p${value}\r`);
         await terminal.until(new RegExp(`^ "?${value}"? is decided in `, 'm'));
         await untilPicture((picture) =>
