@@ -279,3 +279,14 @@ describe('gaps', () => {
     expect(delivered.length).toBe(100);
   });
 });
+
+test('records that arrive after the checker gave up on them are never passed on behind their effects', () => {
+  const script = new TraceScript();
+  const prepared = script.prepares('1.0', 'x');
+  const late = [script.acts(a2), script.promises(a2, prepared, '1.0', null)] as const;
+  const heard = [script.hears(p0, late[1]), script.acts(p0)];
+  const next = script.acts(a2);
+  const { delivered, gaps } = handedOn([...without(script, ...late, next), ...late, next], 1);
+  expect(delivered.slice(-3).map(({ record }) => record)).toEqual([...heard, next]);
+  expect(gaps).toEqual(['gave up on 2', `${a2}#1 ${late[0].sequence}-${late[1].sequence}`]);
+});

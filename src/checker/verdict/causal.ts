@@ -13,7 +13,7 @@
  * - A process sends a message, and is killed before it reports the sending. Once we know of the exit, we pass on the
  *   receiver's record with the flag `senderLost`.
  * - A process is paused, or its records were removed from a recording. In the end we give up on that one process. All
- *   other records keep their order.
+ *   other records keep their order. Its records that come after their effects were passed on count as missing.
  *
  * We also track which later records depend on a lost record, so that the checker does not mistake the loss for a bug.
  */
@@ -54,6 +54,8 @@ type IncarnationRecords = {
   hasProcessEnded: boolean;
   /** Whether we have stopped waiting for this process. We wait again once it reports. */
   isGivenUp: boolean;
+  /** We have given up on the steps below this one, and passed on records that depend on them. */
+  givenUpBelow: number;
   /** Whether the process ended gracefully, after it had reported everything. */
   isFullyReported: boolean;
   /**
@@ -173,6 +175,8 @@ export class CausalOrder {
     const stream = this.#stream(node, incarnation);
     // Drop a duplicate, or a record that arrives too late to be delivered in order.
     if (sequence < stream.nextArrivalSequence || stream.isSuperseded) return;
+    stream.isGivenUp = false;
+    if (sequence < stream.givenUpBelow) return;
     if (sequence > stream.nextArrivalSequence) {
       const gap = { from: stream.nextArrivalSequence, to: sequence - 1 };
       stream.sequenceGaps.push(gap);
@@ -180,7 +184,6 @@ export class CausalOrder {
       this.listener.onGap(node, incarnation, gap.from, gap.to);
       this.#recheckWaiters(stream);
     }
-    stream.isGivenUp = false;
     stream.nextArrivalSequence = sequence + 1;
     if (stream.queue.length > 0) {
       stream.queue.push(record);
@@ -324,6 +327,7 @@ export class CausalOrder {
       this.#notReporting.add(from);
       this.listener.onNotReporting?.(from);
     }
+    if (sender.isGivenUp) sender.givenUpBelow = Math.max(sender.givenUpBelow, step + 1);
     if (sender.nextDeliverySequence <= step) return true;
     return sender.sequenceGaps.length > 0 && sender.sequenceGaps.some((gap) => step >= gap.from && step <= gap.to);
   }
@@ -374,6 +378,7 @@ export class CausalOrder {
       queueHead: 0,
       hasProcessEnded: this.#firstIncarnations !== null,
       isGivenUp: false,
+      givenUpBelow: 0,
       isFullyReported: false,
       isSuperseded: false,
       concurrentIncarnations: [],
