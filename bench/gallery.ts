@@ -76,7 +76,7 @@ const page = (rows: ReadonlyMap<string, string>): string => `# How soon each bro
 The gallery has broken versions of Paxos, each with one wrong rule. Commands and presets call a broken version a
 *quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` writes this page. The page shows how soon
 random runs expose each bug. Each seed gives one run. For each bug, we chose the cluster and the faults so as
-to trigger that bug (\`src/sim/gallery/bug-setups.ts\`).
+to trigger that bug (\`src/protocols/NAME/lab/bug-setups.ts\`).
 
 - *Property* is the safety or progress property that the broken version violates.
 - *Seeds until violated* is the number of seeds that we tried until a run violated that property.

@@ -5,6 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { decisionUnitOf } from '../../paxos/configuration.js';
 import { createMachine } from '../../protocols/machines.js';
 import { recordedSession } from '../../recording/session.js';
 import type { BugName } from '../../paxos/bugs.js';
@@ -13,6 +14,7 @@ import type { TraceRecord } from '../../schema/trace.js';
 import { brokenVersionOf } from '../../sim/gallery/broken-versions.js';
 import { createPlayground } from '../../sim/play/create-playground.js';
 import { moveSentence } from '../../sim/play/move-sentence.js';
+import { clusterMoveOf, withBugSwitched } from '../../sim/scenario/cluster-bugs.js';
 import { playedMove } from '../../sim/scenario/parse-move.js';
 import type { ScenarioScript } from '../../sim/play/script.js';
 import { playQuestion } from '../../sim/play/questions.js';
@@ -93,11 +95,14 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
   }
   const run = trace.find((record) => record.kind === 'run');
   const names = run === undefined ? null : diagramNamesOf(run.preset.configuration);
+  const hasSlots = run !== undefined && decisionUnitOf(run.preset.configuration) === 'slot';
   return (first, last) => {
     const isInside = ({ event }: { readonly event: number }): boolean => event > first && event <= last;
     const changes = turns.turningPoints.filter(isInside).flatMap(({ change }) => {
       if (change.type === 'presence' || names === null) return [];
-      return `${turningPointWords(change, names).replace(/^slot/, 'Slot')}.`;
+      const words = turningPointWords(change, names);
+      // Other sentences begin with a label or a value, which keep their case.
+      return change.type === 'chosen' && hasSlots ? `${words.charAt(0).toUpperCase()}${words.slice(1)}.` : `${words}.`;
     });
     if (changes.length > 0) return changes.join(' ');
     const line = log.lines.findLast((each) => isInside(each) && each.level !== 'debug');
@@ -245,7 +250,7 @@ export async function openLecture(name: string, index: number, installation: Ins
 /** Creates a playground in which `commands` are already played. If `hiddenBug` is given, all nodes have this bug. */
 export function createTourPlayground(commands: readonly string[], hiddenBug: BugName | null): Playground {
   const [first = '', ...others] = commands;
-  const command = hiddenBug === null ? first : `${first} quirk=${hiddenBug}`;
+  const command = hiddenBug === null ? first : withBugSwitched(first, hiddenBug, true);
   const script = { steps: [{ command, comment: [], eventCount: 0 }], closingComment: [] };
   const playground = createPlayground({ title: '', script, createMachine });
   for (const command of others) {
@@ -254,7 +259,8 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
   }
   playground.markSaved();
   if (hiddenBug !== null) return hideBug(playground, hiddenBug);
-  return first.includes(' quirk=') ? withState(playground, hideEarlyVerdict) : playground;
+  const isBroken = clusterMoveOf(first)?.preset.quirks !== undefined;
+  return isBroken ? withState(playground, hideEarlyVerdict) : playground;
 }
 
 /**
@@ -273,7 +279,7 @@ const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>
     hiddenBug,
     playedCommands: state.playedCommands.map((page, index) => ({
       ...page,
-      command: page.command.replace(/ quirk=\S+/, ''),
+      command: withBugSwitched(page.command, hiddenBug, false),
       // The first command only starts the cluster, so it needs no explanation.
       explanation: index === 0 ? [] : page.scenarioOutput,
       moods: [],

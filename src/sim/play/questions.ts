@@ -6,15 +6,15 @@
 import { createJudge } from '../../checker/judge.js';
 import type { PropertyName } from '../../checker/verdict/verdict.js';
 import type { BugName } from '../../paxos/bugs.js';
+import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SearchedText } from '../../views/words/word-search.js';
 import { brokenVersionOf } from '../gallery/broken-versions.js';
-import { isPlayableMove } from './create-playground.js';
+import { clusterMoveOf, withBugSwitched } from '../scenario/cluster-bugs.js';
 import { type ScenarioScript, parseScript } from './script.js';
 import { type CommandBlock, replayScenario } from '../scenario/replay.js';
 import { isQuery, type Move } from '../scenario/move.js';
-import { playedMove } from '../scenario/parse-move.js';
 import { isWordPrefix } from '../scenario/selection.js';
 import { judgeEndedTrace } from '../scenario/verdict.js';
 
@@ -107,14 +107,16 @@ export function playQuestion(
   galleryText: string,
   createMachine: (options: MachineOptions) => Machine,
 ): { readonly withRule: QuestionRun; readonly withoutRule: QuestionRun } {
-  const quirk = ` quirk=${bug}`;
-  const rule = /^# In correct Paxos, (.*(?:\n# .+)*)/.exec(galleryText)?.[1]?.replaceAll('\n#', '') ?? '';
-  const isBrokenAsWritten = scenario.includes(quirk);
-  const sound = scenario.replace(quirk, '');
-  const isLog = !isPlayableMove(playedMove(/^cluster .*$/m.exec(sound)?.[0] ?? ''));
+  const rule = ruleOfGalleryFile(galleryText);
+  const lines = scenario.split('\n');
+  const [cluster] = lines.flatMap((line) => clusterMoveOf(line) ?? []);
+  if (cluster === undefined) throw new Error(`the scenario for "${bug}" starts no cluster`);
+  const withBug = (isOn: boolean): string => lines.map((line) => withBugSwitched(line, bug, isOn)).join('\n');
+  const isBrokenAsWritten = cluster.preset.quirks?.includes(bug) === true;
+  const isLog = decisionUnitOf(cluster.preset.configuration) === 'slot';
   const ending = isBrokenAsWritten ? `\n\n${isLog ? soundLogEnding : soundEnding}\n` : '';
-  const right = playLeniently(`${sound}${ending}`, createMachine);
-  const wrong = playLeniently(sound.replace(/^cluster .*$/m, `$&${quirk}`), createMachine);
+  const right = playLeniently(`${withBug(false)}${ending}`, createMachine);
+  const wrong = playLeniently(withBug(true), createMachine);
   const decisiveEvent = firstDifference(right.trace, wrong.trace);
   const failure = worstFailure(wrong.played, wrong.trace, brokenVersionOf(bug).breaks);
   const withoutRule = questionRunOf(
@@ -134,6 +136,10 @@ export function playQuestion(
     withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
   };
 }
+
+/** The format of a gallery file: its first comment is "# In correct Paxos, RULE", on one line or several. */
+export const ruleOfGalleryFile = (text: string): string =>
+  /^# In correct Paxos, (.*(?:\n# .+)*)/.exec(text)?.[1]?.replaceAll('\n#', '') ?? '';
 
 type PlayedText = {
   readonly text: string;
@@ -227,10 +233,8 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
     judged = eventCount;
     return judge.verdict().violations.some(({ property }) => property === worst?.property);
   });
-  // Shortens the violation's text for students. The part after a semicolon only guesses at the cause, so it is dropped.
-  const text = worst?.text.replace(/;.*$/, '') ?? breaks;
   return {
     commandCount: index < 0 ? played.length : index + 1,
-    text: `Here the bug makes the run go wrong: ${text}.`,
+    text: `Here the bug makes the run go wrong: ${worst?.text ?? breaks}.`,
   };
 }

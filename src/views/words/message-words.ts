@@ -274,3 +274,10 @@ const withShownBallot = (reason: string, ballotText: BallotFormatter): string =>
     const ballot = { round: Number(round), node: nodeId(Number(node)) };
     return `${messageName(currentMessageType(type))} ${ballotText(ballot)}`;
   });
+
+/**
+ * Returns a text such as `prepare message` or `"rejected" message`. Without the quotes, "rejected" and "accepted" would
+ * read as adjectives.
+ */
+export const messageNoun = (type: string): string =>
+  type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;

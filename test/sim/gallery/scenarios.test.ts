@@ -10,6 +10,7 @@ import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/b
 import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
+import { ruleOfGalleryFile } from '../../../src/sim/play/questions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { breaksAgreement } from './kills.js';
 
@@ -19,6 +20,12 @@ const commandsMax = 40;
 describe('the gallery', () => {
   test('has a scenario for each bug, and no other files', () => {
     expect(readdirSync(folder).sort()).toEqual(bugNames.map((name) => `${name}.txt`).sort());
+  });
+
+  test('each scenario begins with the rule that its bug breaks', () => {
+    const ruleOf = (name: string): string => ruleOfGalleryFile(readFileSync(join(folder, `${name}.txt`), 'utf8'));
+    expect(bugNames.filter((name) => ruleOf(name) === '')).toEqual([]);
+    expect(ruleOfGalleryFile('# An acceptor forgets.\n')).toBe('');
   });
 
   test.each(brokenSingleDecreeVersions)('$name: its scenario breaks $breaks, and agreement', async (exhibit) => {

@@ -21,13 +21,8 @@ import type {
   PlayTimer,
 } from '../../../schema/playground.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../../schema/trace.js';
-import {
-  eventLogSentences,
-  explainClusterRoles,
-  explainManualMoves,
-  explainRecord,
-  withoutRepeats,
-} from '../view/explain/explain.js';
+import { withoutRepeats } from '../../../sim/play/without-repeats.js';
+import { eventLogSentences, explainClusterRoles, explainManualMoves, explainRecord } from '../view/explain/explain.js';
 import { VotingStatus, type BallotProgress } from '../view/explain/voting-status.js';
 import { formatProposal } from '../../../views/words/words.js';
 import type { Datagram } from '../../../sim/world/process.js';

@@ -29,8 +29,8 @@ import {
   explainTimer,
   type ManuallyMovedMessage,
 } from './other-events.js';
-import { messageNoun, nodeNames, type StepToExplain } from './explanation-words.js';
-import { shownRefusalWords, ignoredReasonWords } from '../../../../views/words/message-words.js';
+import { nodeNames, type StepToExplain } from './explanation-words.js';
+import { ignoredReasonWords, messageNoun, shownRefusalWords } from '../../../../views/words/message-words.js';
 import { quorumWords } from '../../../../views/words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf } from '../../../../paxos/configuration.js';
@@ -96,13 +96,6 @@ export function eventLogSentences(record: TraceRecord, naming: Naming): readonly
   if (isElectionTimeout && effects.length === 1 && hasEffect(record, 'set-timer'))
     return [`${self} has received an election message since the timer was set, so ${self} keeps waiting.`];
   return stepSentences(record, naming).map(({ text }) => `${self} ${text}.`);
-}
-
-/** Keeps each sentence of a `wait` command once, because timers repeat the same events during a long wait. */
-export function withoutRepeats(isWait: boolean, sentences: readonly string[]): readonly string[] {
-  const distinct = [...new Set(sentences)];
-  if (!isWait || distinct.length === sentences.length) return sentences;
-  return [...distinct, 'Repeated lines are left out.'];
 }
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */

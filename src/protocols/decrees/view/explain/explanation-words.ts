@@ -15,13 +15,6 @@ export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<Node
   formatList([...nodes].sort((a, b) => a - b).map(label));
 
 /**
- * Returns a text such as `prepare message` or `"rejected" message`. Without the quotes, "rejected" and "accepted" would
- * read as adjectives.
- */
-export const messageNoun = (type: string): string =>
-  type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;
-
-/**
  * Returns a text such as "Oppenheimer (Amy's value)", where Amy first submitted the value. Leaves out the parentheses
  * if the submitter is `speaker`, or is unknown.
  */

@@ -3,13 +3,8 @@ import { type Ballot, compareBallots, type NodeId } from '../../../../paxos/ball
 import { isLogTimer, type Timer, unreachable } from '../../../../paxos/effect.js';
 import type { Message, SingleDecreeMessage } from '../../../../paxos/message.js';
 import type { ProcessRecord } from '../../../../schema/trace.js';
-import {
-  chosenValuesText,
-  knownDecisionText,
-  messageNoun,
-  type StepToExplain,
-  nodeNames,
-} from './explanation-words.js';
+import { messageNoun } from '../../../../views/words/message-words.js';
+import { chosenValuesText, knownDecisionText, type StepToExplain, nodeNames } from './explanation-words.js';
 import { createNodeView } from '../../../../views/cluster/node-steps.js';
 import type { NodeView } from '../../../../views/trace/node-view.js';
 import type { VotingStatus } from './voting-status.js';
