@@ -11,7 +11,7 @@ import {
   learnsFromOneVote,
   type MachineFactory,
 } from './broken-machines.js';
-import { logSwarmPreset } from './gallery/log-swarm-preset.js';
+import { logSwarmPreset } from '../protocols/log/lab/log-swarm-preset.js';
 import { judgeSchedule, presetNamed } from './judged.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { defaultLogProfile } from '../../src/protocols/log/lab/schedule/log-faults.js';

@@ -11,8 +11,8 @@ import type { BroadcastBugName, LogBugName, BugName, Bugs } from '../../src/paxo
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { combinationNamesOf } from '../../src/sim/walk/message-combinations.js';
-import { hardlyShown } from './gallery/broadcast-swarms.js';
-import { logSwarmPreset, shownByHandAlone } from './gallery/log-swarm-preset.js';
+import { hardlyShown } from '../protocols/broadcast/lab/broadcast-swarms.js';
+import { logSwarmPreset, shownByHandAlone } from '../protocols/log/lab/log-swarm-preset.js';
 import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds/seeds.js';
 import { runJudgedWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import {

@@ -7,8 +7,8 @@ import { logBugSetupOf } from '../../../src/protocols/log/lab/bug-setups.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { BrokenVersion } from '../../../src/sim/gallery/gallery.js';
 import { clusterPreset } from '../../../src/sim/scenario/cluster.js';
-import { broadcastSwarmPreset } from './broadcast-swarms.js';
-import { logSwarmPreset } from './log-swarm-preset.js';
+import { broadcastSwarmPreset } from '../../protocols/broadcast/lab/broadcast-swarms.js';
+import { logSwarmPreset } from '../../protocols/log/lab/log-swarm-preset.js';
 
 /** Returns the cluster in which random schedules reveal this bug. With empty `quirks`, its nodes have no bug. */
 export function exhibitPreset({ name }: BrokenVersion, quirks: readonly BugName[]): Preset {

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
 import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
 import { allBrokenVersions } from '../../../src/sim/gallery/broken-versions.js';
-import { hardlyShown } from './broadcast-swarms.js';
-import { shownByHandAlone } from './log-swarm-preset.js';
+import { hardlyShown } from '../../protocols/broadcast/lab/broadcast-swarms.js';
+import { shownByHandAlone } from '../../protocols/log/lab/log-swarm-preset.js';
 
 const isShownByHandAlone = (name: string): boolean => [...shownByHandAlone].some((known) => known === name);
 

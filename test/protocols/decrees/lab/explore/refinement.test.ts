@@ -22,7 +22,7 @@ import {
   createSingleDecreeWorld,
 } from '../../../../../src/protocols/decrees/lab/explore/world.js';
 import { initialModel, keyOf, type Model, nextModels, reachable, type Sizes, withMessages } from './abstract-paxos.js';
-import { brokenCores, small } from '../../../../sim/explore/broken-cores.js';
+import { brokenCores, small } from './broken-cores.js';
 
 const published: Sizes = { acceptors: 3, values: 2, ballots: 2 };
 

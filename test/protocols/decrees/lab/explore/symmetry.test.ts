@@ -16,7 +16,7 @@ import {
   createSingleDecreeWorld,
   singleDecreeStateSpaceOf,
 } from '../../../../../src/protocols/decrees/lab/explore/world.js';
-import { brokenCores, small } from '../../../../sim/explore/broken-cores.js';
+import { brokenCores, small } from './broken-cores.js';
 import { exploreHere } from '../../../../sim/explore/explore-here.js';
 
 const toTheEnd = { statesMax: null, onProgress: () => {}, isStopped: () => false };

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { logBugSetupOf } from '../../../../../src/protocols/log/lab/bug-setups.js';
 import { createMachine } from '../../../../../src/protocols/machines.js';
 import type { LogBugName } from '../../../../../src/paxos/bugs.js';
-import { logSwarmPreset } from '../../../../sim/gallery/log-swarm-preset.js';
+import { logSwarmPreset } from '../log-swarm-preset.js';
 import { runLogSchedule } from '../../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { createMapping, type Mapping } from './log-mapping.js';
 import { countStates, type Sizes } from './smr.js';

@@ -1,7 +1,7 @@
 /** The cluster in which random schedules reveal the bugs of an atomic broadcast. */
-import type { BroadcastBugName, BugName } from '../../../src/paxos/bugs.js';
-import type { Preset } from '../../../src/schema/preset.js';
-import { parseCluster } from '../../../src/sim/scenario/cluster.js';
+import type { BroadcastBugName, BugName } from '../../../../src/paxos/bugs.js';
+import type { Preset } from '../../../../src/schema/preset.js';
+import { parseCluster } from '../../../../src/sim/scenario/cluster.js';
 
 type BroadcastSwarm = {
   readonly proposers: number;

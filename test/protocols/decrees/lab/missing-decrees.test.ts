@@ -3,14 +3,14 @@
  * disk.
  */
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../src/faults/random.js';
-import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { layoutWithSeparateRoles } from '../../src/protocols/decrees/lab/scenario/cluster.js';
-import type { Preset } from '../../src/schema/preset.js';
-import { createDecisionTracker } from '../../src/protocols/decrees/lab/schedule.js';
-import { isUp } from '../../src/sim/world/nodes.js';
-import { clusterPreset } from '../../src/sim/scenario/cluster.js';
-import { type Ending, goOnWithWhatIsMissing } from './missing.js';
+import { seededRandom } from '../../../../src/faults/random.js';
+import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
+import { layoutWithSeparateRoles } from '../../../../src/protocols/decrees/lab/scenario/cluster.js';
+import type { Preset } from '../../../../src/schema/preset.js';
+import { createDecisionTracker } from '../../../../src/protocols/decrees/lab/schedule.js';
+import { isUp } from '../../../../src/sim/world/nodes.js';
+import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
+import { type Ending, goOnWithWhatIsMissing } from '../../../sim/missing.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 5_000 : 60;
 

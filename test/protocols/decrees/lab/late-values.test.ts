@@ -4,16 +4,16 @@
  * query found nothing.
  */
 import { expect, test } from 'vitest';
-import { noFault } from '../../src/faults/settings.js';
-import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { defaultDecreeProfile, type SingleDecreeFaultProfile } from '../../src/protocols/decrees/lab/faults.js';
-import { layoutWithSeparateRoles } from '../../src/protocols/decrees/lab/scenario/cluster.js';
-import { createMachine } from '../../src/protocols/machines.js';
-import { seededRandom } from '../../src/faults/random.js';
-import type { TraceRecord } from '../../src/schema/trace.js';
-import { clusterPreset } from '../../src/sim/scenario/cluster.js';
-import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
-import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
+import { noFault } from '../../../../src/faults/settings.js';
+import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
+import { defaultDecreeProfile, type SingleDecreeFaultProfile } from '../../../../src/protocols/decrees/lab/faults.js';
+import { layoutWithSeparateRoles } from '../../../../src/protocols/decrees/lab/scenario/cluster.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { seededRandom } from '../../../../src/faults/random.js';
+import type { TraceRecord } from '../../../../src/schema/trace.js';
+import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
+import { runSingleDecreeSchedule } from '../../../../src/protocols/decrees/lab/schedule.js';
+import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
 
 const cluster = clusterPreset(
   layoutWithSeparateRoles({ proposers: 2, acceptors: 3, learners: 1, clients: 1 }),

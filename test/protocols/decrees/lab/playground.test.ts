@@ -1,8 +1,8 @@
 /** The model of the playground: a list of commands, and the state to which they lead. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Playground, PlayState } from '../../../src/schema/playground.js';
-import { fiveFriends, playedFreely, playgroundOf } from './tables.js';
+import type { Playground, PlayState } from '../../../../src/schema/playground.js';
+import { fiveFriends, playedFreely, playgroundOf } from '../../../sim/play/tables.js';
 
 /** Returns the commands that a user can play in this state. Deliveries are listed twice, to make them more likely. */
 function choicesIn({ messages, timers, friends }: PlayState): readonly string[] {

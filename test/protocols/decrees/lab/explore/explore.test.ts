@@ -2,12 +2,12 @@
  * Small but complete explorations of the shipped protocol code. For broken versions they find the shortest violation.
  */
 import { describe, expect, test } from 'vitest';
-import { singleDecreeFunctions } from '../../../src/protocols/decrees/core/machine.js';
-import type { SingleDecreeBounds } from '../../../src/protocols/decrees/lab/explore/bounds.js';
-import { findSingleDecreeCounterexample } from '../../../src/protocols/decrees/lab/explore/counterexample.js';
-import type { SingleDecreeWorldOptions } from '../../../src/protocols/decrees/lab/explore/world.js';
+import { singleDecreeFunctions } from '../../../../../src/protocols/decrees/core/machine.js';
+import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
+import { findSingleDecreeCounterexample } from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
+import type { SingleDecreeWorldOptions } from '../../../../../src/protocols/decrees/lab/explore/world.js';
 import { brokenCores, small } from './broken-cores.js';
-import { exploreHere } from './explore-here.js';
+import { exploreHere } from '../../../../sim/explore/explore-here.js';
 
 const toTheEnd = { statesMax: null, onProgress: () => {}, isStopped: () => false };
 const shipped = (bounds: SingleDecreeBounds): SingleDecreeWorldOptions => ({

@@ -3,8 +3,8 @@
  * only blocks progress needs to violate just progress. The correct protocol code passes the same seeds.
  */
 import { describe, expect, test } from 'vitest';
-import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
-import { breaksAgreement, killOf, runExhibit } from './kills.js';
+import { brokenSingleDecreeVersions } from '../../../../src/protocols/decrees/lab/broken-versions.js';
+import { breaksAgreement, killOf, runExhibit } from '../../../sim/gallery/kills.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 /**

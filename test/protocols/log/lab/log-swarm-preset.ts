@@ -1,11 +1,11 @@
 /** A replicated-log cluster, tuned so that random schedules reveal bugs quickly. */
-import { nodeId, type NodeId } from '../../../src/paxos/ballot.js';
-import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
-import type { LogBugName, BugName } from '../../../src/paxos/bugs.js';
-import { majorityQuorums } from '../../../src/paxos/quorum.js';
-import type { LogBugSetup } from '../../../src/protocols/log/lab/bug-setups.js';
-import type { Preset } from '../../../src/schema/preset.js';
-import { clusterPreset } from '../../../src/sim/scenario/cluster.js';
+import { nodeId, type NodeId } from '../../../../src/paxos/ballot.js';
+import type { LogSettings } from '../../../../src/paxos/settings/log-settings.js';
+import type { LogBugName, BugName } from '../../../../src/paxos/bugs.js';
+import { majorityQuorums } from '../../../../src/paxos/quorum.js';
+import type { LogBugSetup } from '../../../../src/protocols/log/lab/bug-setups.js';
+import type { Preset } from '../../../../src/schema/preset.js';
+import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
 
 /** Bugs that random faults hardly ever reveal. They need a scenario or a random walk. */
 export const shownByHandAlone: ReadonlySet<BugName> = new Set<LogBugName>([

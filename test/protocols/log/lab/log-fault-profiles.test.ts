@@ -3,8 +3,8 @@
  * handwritten scenario are skipped. The correct protocol code passes the same seeds.
  */
 import { describe, expect, test } from 'vitest';
-import { brokenLogVersions } from '../../../src/protocols/log/lab/broken-versions.js';
-import { killOf, runExhibit } from './kills.js';
+import { brokenLogVersions } from '../../../../src/protocols/log/lab/broken-versions.js';
+import { killOf, runExhibit } from '../../../sim/gallery/kills.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

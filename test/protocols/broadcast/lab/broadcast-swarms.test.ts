@@ -1,8 +1,8 @@
 /** Random schedules of an atomic broadcast find those bugs that need no rare event. */
 import { expect, test } from 'vitest';
-import { brokenBroadcastVersions } from '../../../src/protocols/broadcast/lab/broken-versions.js';
+import { brokenBroadcastVersions } from '../../../../src/protocols/broadcast/lab/broken-versions.js';
 import { hardlyShown } from './broadcast-swarms.js';
-import { killOf, runExhibit } from './kills.js';
+import { killOf, runExhibit } from '../../../sim/gallery/kills.js';
 
 const seedsMax = 40;
 

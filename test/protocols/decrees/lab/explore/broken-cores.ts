@@ -2,14 +2,14 @@
  * Broken versions of the protocol, one for each property that an exploration checks, and the bounds at which each
  * violation is found.
  */
-import type { Effect, Input } from '../../../src/paxos/effect.js';
+import type { Effect, Input } from '../../../../../src/paxos/effect.js';
 import {
   singleDecreeFunctions,
   type SingleDecreeFunctions,
   type SingleDecreeNode,
-} from '../../../src/protocols/decrees/core/machine.js';
-import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
-import type { SingleDecreeBounds } from '../../../src/protocols/decrees/lab/explore/bounds.js';
+} from '../../../../../src/protocols/decrees/core/machine.js';
+import type { PropertyName } from '../../../../../src/checker/verdict/verdict.js';
+import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
 
 export const small: SingleDecreeBounds = {
   proposers: 2,

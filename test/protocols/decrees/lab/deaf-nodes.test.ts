@@ -3,14 +3,14 @@
  * nodes must soon get a START message. Further tests cover long delays between the nodes.
  */
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../src/faults/random.js';
-import { noFault } from '../../src/faults/settings.js';
-import { consensusNodes } from '../../src/paxos/configuration.js';
-import { layoutWithSeparateRoles } from '../../src/protocols/decrees/lab/scenario/cluster.js';
-import { createMachine } from '../../src/protocols/machines.js';
-import { clusterPreset } from '../../src/sim/scenario/cluster.js';
-import { pick } from '../../src/sim/schedules/faults.js';
-import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
+import { seededRandom } from '../../../../src/faults/random.js';
+import { noFault } from '../../../../src/faults/settings.js';
+import { consensusNodes } from '../../../../src/paxos/configuration.js';
+import { layoutWithSeparateRoles } from '../../../../src/protocols/decrees/lab/scenario/cluster.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
+import { pick } from '../../../../src/sim/schedules/faults.js';
+import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
 
 /** Time limit of an election, in virtual time. Skipping a silent neighbour takes half a second or more. */
 const patienceMs = 6_000;
