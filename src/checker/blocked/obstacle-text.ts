@@ -18,12 +18,14 @@ export const obstacleText = (obstacle: Obstacle): string =>
 
 const allLostText = 'all messages are lost (loss 100 %)';
 
+/** What was seen in a stall, without a guess at its cause. */
+export const stallText = ({ waiting, awaited, forMs }: ObstacleOf<'stall'>): string =>
+  `${formatList(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for ` +
+  (awaited === 'answer' ? 'an answer' : 'a decision') +
+  `, and nothing has happened for ${Math.round(forMs / 1000)} s`;
+
 const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<Kind>) => string } = {
-  stall: ({ waiting, awaited, forMs }) =>
-    `${formatList(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for ` +
-    (awaited === 'answer' ? 'an answer' : 'a decision') +
-    `, and nothing has happened for ${Math.round(forMs / 1000)} s; ` +
-    'no known fault explains this wait, so this version of Paxos may have a bug',
+  stall: (stall) => `${stallText(stall)}; no known fault explains this wait, so this version of Paxos may have a bug`,
   'all-lost': () => allLostText,
   held: ({ count, from, to }) =>
     count === 1

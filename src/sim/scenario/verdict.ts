@@ -1,7 +1,7 @@
 /** Judges the run of a scenario so far. The sentences here are for screens; files get notation/findings.ts. */
 import { createEndRecord } from '../../schema/trace.js';
 import { createJudge } from '../../checker/judge.js';
-import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
 import { BlockedReason } from '../../checker/blocked/blocked-reason.js';
 import { obstacleText } from '../../checker/blocked/obstacle-text.js';
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
@@ -55,3 +55,8 @@ export function endRecordOf(trace: readonly TraceRecord[]): RunEndRecord {
   const sequence = trace.filter(({ node }) => node === null).length;
   return createEndRecord('the scenario is over', sequence, last);
 }
+
+export const isEvidenceRecord = (
+  record: TraceRecord,
+  { node, incarnation, sequence }: Violation['evidence'][number],
+): boolean => record.node === node && record.incarnation === incarnation && record.sequence === sequence;

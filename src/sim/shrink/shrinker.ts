@@ -37,8 +37,3 @@ export type FailedRun = {
  * - 'election': all decrees, plus the leader election
  */
 export type KeptTracePart = 'decree' | 'decrees' | 'election';
-
-export const isEvidenceRecord = (
-  record: TraceRecord,
-  { node, incarnation, sequence }: Violation['evidence'][number],
-): boolean => record.node === node && record.incarnation === incarnation && record.sequence === sequence;

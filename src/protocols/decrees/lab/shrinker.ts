@@ -6,6 +6,7 @@ import { isSingleDecreeRecord, type PersistRecord, type SingleDecreeRecord } fro
 import type { Message } from '../../../paxos/message.js';
 import type { Preset } from '../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
+import { isEvidenceRecord } from '../../../sim/scenario/verdict.js';
 import type { ManualAction, ManualCommand } from '../../../sim/shrink/manual-command.js';
 import {
   commandsFromTrace,
@@ -15,7 +16,7 @@ import {
   wholeTrace,
 } from '../../../sim/shrink/script-from-trace.js';
 import { allValuesMatch, type ShrinkScript, withPlainValues } from '../../../sim/shrink/script.js';
-import { type FailedRun, isEvidenceRecord, type KeptTracePart, type Shrinker } from '../../../sim/shrink/shrinker.js';
+import type { FailedRun, KeptTracePart, Shrinker } from '../../../sim/shrink/shrinker.js';
 import { roleWords, withFewerRoles, withRemainingNodes } from '../../../sim/shrink/smaller-cluster.js';
 import { skipElection } from './scenario/skip-election.js';
 

@@ -2,6 +2,7 @@
 import type { ClusterLayout } from '../../../paxos/layout.js';
 import { nodeOfMemberId } from '../../../paxos/members.js';
 import { firstDecree } from '../../../schema/preset.js';
+import { isEvidenceRecord } from '../../../sim/scenario/verdict.js';
 import type { ManualCommand } from '../../../sim/shrink/manual-command.js';
 import {
   commandsFromTrace,
@@ -10,7 +11,7 @@ import {
   wholeTrace,
 } from '../../../sim/shrink/script-from-trace.js';
 import { allValuesMatch, withPlainValues } from '../../../sim/shrink/script.js';
-import { type FailedRun, isEvidenceRecord, type Shrinker } from '../../../sim/shrink/shrinker.js';
+import type { FailedRun, Shrinker } from '../../../sim/shrink/shrinker.js';
 
 /** Less than for single decrees, since the commands take longer to replay. */
 export const slotCommandBudget = 150_000;

@@ -25,7 +25,7 @@ import {
   type SingleDecreeWorldOptions,
 } from './world.js';
 
-export type ViolationTrace = {
+type ViolationTrace = {
   readonly core: SingleDecreeFunctions;
   readonly configuration: ClusterLayout;
   readonly bounds: SingleDecreeBounds;
@@ -148,7 +148,7 @@ export type TrailStep = {
  * Reconstructs the steps that lead to a violation. `trail` lists the fingerprints of the states along the path.
  * Symmetry reduction renumbers the acceptors during the search, but the returned steps use the original ids.
  */
-export function retraceTrail(
+function retraceTrail(
   world: SingleDecreeWorld,
   trail: readonly Fingerprint[],
 ): Pick<ViolationTrace, 'steps' | 'findings'> {
