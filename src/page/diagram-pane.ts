@@ -7,12 +7,13 @@ import { createDiagramColumns, type DiagramColumns, nodesInDiagram } from '../vi
 import { actingNodeNames, rowSentence, shortRowSentence } from '../views/diagram/row-text.js';
 import type { DiagramRow } from '../views/diagram/rows.js';
 import { messagePhase, messageWords } from '../views/words/message-words.js';
+import { limitTextLength } from '../views/words/printable.js';
 import { formatSeconds } from '../views/words/words.js';
 import { create } from './elements.js';
 import type { Arrow, RunStory } from './run-story.js';
 
 /** Sizes in units of the font size. A row has room for two lines of text. */
-const sizes = { row: 2.3, character: 0.65, time: 4.6, margin: 1.4 } as const;
+const sizes = { row: 2.3, character: 0.65, time: 4.6, margin: 1.4, labelCharacter: 0.54, labelLine: 1.1 } as const;
 const lifelinesWidthRatio = { max: 0.55, preferred: 0.42 } as const;
 /**
  * Minimum width of the pane, in units of the font size, for showing the timestamp column. Narrower panes, as on a
@@ -107,7 +108,9 @@ export class DiagramPane {
         if (index > 0 && roleOf(index) === roleOf(index - 1)) return [name];
         const end = columns.columns.findIndex((_, other) => other > index && roleOf(other) !== roleOf(index));
         const role = create('small', {}, roleOf(index));
-        role.style.left = `${(this.#x(index) + this.#x((end === -1 ? columns.columns.length : end) - 1)) / 2}px`;
+        const after = end === -1 ? columns.columns.length : end;
+        role.style.left = `${(this.#x(index) + this.#x(after - 1)) / 2}px`;
+        if (end !== -1) role.style.maxWidth = `${this.#x(after) - this.#x(index) - 2}px`;
         return [role, name];
       }),
     );
@@ -140,7 +143,8 @@ export class DiagramPane {
     const inSight = story.rows.slice(first, end).map((row, index) => ({ row, index: first + index }));
     const yOf = (row: number): number => (Math.min(row, rowCount + 0.2) - first + 0.5) * rowHeight;
 
-    const isSelected = ({ sentRow, endRow }: Arrow): boolean => sentRow === this.#selected || endRow === this.#selected;
+    const isSelected = ({ sentRow, endRow, view }: Arrow): boolean =>
+      sentRow === this.#selected || (endRow === this.#selected && view.endedAtMs !== null && !isLostMessage(view));
     // The copies of a duplicated message can produce identical arrows. The map keeps only one arrow of each such set.
     const crossing = new Map(
       story.arrows
@@ -152,14 +156,11 @@ export class DiagramPane {
     );
     const arrowsInSight = [...crossing.values()].filter(({ from, to }) => this.#xOfNode(from) !== this.#xOfNode(to));
     const drawn = arrowsInSight.length > arrowsInSightMax ? arrowsInSight.filter(isSelected) : arrowsInSight;
-    const labels = new Set<string>();
-    const arrows = drawn.flatMap((arrow) => {
+    const arrows = drawn.map((arrow) => {
       const isOwn = isSelected(arrow);
-      const words = isOwn && arrow.sentRow === this.#selected ? this.#wordsOf(arrow, story) : '';
-      const label = labels.has(words) ? '' : words; // A message to several nodes has only one label.
-      labels.add(words);
-      return [{ isOwn, element: this.#arrow(arrow, yOf, isOwn, label) }];
+      return { isOwn, element: this.#arrow(arrow, yOf, isOwn) };
     });
+    const sent = drawn.filter(({ sentRow }) => sentRow === this.#selected);
     const lines = inSight.flatMap(({ row, index }) => this.#lifelines(row, yOf(index), rowHeight));
     const dots = inSight.flatMap(({ row, index }) =>
       row.nodes.map((node) =>
@@ -178,6 +179,7 @@ export class DiagramPane {
       ...lines,
       ...ordered.map(({ element }) => element),
       ...dots,
+      ...this.#labels(sent, yOf(this.#selected), story),
     );
     const layer = create(
       'div',
@@ -189,7 +191,10 @@ export class DiagramPane {
     // One extra row makes room for arrows that end below the last row.
     this.#canvas.style.height = `${(rowCount + 1) * rowHeight}px`;
     this.#canvas.replaceChildren(layer);
-    this.#pane.setAttribute('aria-activedescendant', `row-${this.#selected}`);
+    // The attribute must name an element, and a row that is out of sight is none.
+    if (first <= this.#selected && this.#selected < end)
+      this.#pane.setAttribute('aria-activedescendant', `row-${this.#selected}`);
+    else this.#pane.removeAttribute('aria-activedescendant');
   }
 
   #row(row: DiagramRow, index: number, { diagramNames, rows }: RunStory): HTMLElement {
@@ -235,37 +240,45 @@ export class DiagramPane {
     return this.#x((lifelineOffsets.get(node) ?? 0) / columnWidth);
   }
 
-  #wordsOf({ view }: Arrow, { diagramNames }: RunStory): string {
-    return messageWords(view.message, diagramNames.ballotText);
+  /** Names the messages of the selected row, one below the other. They stay clear of the sentences on the right. */
+  #labels(sent: readonly Arrow[], rowY: number, { diagramNames }: RunStory): readonly HTMLElement[] {
+    const left = this.#timeWidth + this.#px(0.2);
+    const right = this.#x((this.#columns?.columns.length ?? 1) - 1) + this.#px(sizes.margin - 0.2);
+    const characterWidth = this.#px(sizes.labelCharacter);
+    // A message to several nodes has only one label.
+    const byWords = new Map(sent.map((arrow) => [messageWords(arrow.view.message, diagramNames.ballotText), arrow]));
+    return [...byWords].map(([words, { from, to, view }], index) => {
+      const text = limitTextLength(words, Math.max(8, Math.floor((right - left) / characterWidth)));
+      const half = (text.length * characterWidth) / 2;
+      const x = Math.max(left + half, Math.min(right - half, (this.#xOfNode(from) + this.#xOfNode(to)) / 2));
+      const y = rowY + this.#px(1.5 + index * sizes.labelLine);
+      return create('text', { class: messagePhase(view.message.type), x, y }, text);
+    });
   }
 
-  #arrow(
-    { from, to, view, sentRow, endRow }: Arrow,
-    yOf: (row: number) => number,
-    isOwn: boolean,
-    label: string,
-  ): HTMLElement {
+  #arrow({ from, to, view, sentRow, endRow }: Arrow, yOf: (row: number) => number, isOwn: boolean): HTMLElement {
     const [x1, x2, y1, y2] = [this.#xOfNode(from), this.#xOfNode(to), yOf(sentRow), yOf(endRow)];
     const isFateHidden = this.hidesFuture && endRow > this.#selected;
-    const isLost = !isFateHidden && (view.state === 'lost' || view.state === 'refused' || view.state === 'no receiver');
+    const isLost = !isFateHidden && isLostMessage(view);
     const isOpen = isFateHidden || (view.endedAtMs === null && !isLost);
     const length = Math.hypot(x2 - x1, y2 - y1);
     const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
-    const [tipX, tipY] = isLost ? [x1 + 0.8 * (x2 - x1), y1 + 0.8 * (y2 - y1)] : [x2 - dx * 5, y2 - dy * 5];
+    // The cross of a lost message stands just before its receiver, so that it cannot be taken for another node's.
+    const gap = isLost ? Math.min(10, 0.3 * length) : 5;
+    const [tipX, tipY] = [x2 - dx * gap, y2 - dy * gap];
     const tip = isLost
       ? `M${tipX - 5} ${tipY - 5}l10 10m0 -10l-10 10`
       : `M${tipX - dx * 9 - dy * 4} ${tipY - dy * 9 + dx * 4}L${tipX} ${tipY}` +
         `L${tipX - dx * 9 + dy * 4} ${tipY - dy * 9 - dx * 4}`;
     const classes = [messagePhase(view.message.type), isLost ? 'lost' : isOpen ? 'open' : '', isOwn ? 'own' : ''];
-    const [textX, textY] = [x1 + 0.62 * (x2 - x1), y1 + 0.62 * (y2 - y1) - 5];
     return create(
       'g',
       { class: classes.join(' ') },
       create('path', { d: `M${x1} ${y1}L${tipX} ${tipY}` }),
       create('path', { class: 'tip', d: tip }),
-      label === ''
-        ? null
-        : create('text', { x: textX, y: textY, 'text-anchor': textX < this.#px(8) ? 'start' : 'middle' }, label),
     );
   }
 }
+
+const isLostMessage = ({ state }: Arrow['view']): boolean =>
+  state === 'lost' || state === 'refused' || state === 'no receiver';

@@ -1,4 +1,9 @@
-/** Creates the elements of the page. User-supplied text goes into text nodes, so it cannot become markup. */
+/**
+ * Creates the elements of the page. User-supplied text goes into text nodes, so it cannot become markup. Characters that
+ * would reverse or hide the text around them are escaped, as in the terminal.
+ */
+import { printable } from '../views/words/printable.js';
+
 const svgNames: ReadonlySet<string> = new Set(['svg', 'g', 'line', 'path', 'circle', 'text']);
 
 type Attributes = { readonly [name: string]: string | number | null };
@@ -9,9 +14,24 @@ export function create(name: string, attributes: Attributes, ...children: readon
   const element = svgNames.has(name)
     ? document.createElementNS('http://www.w3.org/2000/svg', name)
     : document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) if (value !== null) element.setAttribute(key, String(value));
-  element.append(...children.filter((child): child is Node | string => child !== null && child !== ''));
+  for (const [key, value] of Object.entries(attributes)) {
+    if (value !== null) element.setAttribute(key, key === 'title' ? printable(String(value)) : String(value));
+  }
+  element.append(...shown(children));
   return element as HTMLElement;
+}
+
+/** Replaces the content of the element with this id. */
+export const fill = (id: string, ...children: readonly Child[]): void =>
+  elementById(id).replaceChildren(...shown(children));
+
+const shown = (children: readonly Child[]): readonly (Node | string)[] =>
+  children.flatMap<Node | string>((child) =>
+    child === null || child === '' ? [] : [typeof child === 'string' ? printable(child) : child],
+  );
+
+export function showTitle(title: string): void {
+  document.title = `${printable(title)} – paxos-tui`;
 }
 
 /**
@@ -23,7 +43,7 @@ export const button = (label: string, { title = null, ...data }: Attributes, key
     'button',
     {
       title,
-      'aria-label': title,
+      'aria-label': title === null ? null : `${label} ${title}`,
       ...Object.fromEntries(Object.entries(data).map(([name, value]) => [`data-${name}`, value])),
     },
     label,

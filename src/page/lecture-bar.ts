@@ -5,7 +5,9 @@ import type { PageLecture } from './page-data.js';
 /** `hash` is the address at which the page was opened, such as "#event-12". */
 export function showLecture({ page, steps }: PageLecture, hash: string): void {
   const bar = create('nav', { id: 'lecture', 'aria-label': 'Steps of the lecture' });
-  elementById('moment').prepend(bar);
+  // On a phone the description of the moment lies below the diagram, where the text of the step would be out of sight.
+  const moment = elementById('moment');
+  (moment.offsetTop > elementById('events').offsetTop ? moment.parentElement : moment)?.prepend(bar);
   const link = (index: number, text: string): HTMLElement | string => {
     const step = steps[index];
     if (step === undefined) return '';

@@ -13,7 +13,7 @@ import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../vie
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { chosenProposalIn } from '../views/cluster/outcome.js';
 import { formatSeconds } from '../views/words/words.js';
-import { button, create, elementById, linkTimes } from './elements.js';
+import { button, create, elementById, fill, linkTimes } from './elements.js';
 import type { RunStory } from './run-story.js';
 
 const verdictTexts = { holds: '✓ Safety holds', violated: '✕ VIOLATED', unknown: '? Unknown' } as const;
@@ -51,15 +51,16 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
         ...own.map(([, text], index) => cell('td', text, node, index === 0 ? span : null)),
       );
     });
-  elementById('nodes').replaceChildren(create('thead', {}, create('tr', {}, ...head)), create('tbody', {}, ...rows));
-  elementById('others').replaceChildren(
+  fill('nodes', create('thead', {}, create('tr', {}, ...head)), create('tbody', {}, ...rows));
+  fill(
+    'others',
     ...nodes
       .filter(isShort)
       .map((node) =>
         create('li', { class: isAlive(node) ? null : 'gone' }, ...name(node), cell('span', shortText, node)),
       ),
   );
-  elementById('outcome').textContent = outcomeText(moment);
+  fill('outcome', outcomeText(moment));
 }
 
 function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | 'turns' | 'traffic'>): string {
@@ -76,12 +77,13 @@ const comparedMilestonesMax = 6;
  * diverged.
  */
 export function showComparison(branches: readonly (readonly [title: string, story: RunStory])[], since: number): void {
-  elementById('branches').replaceChildren(
+  fill(
+    'branches',
     ...branches.flatMap(([title, { feed, verdict }]) => {
       const milestones = branchMilestones(feed, since);
       const more = milestones.length - comparedMilestonesMax;
       return [
-        create('h3', {}, title),
+        create('h2', {}, title),
         create('p', {}, `${verdictTexts[verdict.state]}: ${outcomeText(feed)}`),
         create('ul', {}, ...milestones.slice(0, comparedMilestonesMax).map((text) => create('li', {}, text))),
         ...(more > 0 ? [create('p', {}, `and ${more} more`)] : []),
@@ -111,29 +113,34 @@ export function showVerdict(at: Verdict, story: RunStory, row: number | null, hi
   pill.className = verdict.state;
   pill.textContent = verdictTexts[verdict.state];
   const [worst] = verdict.violations;
-  const warning = elementById('warning');
-  warning.className = verdict.state;
-  warning.replaceChildren(
+  elementById('warning').className = verdict.state;
+  fill(
+    'warning',
     ...(worst === undefined
       ? verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`)
       : happened.length > 0
         ? []
         : [`This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')]),
   );
-  elementById('judged').textContent = [
-    hidesFuture ? 'The checks cover the run up to this event.' : 'The checks cover the whole run.',
-    ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
-    ...(at.stuck === null ? [] : [`Not decided yet: ${at.stuck}.`]),
-  ].join(' ');
+  fill(
+    'judged',
+    [
+      hidesFuture ? 'The checks cover the run up to this event.' : 'The checks cover the whole run.',
+      ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
+      ...(at.stuck === null ? [] : [`Not decided yet: ${at.stuck}.`]),
+    ].join(' '),
+  );
   const sentences = propertySentencesOf(verdict.checked);
   const violated = new Set(verdict.violations.map(({ property }) => property));
   const mark = verdict.unknown.length > 0 ? '? ' : '✓ ';
-  elementById('properties').replaceChildren(
+  fill(
+    'properties',
     ...verdict.checked.map((name) =>
       create('li', {}, `${violated.has(name) ? '✕ violated: ' : mark}${sentences[name]}`),
     ),
   );
-  elementById('evidence').replaceChildren(
+  fill(
+    'evidence',
     ...happened.flatMap(({ property, text, evidence }) => [
       create('p', {}, create('b', {}, property), `: ${text}`),
       create(
@@ -159,9 +166,10 @@ export function showCertificate({ feed: { timeline, cluster } }: RunStory, event
   const parts = whyDecided(timeline, event, null).certificates.flatMap((certificate) =>
     certificateParts(certificate, preset.configuration),
   );
-  elementById('certificate').replaceChildren(
+  fill(
+    'certificate',
     ...parts.flatMap(({ heading, sentences }) => [
-      ...(heading === '' ? [] : [create('h3', {}, heading)]),
+      ...(heading === '' ? [] : [create('h2', {}, heading)]),
       ...sentences.map((sentence) => create('p', {}, ...linkTimes(sentence))),
     ]),
     ...(parts.length === 0 ? [create('p', {}, 'Nothing is decided yet.')] : []),

@@ -3,8 +3,8 @@ import { glossary } from '../views/words/glossary.js';
 import { button, create, elementById } from './elements.js';
 
 /**
- * A keyboard shortcut. `keys` lists the keys that trigger it, as `KeyboardEvent.key` names separated by spaces. The
- * page shows only the first key.
+ * A keyboard shortcut. `keys` lists the keys that trigger it, as `KeyboardEvent.key` names separated by spaces, or
+ * as `Space`. The page shows only the first key.
  */
 export type PageKey = readonly [keys: string, label: string, act: () => unknown];
 
@@ -21,8 +21,7 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
     return found !== undefined;
   };
   help.replaceChildren(...helpElements(all));
-  // Makes screen readers announce each button's title instead of its icon.
-  for (const each of document.querySelectorAll<HTMLElement>('button[title]')) each.ariaLabel = each.title;
+  elementById('why').addEventListener('toggle', () => bringIntoSight('why'));
   document.addEventListener('keydown', (event) => {
     const { key, ctrlKey, metaKey, altKey } = event;
     const target = event.target as HTMLElement;
@@ -31,16 +30,12 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
       (target.matches('[type=range]') && /^(?:Arrow|Home|End)/.test(key)) ||
       (target.matches('button, summary') && (key === 'Enter' || key === ' '));
     if (ctrlKey || metaKey || altKey || isForElement || (help.open && key !== '?')) return;
-    if (press(key)) event.preventDefault();
+    if (keepingFocus(() => press(key === ' ' ? 'Space' : key))) event.preventDefault();
   });
   document.addEventListener('click', ({ target }) => {
     const data = (target as HTMLElement).closest<HTMLElement>('button, [data-row]')?.dataset;
     if (data === undefined) return;
-    const focused = document.activeElement;
-    if (data.key === undefined) onButton(data);
-    else press(data.key);
-    // If the click re-rendered the focused button, the focus is lost. We move the focus to the button's replacement.
-    if (focused?.isConnected === false) sameButton(data)?.focus({ preventScroll: true });
+    keepingFocus(() => (data.key === undefined ? onButton(data) : press(data.key)));
   });
   elementById('theme').addEventListener('click', () => {
     const { style } = document.documentElement;
@@ -51,6 +46,20 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
   // Focuses the diagram only if this is the top-level page. If the page is embedded in a slide, key presses should go
   // to the slide until the user clicks the page.
   if (window.top === window) elementById('diagram').focus();
+}
+
+/** Scrolls to an element, which may lie below the window. */
+export const bringIntoSight = (id: string): void => elementById(id).scrollIntoView({ block: 'nearest' });
+
+/** If `act` draws the focused button anew, its replacement gets the focus, or else the diagram. */
+function keepingFocus<Result>(act: () => Result): Result {
+  const focused = document.activeElement as HTMLElement | null;
+  const result = act();
+  if (focused?.isConnected === false) {
+    const twin = focused.matches('button') ? sameButton(focused.dataset) : null;
+    (twin ?? elementById('diagram')).focus({ preventScroll: true });
+  }
+  return result;
 }
 
 const sameButton = (data: DOMStringMap): HTMLElement | null =>
@@ -70,9 +79,9 @@ function helpElements(keys: readonly PageKey[]): readonly HTMLElement[] {
     create('dl', {}, ...entries.flatMap(([name, text]) => [create('dt', {}, name), create('dd', {}, text)]));
   return [
     button('close', { key: '?' }),
-    create('h3', {}, 'Keys'),
-    list(keys.map(([names, label]) => [names.split(' ')[0] || 'space', label])),
-    create('h3', {}, 'Words'),
+    create('h2', {}, 'Keys'),
+    list(keys.map(([names, label]) => [names.split(' ')[0] ?? '', label])),
+    create('h2', {}, 'Words'),
     list(glossary.map(({ word, text }) => [word, text])),
   ];
 }

@@ -6,7 +6,7 @@ import type { ScenarioScript } from '../sim/play/script.js';
 import { proposerText, timerActionText } from '../views/words/play-words.js';
 import { formatQuantity } from '../views/words/words.js';
 import { DiagramPane } from './diagram-pane.js';
-import { button, create, elementById } from './elements.js';
+import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showVerdict } from './moment-pane.js';
 import { startPage } from './page-shell.js';
 import { type RunStory, runStoryOf } from './run-story.js';
@@ -23,13 +23,16 @@ export class PlayPage {
     this.#story = this.#storyOfTable();
     const { quorumSize, acceptorCount } = this.#state;
     document.body.classList.add('play');
-    document.title = `${title} – paxos-tui`;
-    elementById('title').textContent = 'Play Paxos by hand';
-    elementById('teaches').textContent =
+    showTitle(title);
+    fill('title', 'Play Paxos by hand');
+    fill(
+      'teaches',
       'Some friends use Paxos to choose a film. You are the network: you deliver every message. ' +
-      `There are ${acceptorCount} acceptors among the friends, and any ${quorumSize} acceptors form a quorum.`;
+        `There are ${acceptorCount} acceptors among the friends, and any ${quorumSize} acceptors form a quorum.`,
+    );
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
-    elementById('actions').replaceChildren(
+    fill(
+      'actions',
       create('b', { id: 'friend' }),
       film,
       button('propose', { act: 'propose' }, 'p'),
@@ -39,6 +42,8 @@ export class PlayPage {
     );
     film.addEventListener('keydown', ({ key }) => {
       if (key === 'Enter') this.#propose();
+      // While the field has the focus, no key of the page works.
+      if (key === 'Enter' || key === 'Escape') elementById('diagram').focus({ preventScroll: true });
     });
     const undo = (): unknown => this.#playground.undo();
     startPage(
@@ -48,7 +53,7 @@ export class PlayPage {
           'play the next step of the scenario. If no step is left, deliver the selected message',
           () => this.#continue(),
         ],
-        [' ', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
+        ['Space', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
         ['u', 'undo the last move', () => this.#act(undo)],
         ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
         ['j ArrowDown', 'next message', () => this.#chooseMessage(this.#message + 1)],
@@ -66,6 +71,7 @@ export class PlayPage {
           () => this.#play(this.#chosenMessage?.dropSameTypeCommand),
         ],
         ['p', 'make the selected node propose a value (a film title)', () => elementById('film').focus()],
+        ['f', 'select the next node', () => this.#chooseFriend(this.#friend + 1)],
         ['n', 'make the selected node start a new ballot', () => this.#playFriend('ballot')],
         ['X', 'crash the selected node', () => this.#playFriend('crash')],
         ['r', 'restart the selected node; it remembers only what is on its disk', () => this.#playFriend('restart')],
@@ -130,6 +136,11 @@ export class PlayPage {
     this.#show();
   }
 
+  #chooseFriend(index: number): void {
+    this.#friend = index % this.#state.friends.length;
+    this.#show();
+  }
+
   /** Undoes the moves after this row. The user can redo them. */
   #returnTo(row: number): void {
     const event = this.#story.rows[row]?.event ?? 0;
@@ -143,7 +154,7 @@ export class PlayPage {
   /** Performs an action and shows its result. `act` may return the reason why the action is impossible. */
   #act(act: () => unknown): void {
     const refusal = act();
-    elementById('notice').textContent = typeof refusal === 'string' ? `Not possible: ${refusal}.` : '';
+    fill('notice', typeof refusal === 'string' ? `Not possible: ${refusal}.` : '');
     this.#story = this.#storyOfTable();
     this.#message = Math.max(0, Math.min(this.#state.messages.length - 1, this.#message));
     this.#diagram.show(this.#story, null);
@@ -154,18 +165,19 @@ export class PlayPage {
   #show(): void {
     const { playedCommands, scenarioProgress, canUndo, canRedo, chosenValues } = this.#state;
     const last = playedCommands.at(-1);
-    elementById('when').textContent = last === undefined ? '' : `${playedCommands.length} › ${last.sentence}`;
-    elementById('sentence').replaceChildren(...(last?.explanation ?? []).map((text) => create('span', {}, `${text} `)));
-    elementById('lesson').replaceChildren(
-      ...(scenarioProgress?.nextComment ?? []).map((text) => create('span', {}, `${text} `)),
-    );
-    elementById('outcome').textContent =
+    fill('when', last === undefined ? '' : `${playedCommands.length} › ${last.sentence}`);
+    fill('sentence', ...(last?.explanation ?? []).map((text) => create('span', {}, `${text} `)));
+    fill('lesson', ...(scenarioProgress?.nextComment ?? []).map((text) => create('span', {}, `${text} `)));
+    fill(
+      'outcome',
       chosenValues.length === 0
         ? 'nothing is chosen'
-        : `CHOSEN ${chosenValues.map(({ proposal }) => proposal).join(' and ')}`;
+        : `CHOSEN ${chosenValues.map(({ proposal }) => proposal).join(' and ')}`,
+    );
     const next = scenarioProgress?.nextCommand ?? null;
-    elementById('controls').replaceChildren(
-      ...(next === null ? [] : [button(`next: ${scenarioProgress?.nextSentence}`, { command: next }, '␣')]),
+    fill(
+      'controls',
+      ...(next === null ? [] : [button(`next: ${scenarioProgress?.nextSentence}`, { key: 'Space' }, 'Space')]),
       ...(canUndo ? [button('undo', { key: 'u' }, 'u')] : []),
       ...(canRedo ? [button('redo', { key: 'U' }, 'U')] : []),
     );
@@ -201,8 +213,9 @@ export class PlayPage {
       move(node, timerActionText(description), false, button('now', { command })),
     );
     const isOpen = document.querySelector('#messages details[open]') !== null;
-    elementById('messages').replaceChildren(
-      create('h3', {}, `${formatQuantity(messages.length, 'message')} in flight`),
+    fill(
+      'messages',
+      create('h2', {}, `${formatQuantity(messages.length, 'message')} in flight`),
       create('ul', { class: 'moves' }, ...messageRows),
       create(
         'details',
@@ -215,9 +228,10 @@ export class PlayPage {
 
   #showFriends(): void {
     const { friends, quorumSize } = this.#state;
-    elementById('friend').textContent = `${this.#friendName}:`;
+    fill('friend', `${this.#friendName}:`);
     const titles = ['friend', 'promised', 'accepted', 'knows', 'as a proposer'];
-    elementById('nodes').replaceChildren(
+    fill(
+      'nodes',
       create('thead', {}, create('tr', {}, ...titles.map((title) => create('th', { scope: 'col' }, title)))),
       create(
         'tbody',

@@ -18,9 +18,9 @@ import {
   whatIfOf,
 } from './what-if.js';
 import { DiagramPane } from './diagram-pane.js';
-import { button, create, elementById } from './elements.js';
+import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showComparison, showNodes, showVerdict } from './moment-pane.js';
-import { type PageKey, startPage } from './page-shell.js';
+import { bringIntoSight, type PageKey, startPage } from './page-shell.js';
 import { type RunStory, runStoryOf } from './run-story.js';
 import { explainLastRecord } from '../views/sentences/explanations.js';
 
@@ -58,13 +58,13 @@ export class RunPage {
     if (preset === null)
       throw new Error('the recording is damaged: its first record, which lists the nodes and settings, is missing');
     this.#configuration = preset.configuration;
-    document.title = `${preset.title} – paxos-tui`;
-    elementById('title').textContent = preset.title;
-    elementById('teaches').textContent = preset.teaches;
-    elementById('ballots').textContent = this.#ballotExample();
+    showTitle(preset.title);
+    fill('title', preset.title);
+    fill('teaches', preset.teaches);
+    fill('ballots', this.#ballotExample());
+    elementById('why').addEventListener('toggle', () => this.#describeMoment());
     startPage(this.#keys(), (data) => this.#onButton(data));
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));
-    elementById('why').addEventListener('toggle', () => this.#describeMoment());
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
     // Save the URL's hash before `#show` overwrites it.
     const { hash } = location;
@@ -76,7 +76,6 @@ export class RunPage {
     });
   }
 
-  /** The keys of the page. Each has the same meaning as in the dashboard. */
   #keys(): readonly PageKey[] {
     return [
       ['. ArrowRight ArrowDown j', 'one event forward', () => this.go(this.#row + 1)],
@@ -85,7 +84,7 @@ export class RunPage {
       ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
       ['g Home', 'go to the first event', () => this.go(0)],
       ['G End', 'go to the last event', () => this.go(this.#story.rows.length - 1)],
-      ['m', 'replay the run from this event, or pause the replay', () => this.#replay()],
+      ['m Space', 'replay the run from this event, or pause the replay', () => this.#replay()],
       ['h', 'hide the later events, so that an audience can guess what happens next', () => this.#hideFuture()],
       ['y', 'show the promises and votes that decided the value', () => this.#toggleCertificate()],
       [
@@ -150,7 +149,8 @@ export class RunPage {
     elementById('time').setAttribute('max', String(story.rows.length - 1));
     const end = Math.max(1, story.rows.length - 1);
     const places = [...new Set(story.milestoneRows.map((each) => Math.round((400 * each) / end) / 4))];
-    elementById('marks').replaceChildren(
+    fill(
+      'marks',
       ...places.map((place) => {
         const mark = create('i', {});
         mark.style.left = `${place}%`;
@@ -162,7 +162,7 @@ export class RunPage {
   }
 
   go(row: number): void {
-    elementById('notice').textContent = '';
+    fill('notice', '');
     this.#row = Math.max(0, Math.min(this.#story.rows.length - 1, row));
     this.#diagram.select(this.#row);
     this.#describeMoment();
@@ -189,10 +189,9 @@ export class RunPage {
     const slider = elementById<HTMLInputElement>('time');
     slider.value = String(this.#row);
     slider.setAttribute('aria-valuetext', `${formatSeconds(row.atMs)} s`);
-    elementById('when').textContent = `${formatSeconds(row.atMs)} s · event ${row.event} of ${feed.timeline.total}`;
-    elementById('sentence').textContent =
-      `${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trim();
-    elementById('lesson').textContent = explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' ');
+    fill('when', `${formatSeconds(row.atMs)} s · event ${row.event} of ${feed.timeline.total}`);
+    fill('sentence', `${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trim());
+    fill('lesson', explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' '));
     const moment = this.#momentAt(event);
     showNodes(moment, this.#momentAt(this.#row === 0 ? event : (rowEvents[this.#row - 1] ?? event)), this.#chosenNode);
     showVerdict(moment.verdict, this.#story, this.#row, this.#diagram.hidesFuture);
@@ -212,13 +211,14 @@ export class RunPage {
     const [actor = cluster.leader] = this.#story.rows[this.#row]?.nodes ?? [];
     const node = cluster.nodes.get(this.#chosenNode ?? actor ?? this.#node ?? (-1 as NodeId));
     if (node === undefined || !this.#canChange(event)) {
-      elementById('actions').replaceChildren();
+      fill('actions');
       return;
     }
     this.#node = node.node;
     const isRecorded = this.#story === this.#recorded;
     const change = (verb: ChangeVerb, key: string): HTMLElement => button(changeNames[verb], { change: verb }, key);
-    elementById('actions').replaceChildren(
+    fill(
+      'actions',
       create('b', {}, `Branch here, with ${node.label}:`),
       change(isAlive(node) ? 'kill' : 'restart', isAlive(node) ? 'X' : 'r'),
       change(node.lossRatio === 1 ? 'heal' : 'cut-off', 'l'),
@@ -237,9 +237,8 @@ export class RunPage {
     const last = changes.at(-1);
     if (this.#whatIf === null || last === undefined) return;
     const branched = await this.#whatIf.branch(changes.map(changeOf));
-    const notice = elementById('notice');
     if (!branched.ok) {
-      notice.textContent = `Not possible: ${branched.reason}.`;
+      fill('notice', `Not possible: ${branched.reason}.`);
       return;
     }
     const story = runStoryOf(branched.records);
@@ -249,7 +248,7 @@ export class RunPage {
     );
     this.#branch = { story, changes, firstRow };
     this.#show(story, firstRow);
-    notice.textContent = 'From this event on, the run is simulated with your change.';
+    fill('notice', 'From this event on, the run is simulated with your change.');
   }
 
   /**
@@ -313,6 +312,7 @@ export class RunPage {
     const row = rows.find((each) => each > this.#row) ?? rows[0];
     if (row !== undefined) this.go(row);
     elementById<HTMLDetailsElement>('checked').open = true;
+    bringIntoSight(row === undefined ? 'checked' : 'evidence');
   }
 
   #hideFuture(): void {

@@ -16,6 +16,8 @@ export type Browser = {
   open(file: string, hash?: string): Promise<void>;
   evaluate(expression: string): Promise<unknown>;
   press(key: string): Promise<void>;
+  /** Sets the size of the window, and whether it asks for dark colours. */
+  setWindow(window: { readonly width: number; readonly height: number; readonly isDark: boolean }): Promise<void>;
   /** Waits until the expression is true in the page. */
   until(expression: string): Promise<void>;
   /** Exceptions and log entries of the page, such as requests that its content security policy blocked. */
@@ -86,6 +88,11 @@ export async function startChromium(program: string): Promise<Browser> {
       const event = { key, ...(key.length === 1 ? { text: key } : {}) };
       await send('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
       await send('Input.dispatchKeyEvent', { type: 'keyUp', ...event });
+    },
+    async setWindow({ width, height, isDark }) {
+      await send('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: width < 600 });
+      const features = [{ name: 'prefers-color-scheme', value: isDark ? 'dark' : 'light' }];
+      await send('Emulation.setEmulatedMedia', { features });
     },
     async close() {
       socket.close();

@@ -1,5 +1,6 @@
 /** Exported pages in a headless Chromium. The tests are skipped if there is none. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -63,8 +64,8 @@ describe.skipIf(chromiumPath === null)(
       ]);
     });
 
-    test('HTML in titles and values is shown as text', async () => {
-      const hostile = '</script><img src=x onerror="document.title=1"><b>';
+    test('HTML in titles and values is shown as text, and no character reverses text', async () => {
+      const hostile = '</script><img src=x onerror="document.title=1"><b>\u202e';
       const [first = '', ...rest] = readFileSync(
         path.join(import.meta.dirname, 'recordings/live-run.ndjson'),
         'utf8',
@@ -78,18 +79,76 @@ describe.skipIf(chromiumPath === null)(
       await run('export', file('hostile.ndjson'), '--as', 'html', '--out', file('hostile.html'));
       await browser.open(file('hostile.html'));
       await browser.press('G');
-      expect(await browser.evaluate(textOf('title'))).toBe(hostile);
+      expect(await browser.evaluate(textOf('title'))).toBe(hostile.replace('\u202e', '\\u202e'));
+      const shown = await browser.evaluate(
+        "document.title + document.querySelector('main').outerHTML + document.body.innerText",
+      );
+      expect(shown).not.toContain('\u202e');
       expect(await browser.evaluate("document.querySelectorAll('img, #title b').length")).toBe(0);
       expect(browser.problems).toEqual([]);
     });
 
-    test('Enter plays the scenario case-1 until a film is chosen', async () => {
+    test.each(['Enter', ' '])('%j plays the scenario case-1 until a film is chosen', async (key) => {
       await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
       await browser.open(file('play.html'));
       await browser.until(`${textOf('controls')}.includes('next: Amy submits')`);
-      while (await browser.evaluate(`${textOf('controls')}.includes('next:')`)) await browser.press('Enter');
+      for (let step = 0; step < 100 && (await browser.evaluate(`${textOf('controls')}.includes('next:')`)); step++)
+        await browser.press(key);
       expect(await browser.evaluate(textOf('outcome'))).toContain('CHOSEN');
       expect(browser.problems).toEqual([]);
+    });
+
+    const findings = async (): Promise<unknown> => {
+      await browser.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
+      const rules = "{ 'label-content-name-mismatch': { enabled: true }, 'target-size': { enabled: true } }";
+      return browser.evaluate(`axe.run({ rules: ${rules} }).then(({ violations }) =>
+        violations.map(({ id, nodes }) => id + ' ' + nodes[0].target))`);
+    };
+    const isInSight = (id: string): string => `(({ top }) => top >= 0 && top + 20 < innerHeight)(
+      document.getElementById('${id}').getBoundingClientRect())`;
+
+    describe.each([
+      { width: 1280, height: 720, isDark: false },
+      { width: 375, height: 720, isDark: true },
+    ])('in a window of $width pixels', (window) => {
+      beforeAll(() => browser.setWindow(window));
+
+      test('the page of a run shows what a key opens, has no two buttons alike, and passes axe', async () => {
+        await run('sim', 'run2', '--set', 'loss=25%', '--record', file('loss.ndjson'));
+        await run('export', file('loss.ndjson'), '--as', 'html', '--out', file('loss.html'));
+        await browser.open(file('loss.html'));
+        for (const key of 'Gy') await browser.press(key);
+        await browser.until(`${textOf('certificate')}.includes('was chosen') && ${isInSight('certificate')}`);
+        const labels = await browser.evaluate(
+          "[...document.querySelectorAll('footer button')].map((b) => b.innerText)",
+        );
+        expect(new Set(labels as string[]).size).toBe(6);
+        expect(await browser.evaluate('document.documentElement.scrollWidth')).toBe(window.width);
+        await browser.evaluate("scrollTo(0, 1e6); document.getElementById('diagram').scrollTop = 0");
+        await browser.until("document.getElementById('row-0') !== null");
+        expect(await findings()).toEqual([]);
+        await browser.press('?');
+        expect(await findings()).toEqual([]);
+        await browser.evaluate("document.getElementById('help').append(document.createElement('button'))");
+        expect(await findings()).toEqual([expect.stringContaining('button-name')]);
+      });
+
+      test('the playground passes axe', async () => {
+        await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
+        await browser.open(file('play.html'), '#step-7');
+        await browser.evaluate('scrollTo(0, 1e6)');
+        expect(await findings()).toEqual([]);
+      });
+
+      test("a handout's page shows the text of the step, leads to the next one, and passes axe", async () => {
+        await run('lecture', 'disk', '--handout', file('handout'));
+        await browser.open(file('handout/run-1.html'));
+        expect(await browser.evaluate(isInSight('lecture'))).toBe(true);
+        await browser.evaluate("document.querySelector('#lecture a:last-child').click()");
+        await browser.until(`${textOf('lecture')}.startsWith('Step 2 of')`);
+        await browser.evaluate('scrollTo(0, 1e6)');
+        expect(await findings()).toEqual([]);
+      });
     });
   },
 );

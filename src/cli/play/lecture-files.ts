@@ -82,7 +82,7 @@ export async function writeHandout(
   });
   const style = 'body{font:1.2em/1.5 sans-serif;max-width:40em;margin:2em auto;padding:0 1em}li{margin-bottom:2em}';
   const meta = '<meta charset="utf-8"><meta name="viewport" content="width=device-width">';
-  const body = `<h1>${escapeXml(title)}</h1>\n<ol>\n${items.join('\n')}\n</ol>`;
+  const body = `<main>\n<h1>${escapeXml(title)}</h1>\n<ol>\n${items.join('\n')}\n</ol>\n</main>`;
   const head = `${meta}\n<title>${escapeXml(title)}</title>\n<style>${style}</style>`;
   const index = `<!doctype html>\n<html lang="en">\n${head}\n${body}\n</html>\n`;
   return writeFiles(folder, [['index.html', index], ...pages]);

@@ -162,8 +162,8 @@ type Line = { readonly start: Point; readonly end: Point };
 const labelCharactersMax = 34;
 /** Arrows arrive this many pixels above the middle of a box, and leave this many pixels below the middle. */
 const arrowEndOffset = 3;
-/** The arrow of a lost message covers this fraction of the way from sender to receiver. */
-const lostArrowLengthRatio = 0.8;
+/** An arrow that does not arrive ends this far before its receiver: nearer to it than to any other node. */
+const unfinishedArrowGaps = { delivered: 0, unseen: 84, lost: 44, refused: 44 } as const;
 
 /** Draws all arrows. Lines and labels are separate, so that the labels can be drawn on top. */
 function arrowElements(diagram: Diagram, layout: SvgLayout): { lines: readonly string[]; labels: readonly string[] } {
@@ -191,7 +191,7 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
     endMomentIndex === null
       ? layout.momentY(sentMomentIndex ?? 0) + 44
       : layout.momentY(endMomentIndex) - arrowEndOffset;
-  const way = deliveryOutcome === 'delivered' ? 1 : deliveryOutcome === 'unseen' ? 0.62 : lostArrowLengthRatio;
+  const way = 1 - unfinishedArrowGaps[deliveryOutcome] / Math.max(diagramSizes.column, Math.abs(endX - startX));
   const x = startX + (endX - startX) * way;
   return { start: { x: startX, y: startY }, end: { x, y: startY + (endY - startY) * way } };
 }
