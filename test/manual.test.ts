@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { listPresets } from '../src/preset/list.js';
 import { keyBindings } from '../src/tui/keys/keymap.js';
 import { playKeys } from '../src/tui/keys/play-keys.js';
+import { limitRows } from './limit-rows.js';
 
 const root = join(import.meta.dirname, '..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -73,6 +74,7 @@ test('the manual lists the presets, keys and figures that there are', async () =
     ['docs/presets.md', 'presets', await presetRows()],
     ['docs/dashboard.md', 'keys', keyTables(ofDashboard)],
     ['docs/play.md', 'keys', keyTables(ofPlayground)],
+    ['docs/limits.md', 'limits', limitRows()],
     ['README.md', 'figures', headlines()],
   ] as const;
   for (const [file, name, content] of sections) {

@@ -13,7 +13,7 @@ import { applyOverrides } from '../preset/overrides.js';
 import { formatPath, type UncheckedPreset, type UncheckedPresetResult } from '../preset/shapes/problem.js';
 import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
-import { mebibyte, readUserFile } from '../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../system/user-file.js';
 import { didYouMean } from '../views/words/nearest.js';
 
 /** Settings that replace those of the preset, such as `faults`. */
@@ -56,7 +56,7 @@ const presetOfData = (data: object): UncheckedPresetResult => ({
 function readPresetFile(nameOrPath: string, presetsFolder: string): UncheckedPresetResult {
   const names = readdirSync(presetsFolder).map((name) => basename(name, '.yaml'));
   const file = names.includes(nameOrPath) ? join(presetsFolder, `${nameOrPath}.yaml`) : nameOrPath;
-  const read = readUserFile(file, mebibyte);
+  const read = readUserFile(file, fileBytesMax.preset);
   if (!read.ok) {
     const reason = read.isAbsent ? `there is no such preset or file${didYouMean(nameOrPath, names)}` : read.reason;
     return { ok: false, reason: `${nameOrPath}: ${reason}` };
@@ -78,7 +78,7 @@ export function readFaults(faults: unknown = []): readonly TimedEvent[] {
   throw new TypeError(`faults${formatPath(path.map(({ key }) => key as string | number))}: ${message}`);
 }
 
-const seedMax = 2 ** 32 - 1;
+export const seedMax = 2 ** 32 - 1;
 
 export function checkSeed(seed: number): void {
   if (!Number.isInteger(seed) || seed < 0 || seed > seedMax)

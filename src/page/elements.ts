@@ -1,6 +1,6 @@
 /**
- * Creates the elements of the page. User-supplied text goes into text nodes, so it cannot become markup. Characters that
- * would reverse or hide the text around them are escaped, as in the terminal.
+ * Creates the elements of the page. User-supplied text goes into text nodes, so it cannot become markup. Characters
+ * that would reverse or hide the text around them are escaped, as in the terminal.
  */
 import { printable } from '../views/words/printable.js';
 

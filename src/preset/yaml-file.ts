@@ -16,7 +16,7 @@ import {
 import { type DataPath, type UncheckedPresetResult, quote } from './shapes/problem.js';
 
 /** Maximum nesting. The parser recurses for each level, and no preset is nested this deep. */
-const nestingMax = 40;
+export const nestingMax = 40;
 
 /**
  * Parses YAML. Returns null if the text is nested too deep. The caller must check for duplicate keys. The parser's own

@@ -1,54 +1,80 @@
-/** The one reader of the text files that users save: presets, cluster files, scenarios, lectures, schedules and keys. */
+/** The one reader of the files that users save: presets, cluster files, scenarios, lectures, schedules and keys. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { errorReason } from './system-reason.js';
 import { type DecodedText, decodeUserText } from './user-text.js';
 
-export type UserFile =
-  | ({ readonly ok: true } & DecodedText)
-  /**
-   * `reason` continues a sentence that begins with "FILE: ". `beginning` is the start of a text that is too large, by
-   * which a caller may recognise a file of another kind. Otherwise it is empty.
-   */
-  | { readonly ok: false; readonly isAbsent: boolean; readonly reason: string; readonly beginning: string };
+/**
+ * `reason` continues a sentence that begins with "FILE: ". `beginning` is the start of a text that is too large, by
+ * which a caller may recognise a file of another kind. Otherwise it is empty.
+ */
+type Refusal = { readonly ok: false; readonly isAbsent: boolean; readonly reason: string; readonly beginning: string };
 
-export const kibibyte = 1024;
-export const mebibyte = 1024 * kibibyte;
+export type UserFile = ({ readonly ok: true } & DecodedText) | Refusal;
 
-/** Reads a file or a pipe in any encoding that `decodeUserText` knows. Never reads much more than `bytesMax`. */
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/** The largest file of each kind. docs/limits.md lists them. */
+export const fileBytesMax = {
+  preset: mebibyte,
+  clusterFile: 64 * kibibyte,
+  key: 64 * kibibyte,
+  scenario: mebibyte,
+  schedule: 16 * mebibyte,
+  nodeNames: 100 * kibibyte,
+  module: 64 * mebibyte,
+  seedsReport: 256 * mebibyte,
+  courseSettings: mebibyte,
+  /** Such a file becomes one string, and Node.js has none of 512 MiB. */
+  courseValues: 511 * mebibyte,
+} as const;
+
+export const bytesLimitText = (bytes: number): string =>
+  bytes < mebibyte ? `${bytes / kibibyte} KiB` : `${bytes / mebibyte} MiB`;
+
+/** `size` is 0 for a pipe or a device. */
+export const tooLargeText = (size: number, bytesMax: number): string =>
+  `this file is too large${size > bytesMax ? ` (${size} bytes)` : ''}; the limit is ${bytesLimitText(bytesMax)}`;
+
+/** Reads a file or a pipe in any encoding that `decodeUserText` knows. */
 export function readUserFile(file: string, bytesMax: number): UserFile {
-  const refusal = (reason: string, isAbsent = false, beginning = ''): UserFile => ({
-    ok: false,
-    isAbsent,
-    reason,
-    beginning,
-  });
+  const read = readUserBytes(file, bytesMax);
+  if (!read.ok) return read;
+  const decoded = decodeUserText(read.bytes);
+  return decoded === null ? refusal('expected a text file, found binary data') : { ok: true, ...decoded };
+}
+
+/** Reads a file or a pipe as it is. Never reads much more than `bytesMax`. */
+export function readUserBytes(file: string, bytesMax: number): { readonly ok: true; readonly bytes: Buffer } | Refusal {
   try {
-    const { bytes, size } = readBytes(file, bytesMax);
-    const decoded = decodeUserText(bytes.subarray(0, bytesMax));
-    if (bytes.length <= bytesMax)
-      return decoded === null ? refusal('expected a text file, found binary data') : { ok: true, ...decoded };
-    const limit = bytesMax < mebibyte ? `${bytesMax / kibibyte} KiB` : `${bytesMax / mebibyte} MiB`;
-    const found = size > bytesMax ? ` (${size} bytes)` : '';
-    return refusal(`this file is too large${found}; the limit is ${limit}`, false, decoded?.text);
+    const { chunks, total, size } = readChunks(file, bytesMax);
+    if (Math.max(total, size) <= bytesMax) return { ok: true, bytes: Buffer.concat(chunks) };
+    const beginning = decodeUserText(Buffer.concat(chunks, Math.min(total, bytesMax, mebibyte)))?.text ?? '';
+    return { ...refusal(tooLargeText(size, bytesMax)), beginning };
   } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return refusal(isAbsent ? 'there is no such file' : `cannot be read (${errorReason(error)})`, isAbsent);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return refusal(`cannot be read (${errorReason(error)})`);
+    return { ...refusal('there is no such file'), isAbsent: true };
   }
 }
 
-/** Reads up to the end, or until there are more than `bytesMax` bytes. The `size` of a pipe is 0. */
-function readBytes(file: string, bytesMax: number): { readonly bytes: Buffer; readonly size: number } {
+const refusal = (reason: string): Refusal => ({ ok: false, isAbsent: false, reason, beginning: '' });
+
+/** Reads up to the end, or until it is clear that the file is too large. */
+function readChunks(file: string, bytesMax: number) {
   const descriptor = openSync(file, 'r');
   try {
+    const { size } = fstatSync(descriptor);
+    const enough = size > bytesMax ? Math.min(bytesMax, mebibyte) : bytesMax;
+    const scratch = Buffer.allocUnsafe(64 * kibibyte);
     const chunks: Buffer[] = [];
-    for (let total = 0; total <= bytesMax; ) {
-      const chunk = Buffer.allocUnsafe(64 * kibibyte);
-      const count = readSync(descriptor, chunk);
+    let total = 0;
+    while (total <= enough) {
+      const count = readSync(descriptor, scratch);
       if (count === 0) break;
-      chunks.push(chunk.subarray(0, count));
+      chunks.push(Buffer.from(scratch.subarray(0, count)));
       total += count;
     }
-    return { bytes: Buffer.concat(chunks), size: fstatSync(descriptor).size };
+    return { chunks, total, size };
   } finally {
     closeSync(descriptor);
   }

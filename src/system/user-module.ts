@@ -1,9 +1,10 @@
 /** Loads a user's own module: a state machine or a protocol that is named on the command line. */
 import { createRequire } from 'node:module';
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
 import { errorMessageOf, placeOfError } from '../paxos/user-error.js';
+import { fileBytesMax, tooLargeText } from './user-file.js';
 
 /**
  * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if
@@ -11,7 +12,10 @@ import { errorMessageOf, placeOfError } from '../paxos/user-error.js';
  */
 export function loadUserModule(file: string): unknown {
   const path = resolve(file);
-  if (!existsSync(path)) throw new Error('there is no such file');
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error('there is no such file');
+  if (!stats.isFile() && !stats.isDirectory()) throw new Error('is not a file');
+  if (stats.size > fileBytesMax.module) throw new Error(tooLargeText(stats.size, fileBytesMax.module));
   if (/\.[cm]?ts$/.test(path) && !('typescript' in process.features && process.features.typescript))
     throw new Error(
       `Node.js ${process.versions.node} cannot run TypeScript. Use Node.js 22.18 or later, or compile to JavaScript`,

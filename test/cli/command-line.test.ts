@@ -72,7 +72,7 @@ test.each<readonly [words: string, sentence: string]>([
         [`${command} ${name}`, `${name}: this is a recording; open it with "paxos-tui replay ${name}"`] as const,
     ),
   ),
-  ['sim run2 --seeds 9..1', '--seeds 9..1: expected a range such as 1..10000; see --help'],
+  ['sim run2 --seeds 9..1', '--seeds 9..1: expected a range such as 1..10000, of seeds up to 4294967295; see --help'],
   ['sim run2 --seeds 1..9 --seed 3', 'give --seed or --seeds, not both'],
   ['sim run2 --seeds 1..9 --record x', '--record needs one seed: use --seed instead of --seeds'],
   ['sim run2 --repeat-every 4', '--repeat-every needs --seeds'],

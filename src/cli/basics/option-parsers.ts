@@ -14,7 +14,7 @@ export const wholeNumberParser =
 
 export function parseSeconds(text: string): number {
   if (/^\d{1,6}(?:\.\d{1,3})?$/.test(text) && Number(text) > 0) return Number(text);
-  throw new InvalidArgumentError('expected a number of seconds, such as 10 or 0.5');
+  throw new InvalidArgumentError('expected a number of seconds, such as 10 or 0.5, below a million');
 }
 
 export function parseRatio(text: string): number {

@@ -4,7 +4,7 @@
  */
 import { labelOf, multicastGroupOf } from '../../paxos/configuration.js';
 import path from 'node:path';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { createMachine } from '../../protocols/machines.js';
 import { diagramOf } from '../../recording/diagram/diagram.js';
 import { withSharedLifelines } from '../../recording/diagram/folded.js';
@@ -183,7 +183,7 @@ async function presetWithManualFaults(
   }
   const isShipped = (await presetNames(presetsFolder)).includes(openedTarget.name);
   const file = isShipped ? path.join(presetsFolder, `${openedTarget.name}.yaml`) : openedTarget.name;
-  const read = readUserFile(file, mebibyte);
+  const read = readUserFile(file, fileBytesMax.scenario);
   if (!read.ok) return { problem: `${file}: ${read.reason}.` };
   const document = parseDocument(read.text);
   writeOverrides(document, changes);

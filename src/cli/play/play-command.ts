@@ -63,7 +63,7 @@ export function addPlayCommand(
     });
 }
 
-const participantsMax = 12;
+export const participantsMax = 12;
 
 const parseCount = wholeNumberParser(1, participantsMax);
 

@@ -240,7 +240,7 @@ function parseRange(text: string): SeedRange {
   const [, from, to] = /^(\d{1,10})\.\.(\d{1,10})$/.exec(text) ?? [];
   const [first, last] = [Number(from ?? Number.NaN), Number(to ?? Number.NaN)];
   if (first <= last && last <= seedMax) return { first, last };
-  throw new InvalidArgumentError('expected a range such as 1..10000');
+  throw new InvalidArgumentError(`expected a range such as 1..10000, of seeds up to ${seedMax}`);
 }
 
 function parseShard(text: string): Shard {

@@ -9,7 +9,7 @@ import { describeCoverageGoal } from '../../sim/seeds/coverage-goals.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { SeedRange } from '../basics/run-options.js';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 const textSchema = v.pipe(v.string(), v.maxLength(10_000));
@@ -126,7 +126,7 @@ export type ReadReportResult =
   { readonly ok: true; readonly report: SeedsReportFile } | { readonly ok: false; readonly reason: string };
 
 export function readReportFile(file: string): ReadReportResult {
-  const read = readUserFile(file, 256 * mebibyte);
+  const read = readUserFile(file, fileBytesMax.seedsReport);
   if (!read.ok) return { ok: false, reason: `${file}: ${read.reason}` };
   const { text } = read;
   const parsed = v.safeParse(reportFileSchema, parseJson(text), { abortEarly: true });

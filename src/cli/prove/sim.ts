@@ -141,7 +141,7 @@ async function shrinkOneSeed(preset: Preset, options: SimCommandOptions): Promis
  * Limit on the total number of client operations. At about five events per operation, more would exceed the
  * simulation's event limit.
  */
-const operationsMax = 200_000;
+export const operationsMax = 200_000;
 
 async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Promise<number> {
   const seed = Number(options.seed ?? preset.seed);

@@ -44,14 +44,14 @@ export type LectureResult =
   { readonly ok: true; readonly lecture: Lecture } | { readonly ok: false; readonly reason: string };
 
 /** All runs are kept in memory, at about 1 KB for an event. */
-const runsMax = 50;
-const eventsMax = 300_000;
+export const runsMax = 50;
+export const eventsMax = 300_000;
 
 /** Loads a lecture: a shipped one by its name, or a file. */
 export async function readLecture(name: string, installation: Installation): Promise<LectureResult> {
   const shipped = path.join(installation.lecturesFolder, `${name}.txt`);
   const isShipped = /^[\w-]+$/.test(name) && existsSync(shipped);
-  const read = readScenarioText(isShipped ? shipped : name);
+  const read = readScenarioText(isShipped ? shipped : name, 'lecture');
   if (read.ok) {
     const parsed = parseLecture(read.text);
     if (parsed.ok) return playLecture(parsed, name, installation);

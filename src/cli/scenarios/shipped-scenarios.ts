@@ -7,7 +7,7 @@ import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/shapes/problem.js';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 
 type ShippedScenario = {
   /** Name of the folder that contains the scenario. */
@@ -98,12 +98,12 @@ type ScenarioTextResult =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly isAbsent: boolean; readonly reason: string };
 
-/** Reads the text of a scenario. The file size is limited to 1 MiB. */
-export function readScenarioText(file: string): ScenarioTextResult {
+/** Reads the text of a scenario or a lecture. */
+export function readScenarioText(file: string, kind: 'scenario' | 'lecture' = 'scenario'): ScenarioTextResult {
   const refusal = (reason: string): ScenarioTextResult => ({ ok: false, isAbsent: false, reason });
   const stats = statOrNull(file);
-  if (stats?.isFile() === false) return refusal(stats.isDirectory() ? 'is a folder, not a scenario' : 'is not a file');
-  const read = readUserFile(file, mebibyte);
+  if (stats?.isFile() === false) return refusal(stats.isDirectory() ? `is a folder, not a ${kind}` : 'is not a file');
+  const read = readUserFile(file, fileBytesMax.scenario);
   // The user may have passed a recording by mistake. Check this first: "too large" would be a less helpful error.
   const advice = recordingAdvice(file, read.ok ? read.text : read.beginning);
   if (advice !== null) return refusal(advice);

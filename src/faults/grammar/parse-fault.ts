@@ -51,7 +51,7 @@ export const faultUsageNote = (usage: string): string =>
  * burst drops four messages in a row.
  */
 const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
-const delayMaxMs = 60_000;
+export const delayMaxMs = 60_000;
 
 /**
  * Parses a fault command that the user typed. Also parses the commands that end a fault:

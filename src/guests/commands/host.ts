@@ -52,7 +52,7 @@ export type HostOptions = {
 export type Concurrency = { readonly count: number; readonly isEach: boolean };
 
 const headlessTimeLimitS = 60;
-const clientCountMax = 100_000;
+export const clientCountMax = 100_000;
 
 /** Runs the programs. Resolves to the exit code when all of them have exited. */
 export async function runHostCommand(

@@ -6,7 +6,6 @@
 import { randomInt } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import {
   standaloneLayout,
   type StandaloneNode,
@@ -23,6 +22,8 @@ import { parseWords, quoteWord } from '../../protocols/log/core/apps/words.js';
 import { createLogClient, stepLogClient } from '../../protocols/log/core/client/client.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import { defaultLogSettings } from '../../protocols/log/preset/shape.js';
+import { readLines } from '../../system/input-lines.js';
+import { lineMebibytesMax } from '../programs/program.js';
 import { writeErrorReason } from '../../system/line-file.js';
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import type { NodeRecord } from '../../schema/trace.js';
@@ -47,9 +48,15 @@ const firstVirtualClientPort = 100_000;
 /** Runs the node. Resolves to the exit code when the input ends. */
 export async function runHostedNode({ disk, script }: HostedNodeOptions): Promise<number> {
   if (script !== undefined) return writeStartScript(script, disk);
-  const lines = createInterface({ input: process.stdin });
+  const lineLengthMax = lineMebibytesMax * 2 ** 20;
   let replica: HostedReplica | null = null;
-  for await (const line of lines) {
+  for await (const line of readLines(process.stdin, lineLengthMax)) {
+    if (line.length > lineLengthMax) {
+      await replica?.close();
+      return exitWithUsageError(
+        `standard input: expected one message on each line, found a line of over ${lineMebibytesMax} MiB`,
+      );
+    }
     const message = parseMessage(line);
     if (message === null) {
       printNotice(
@@ -77,7 +84,8 @@ export async function runHostedNode({ disk, script }: HostedNodeOptions): Promis
 function parseMessage(line: string): HarnessMessage | null {
   try {
     const { src, dest, body } = parseExactJson(line) as HarnessMessage;
-    return typeof src === 'string' && typeof dest === 'string' && typeof body === 'object' ? { src, dest, body } : null;
+    const hasBody = typeof body === 'object' && body !== null;
+    return typeof src === 'string' && typeof dest === 'string' && hasBody ? { src, dest, body } : null;
   } catch {
     return null; // The caller reports the malformed line.
   }

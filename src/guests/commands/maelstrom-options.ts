@@ -1,8 +1,7 @@
 /** What a command line of Maelstrom may contain beyond our own options, so that it works with our name in its place. */
-import { readFileSync, statSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type ConsistencyModel, consistencyModels, nodeCountMax } from '../../schema/hosted-settings.js';
-import { errorReason } from '../../system/system-reason.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 
 const noLogin = 'all nodes run on this machine, so there is no login';
@@ -73,19 +72,12 @@ export function parseNodeNames(text: string): readonly string[] {
   );
 }
 
-const nodesFileBytesMax = 100_000;
-
 function readNodesFile(file: string): readonly string[] {
-  let text: string | null;
-  try {
-    const status = statSync(file);
-    text = status.isFile() && status.size <= nodesFileBytesMax ? readFileSync(file, 'utf8') : null;
-  } catch (error) {
-    throw new InvalidArgumentError(errorReason(error));
-  }
-  if (text === null)
-    throw new InvalidArgumentError(`expected a file with up to ${nodeCountMax} names, one on each line`);
-  return parseNodeNames(text.trim().split(/\s+/).join(','));
+  const read = readUserFile(file, fileBytesMax.nodeNames);
+  const text = read.ok ? read.text.trim() : '';
+  if (text !== '') return parseNodeNames(text.split(/\s+/).join(','));
+  const found = read.ok ? 'is empty' : read.reason;
+  throw new InvalidArgumentError(`${found}; expected a file with up to ${nodeCountMax} names, one on each line`);
 }
 
 /** Other names for our models. Without predicate reads, repeatable read forbids the same as serializability. */

@@ -14,7 +14,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import path from 'node:path';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserBytes, readUserFile } from '../../system/user-file.js';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../../paxos/settings/groups.js';
 import { formatList } from '../../views/words/words.js';
@@ -63,7 +63,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   const missing = found.flatMap(([role, name]) => (name === null ? scriptNamesByGroup[role as GroupName][0] : []));
   if (missing.length === found.length && isFile(path.join(folder, pythonMainPath))) {
     const file = config ?? path.join(folder, fixedConfPath);
-    const read = isFile(file) ? readUserFile(file, mebibyte) : null;
+    const read = isFile(file) ? readUserFile(file, fileBytesMax.courseSettings) : null;
     if (read?.ok === false) return failureResult(`${file}: ${read.reason}`);
     const conf = read?.text ?? null;
     if (conf !== null && isJsonConf(conf)) return { ...place, conventions: pythonConventions(conf), remarks: [] };
@@ -82,9 +82,10 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
     if (problem !== null) return failureResult(`${file}: ${problem}`);
   }
   const notExecutable = Object.values(scripts).filter((name) => !isExecutable(path.join(folder, name)));
-  const withWindowsLines = Object.values(scripts).filter((name) =>
-    readFileSync(path.join(folder, name), 'latin1').includes('\r\n'),
-  );
+  const withWindowsLines = Object.values(scripts).filter((name) => {
+    const read = readUserBytes(path.join(folder, name), fileBytesMax.courseSettings);
+    return read.ok && read.bytes.includes('\r\n');
+  });
   const conf = readConf(folder, config);
   if (!conf.ok) return conf;
   const remarks = [
@@ -138,7 +139,10 @@ function readConf(folder: string, config: string | null): ConfResult {
   const file = config ?? usual.find(isFile);
   if (file === undefined) return { ok: true, text: defaultConf };
   if (!isFile(file)) return failureResult(`${file}: there is no such file`);
-  const text = readFileSync(file, 'latin1');
+  // The programs get this file as it was saved, with only its addresses replaced, so it is not decoded.
+  const read = readUserBytes(file, fileBytesMax.courseSettings);
+  if (!read.ok) return failureResult(`${file}: ${read.reason}`);
+  const text = read.bytes.toString('latin1');
   const missing = missingRoles(text);
   if (missing.length === 0) return { ok: true, text };
   const expected = `expected a line for each role, such as "${missing[0]} 239.0.0.1 6000"`;

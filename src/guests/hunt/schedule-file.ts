@@ -1,6 +1,6 @@
 /** Reads the file of a schedule, and formats a played schedule as text or JSON. */
 import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { printable } from '../../views/words/printable.js';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
 import type { PlayedSchedule } from './hunt.js';
@@ -11,7 +11,7 @@ export type ReadSchedule = ScheduleSetting & { readonly commands: readonly HuntC
 
 /** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
 export function readSchedule(file: string): ReadSchedule | string {
-  const read = readUserFile(file, 16 * mebibyte);
+  const read = readUserFile(file, fileBytesMax.schedule);
   if (!read.ok) return `--replay ${file}: ${read.reason}`;
   const parsed = parseSchedule(read.text);
   if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;

@@ -36,7 +36,7 @@ export type ProgramOptions = {
   readonly output: ProgramOutput;
 };
 
-const lineMebibytesMax = 8;
+export const lineMebibytesMax = 8;
 const lineBytesMax = lineMebibytesMax * 2 ** 20;
 export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB; the line is ignored`;
 /**

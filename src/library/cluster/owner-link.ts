@@ -22,8 +22,8 @@ export class OwnerLink {
     ownerPath: string,
     private readonly listener: ConnectionListener,
   ) {
-    // The flags of our Node.js, such as --test or --inspect, are not meant for the owner. In a process group of its own,
-    // it outlives a ctrl-c for long enough to save the recording.
+    // The flags of our Node.js, such as --test or --inspect, are not meant for the owner. In a process group of its
+    // own, it outlives a ctrl-c for long enough to save the recording.
     this.#owner = fork(ownerPath, { execArgv: [], detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
     let errorTail = '';
     this.#owner.stderr?.setEncoding('utf8').on('data', (text: string) => {

@@ -29,7 +29,7 @@ type ReplicaAddress = {
 type ReplicaLine = ReplicaAddress & { readonly lineNumber: number };
 
 const localHosts = ['localhost', '127.0.0.1'];
-const replicasMax = 63;
+export const replicasMax = 63;
 
 /**
  * Parses config.txt, skipping blank lines and # comments.

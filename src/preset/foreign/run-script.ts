@@ -151,7 +151,7 @@ const fileCommands = new Set(['rm', 'mkdir', 'touch', 'chmod']);
 const commandPrefixes = new Set(['nohup', 'time', 'exec', 'command', 'env', 'setsid', 'export']);
 
 /** Maximum number of commands to interpret, so that nested loops cannot run for too long. No cluster needs more. */
-const commandsMax = 20_000;
+export const commandsMax = 20_000;
 
 /** Interprets the commands, one after the other. */
 class ScriptInterpreter {

@@ -18,7 +18,7 @@ const foundText = (input: unknown): string => (input === undefined ? '' : `, fou
 
 const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
 const msPerUnit: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000 };
-const durationMaxMs = 3_600_000;
+export const durationMaxMs = 3_600_000;
 
 /** Parses a duration of at most an hour into whole milliseconds. Returns null if the text is invalid. */
 function parseDuration(text: string): number | null {

@@ -8,7 +8,7 @@ import { type ClientListener, type ClientOptions, openClient, type StandaloneCli
 import type { Installation } from '../../cli/basics/installation.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
-import { StringDecoder } from 'node:string_decoder';
+import { readLines } from '../../system/input-lines.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { printable } from '../../views/words/printable.js';
 import { isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
@@ -52,7 +52,7 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
     onDatagramRefused: (record) => printNotice(refusedDatagramText(record)),
   });
   const interruption = watchForInterruption();
-  const lines = readLines(process.stdin);
+  const lines = readLines(process.stdin, lineLengthMax);
   let lineNumber = 0;
   let code: number | null = null;
   while (code === null) {
@@ -85,21 +85,6 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
  * operation in full, and state its exact length in the error.
  */
 const lineLengthMax = 2 * operationLengthMax;
-
-/** Yields the lines of the input. If a line is far too long, yields only its beginning, and then no further lines. */
-async function* readLines(input: AsyncIterable<Buffer>): AsyncGenerator<string, undefined> {
-  const decoder = new StringDecoder('utf8');
-  let rest = '';
-  for await (const bytes of input) {
-    // A final "\r" does not end a line yet, since the next chunk may begin with the "\n" of a "\r\n".
-    const lines = (rest + decoder.write(bytes)).split(/\r\n|\n|\r(?!$)/);
-    rest = lines.pop() ?? '';
-    yield* lines;
-    if (rest.length > lineLengthMax) break;
-  }
-  if (rest !== '') yield rest.replace(/\r$/, '');
-  return undefined;
-}
 
 /** Waits for the result of one input line. Returns the exit code, or null if the next line may be sent. */
 async function waitForOutcome(

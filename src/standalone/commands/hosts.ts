@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/settings/app.js';
-import { mebibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { loadClusterWithKey, type LoadedCluster } from '../standalone.js';
 import { exitCodes } from '../../cli/basics/exit-codes.js';
@@ -182,7 +182,7 @@ const yamlOf = (data: object): string =>
 
 /** The text of a file that has been read and accepted before, in whichever encoding it was saved. */
 function textOf(file: string): string {
-  const read = readUserFile(file, mebibyte);
+  const read = readUserFile(file, fileBytesMax.clusterFile);
   if (!read.ok) throw new Error(`${file}: ${read.reason}`);
   return read.text;
 }

@@ -1,7 +1,7 @@
 /** The file with the secret key that all hosts of a cluster share. */
 import { randomBytes } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
-import { kibibyte, readUserFile } from '../../system/user-file.js';
+import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 
 const keyBytes = 32;
 
@@ -13,7 +13,7 @@ export function writeKeyFile(file: string): void {
 type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
 export function readKeyFile(file: string): KeyResult {
-  const read = readUserFile(file, 64 * kibibyte);
+  const read = readUserFile(file, fileBytesMax.key);
   if (!read.ok) {
     const advice = read.isAbsent ? '; create it with "paxos-tui key FILE"' : '';
     return { ok: false, reason: `--key ${file}: ${read.reason}${advice}` };

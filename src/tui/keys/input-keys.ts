@@ -24,6 +24,7 @@ import {
   type Transition,
   transitionTo,
   withFocusedListSettings,
+  withFooterNotice,
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
 import { chosenEntry, withHomeFilter, moveChosenEntry } from '../state/menu.js';
@@ -106,7 +107,15 @@ function editInput(state: State, edit: (line: EditedLine) => EditedLine): State 
   return overlay.purpose === 'home-filter' ? { ...edited, home: withHomeFilter(state.home, line.text) } : edited;
 }
 
-export const typeText = (state: State, text: string): State => editInput(state, (line) => insertText(line, text));
+export function typeText(state: State, text: string): State {
+  let isCut = false;
+  const typed = editInput(state, (line) => {
+    isCut = [...line.text, ...printableText(text)].length > inputLengthMax;
+    return insertText(line, text);
+  });
+  const notice = `This line is full: it takes ${inputLengthMax} characters. The rest was left out.`;
+  return isCut ? withFooterNotice(typed, notice, 'warning') : typed;
+}
 
 const inputHistoryMax = 100;
 
@@ -395,7 +404,7 @@ function commonPrefix(words: readonly string[]): string {
 /** A line of text with its cursor. `cursor` counts characters, from 0 to the length of the text. */
 type EditedLine = { readonly text: string; readonly cursor: number };
 
-const inputLengthMax = 1_000;
+export const inputLengthMax = 1_000;
 
 /** Inserts typed or pasted text at the cursor. Control characters of a paste are dropped. */
 function insertText(line: EditedLine, typed: string): EditedLine {

@@ -23,7 +23,7 @@ import {
 export const defaultBroadcastSettings = { window: 64, batchMax: 256, acceptorsMax: 3 };
 
 /** Maximum number of values that one client submits by itself. */
-const valuesMax = 1_000_000;
+export const valuesMax = 1_000_000;
 
 /** The shape of a value that a client submits. A number is converted to a string: 42 becomes "42". */
 const valueShape = (() => {

@@ -1,6 +1,4 @@
 /** paxos-tui check --course FILE... --proposed FILE...: checks the output files of the course's programs. */
-import { constants } from 'node:buffer';
-import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import {
   type CourseCheck,
@@ -12,7 +10,7 @@ import {
 import { fileFormatDifferences } from '../../../guests/check/course/misprints.js';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
 import { exitWithUsageError } from '../../../cli/basics/say.js';
-import { errorReason } from '../../../system/system-reason.js';
+import { fileBytesMax, readUserBytes } from '../../../system/user-file.js';
 import { quoteBytes } from '../../../views/words/byte-words.js';
 import { printable } from '../../../views/words/printable.js';
 import { formatQuantity } from '../../../views/words/words.js';
@@ -37,9 +35,10 @@ export async function checkCourse(options: CheckCourseOptions, isJson: boolean):
     return exitWithUsageError(`${duplicate}: this file is listed twice; expected one file for each client or learner`);
   const files: ValueFile[] = [];
   for (const name of [...course, ...proposed]) {
-    const problem = await unreadableReason(name);
-    if (problem !== null) return exitWithUsageError(`${name}: ${problem}`);
-    files.push(parseValueFile(name, await readFile(name, 'latin1')));
+    // Values are compared byte by byte, so the files are not decoded.
+    const read = readUserBytes(name, fileBytesMax.courseValues);
+    if (!read.ok) return exitWithUsageError(`${name}: ${read.reason}`);
+    files.push(parseValueFile(name, read.bytes.toString('latin1')));
   }
   const [learnedFiles, submitted] = [files.slice(0, course.length), files.slice(course.length)];
   const checks = runCourseChecks({ learnedFiles, proposedFiles: submitted, acceptors });
@@ -59,17 +58,6 @@ function findDuplicate(names: readonly string[]): string | null {
     seen.add(full);
   }
   return null;
-}
-
-async function unreadableReason(name: string): Promise<string | null> {
-  try {
-    const found = await stat(name);
-    if (found.isDirectory()) return 'this is a folder; expected a file with one value in each line';
-    return found.size > constants.MAX_STRING_LENGTH ? `the file is too large to read (${found.size} bytes)` : null;
-  } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return isAbsent ? 'there is no such file' : `cannot be read: ${errorReason(error)}`;
-  }
 }
 
 /**

@@ -10,7 +10,7 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
-const namedNodesMax = 20;
+export const namedNodesMax = 20;
 
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;

@@ -1,0 +1,77 @@
+/** The table of docs/limits.md, made from the constants that the program enforces. */
+import { pageRecordsMax } from '../src/cli/output/export-page.js';
+import { participantsMax } from '../src/cli/play/play-command.js';
+import { operationsMax as simulatedOperationsMax } from '../src/cli/prove/sim.js';
+import { arrowsMax, shivizEventsMax } from '../src/cli/recordings/export.js';
+import { eventsMax, runsMax } from '../src/cli/scenarios/lecture.js';
+import { delayMaxMs } from '../src/faults/grammar/parse-fault.js';
+import { clientCountMax } from '../src/guests/commands/host.js';
+import { testCountMax } from '../src/guests/commands/maelstrom-options.js';
+import { lineMebibytesMax } from '../src/guests/programs/program.js';
+import { seedMax } from '../src/library/preset.js';
+import { operationLengthMax } from '../src/paxos/encoding/command.js';
+import { replicasMax } from '../src/preset/foreign/config-file.js';
+import { commandsMax } from '../src/preset/foreign/run-script.js';
+import { wordLengthMax } from '../src/preset/foreign/shell.js';
+import { idInGroupMax, nodesPerRoleMax } from '../src/preset/shapes/preset-faults.js';
+import { durationMaxMs } from '../src/preset/shapes/quantities.js';
+import { nestingMax } from '../src/preset/yaml-file.js';
+import { valuesMax } from '../src/protocols/broadcast/preset/shape.js';
+import { singleDecreeBoundsMax } from '../src/protocols/decrees/lab/explore/bounds.js';
+import { namedNodesMax } from '../src/protocols/decrees/lab/scenario/cluster.js';
+import { valueLengthMax } from '../src/protocols/log/core/apps/words.js';
+import { logBoundsMax } from '../src/protocols/log/lab/explore/bounds.js';
+import { operationsMax } from '../src/protocols/log/preset/shape.js';
+import { lineLengthMax } from '../src/recording/read.js';
+import { nodeCountMax } from '../src/schema/hosted-settings.js';
+import { traceRecordsMax } from '../src/schema/trace.js';
+import { valueBytesMax } from '../src/schema/wire/messages.js';
+import { bytesLimitText, fileBytesMax } from '../src/system/user-file.js';
+import { inputLengthMax } from '../src/tui/keys/input-keys.js';
+
+const count = (number: number): string => number.toLocaleString('en');
+const size = (kind: keyof typeof fileBytesMax): string => bytesLimitText(fileBytesMax[kind]);
+
+const [decrees, log] = [singleDecreeBoundsMax, logBoundsMax];
+
+const limits = {
+  '**Files**': '',
+  'a preset': `${size('preset')}, nested ${nestingMax} deep`,
+  '`run.sh`': `${size('preset')}; ${count(commandsMax)} commands; ${count(wordLengthMax)} characters in a word`,
+  'the file of `--config`': `${size('clusterFile')}; ${replicasMax} replicas`,
+  'the file of `--key`': size('key'),
+  'a scenario': `${size('scenario')}; ${namedNodesMax} names of friends`,
+  'a lecture': `${size('scenario')}; ${runsMax} runs with ${count(eventsMax)} events in all`,
+  'a state machine or a protocol': size('module'),
+  'a schedule of `hunt --replay`': size('schedule'),
+  'the file of `--nodes-file`': size('nodeNames'),
+  'a report of `sim --report` or `--merge`': size('seedsReport'),
+  "a submission's `paxos.conf`": size('courseSettings'),
+  'each file of `check --course`': size('courseValues'),
+  'a recording': `${bytesLimitText(lineLengthMax)} in a line. A live run records ${count(traceRecordsMax)} records`,
+  '**Values**': '',
+  'a line typed in the dashboard': `${count(inputLengthMax)} characters`,
+  'a value of a decree, through the library': `${count(valueBytesMax)} bytes`,
+  'a command for replicas, such as a line for `client`': `${count(operationLengthMax)} characters`,
+  'a value in the key-value store': `${count(valueLengthMax)} characters`,
+  'a value of a broadcast': `${count(operationLengthMax)} bytes on loopback, [less on a network](multicast.md)`,
+  'a line from a hosted program, or for `node`': `${lineMebibytesMax} MiB`,
+  '**Clusters**': '',
+  'nodes of one role in a preset': `${nodesPerRoleMax}; in a broadcast ${idInGroupMax}`,
+  'what one client of a preset sends': `${count(operationsMax)} listed commands, or ${count(valuesMax)} values`,
+  'a duration in a preset': `${durationMaxMs / 60_000} minutes`,
+  'a delay at the `:` prompt': `${delayMaxMs / 1_000} s`,
+  '**Commands**': '',
+  '`--seed`, `--seeds`': count(seedMax),
+  '`sim`': `${count(simulatedOperationsMax)} operations of clients`,
+  '`explore`': `${decrees.proposers} proposers, ${decrees.acceptors} acceptors, ${decrees.rounds} rounds`,
+  '`explore --log`': `${log.replicas} replicas, ${log.slots} slots, ${log.rounds} rounds`,
+  '`play` without a scenario': `${participantsMax} nodes`,
+  '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\``,
+  '`export --as html`': `${count(pageRecordsMax)} records`,
+  '`export --as svg`, `mermaid`': `${arrowsMax.svg} and ${arrowsMax.mermaid} arrows`,
+  '`export --as shiviz`': `${count(shivizEventsMax)} events`,
+};
+
+export const limitRows = (): string =>
+  ['| input | at most |', '| --- | --- |', ...Object.entries(limits).map((row) => `| ${row.join(' | ')} |`)].join('\n');
