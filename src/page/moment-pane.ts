@@ -5,6 +5,7 @@
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
 import { propertySentencesOf, sortAgreementFirst, type Verdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
+import { protocolViews } from '../protocols/views.js';
 import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';

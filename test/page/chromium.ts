@@ -25,6 +25,8 @@ export type Browser = {
   close(): Promise<void>;
 };
 
+const waitMaxMs = 60_000;
+
 type Reply = { readonly id?: number; readonly method?: string; readonly result?: unknown; readonly params?: unknown };
 
 export async function startChromium(program: string): Promise<Browser> {
@@ -69,11 +71,11 @@ export async function startChromium(program: string): Promise<Browser> {
     return (await send<{ readonly result?: { readonly value?: unknown } }>('Runtime.evaluate', options)).result?.value;
   };
   const until = async (expression: string): Promise<void> => {
-    const frames = `new Promise((done) => {
-      const look = () => { if (${expression}) done(true); else requestAnimationFrame(look); };
-      look();
-    })`;
-    while ((await evaluate(frames)) !== true); // The page may have changed meanwhile.
+    const deadline = Date.now() + waitMaxMs;
+    const inNextFrame = `new Promise(requestAnimationFrame).then(() => Boolean(${expression}))`;
+    while ((await evaluate(inNextFrame)) !== true) {
+      if (Date.now() > deadline) throw new Error(`waited in vain for ${expression}; problems: ${problems.join('\n')}`);
+    }
   };
   return {
     problems,
