@@ -4,10 +4,9 @@ import {
   type Effect,
   isLogEffect,
   isLogTimer,
-  isSingleDecreeRecord,
   type LogEffect,
-  type LogRecord,
   type LogTimer,
+  type PersistRecord,
   unreachable,
 } from '../../../../paxos/effect.js';
 import { answersOf, commandsOf, noOp } from '../../../../paxos/encoding/command.js';
@@ -28,7 +27,7 @@ const listedCommandsMax = 3;
 export const logNotation = {
   message: (message, ballotText) => (isLogMessage(message) ? formatLogMessage(message, ballotText) : null),
   timer: (timer, ballotText) => (isLogTimer(timer) ? formatLogTimer(timer, ballotText) : null),
-  record: (record, ballotText) => (isSingleDecreeRecord(record) ? null : formatLogRecord(record, ballotText)),
+  record: formatLogRecord,
   effect: (effect, label, ballotText) =>
     isLogEffect(effect) ? formatLogEffect(effect, label, ballotText) : formatSlotEffect(effect, ballotText),
   milestoneTypes: new Set<Effect['type']>([
@@ -141,7 +140,7 @@ function formatLogTimer(timer: LogTimer, ballotText: BallotFormatter): string {
   }
 }
 
-function formatLogRecord(record: LogRecord, ballotText: BallotFormatter): string {
+function formatLogRecord(record: PersistRecord, ballotText: BallotFormatter): string | null {
   switch (record.type) {
     case 'log-round':
       return `round ${record.round}`;
@@ -160,7 +159,7 @@ function formatLogRecord(record: LogRecord, ballotText: BallotFormatter): string
     case 'checkpoint':
       return `checkpoint of ${record.records.map((each) => formatLogRecord(each, ballotText)).join(', ')}`;
     default:
-      return unreachable(record);
+      return null;
   }
 }
 
