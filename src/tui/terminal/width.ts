@@ -3,8 +3,6 @@ import stringWidth from 'string-width';
 import { printable } from '../../views/words/printable.js';
 import { graphemes } from './graphemes.js';
 
-const asciiPattern = /^[\x20-\x7e]*$/;
-
 /**
  * Characters that are exactly one column wide: ASCII, and the symbols that the dashboard draws. The string is meant to
  * go between the brackets of a regular expression.
@@ -84,7 +82,7 @@ const firstCharacterOf = (text: string): string => graphemes.segment(text).conta
 
 /** The longest beginning of the text that fits. */
 function prefixOf(text: string, width: number): string {
-  if (asciiPattern.test(text)) return text.slice(0, width);
+  if (singleWidthPattern.test(text)) return text.slice(0, width);
   let end = 0;
   let used = 0;
   for (const { segment, index } of graphemes.segment(text)) {
