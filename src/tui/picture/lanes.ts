@@ -4,7 +4,7 @@
  */
 import { paces } from '../../faults/pace.js';
 import { arePartitioned } from '../../faults/rules.js';
-import type { FaultSettings } from '../../faults/settings.js';
+import type { FaultRule, FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { Flight } from '../../views/trace/flights.js';
@@ -109,9 +109,9 @@ export function lanesOf(picture: Picture, { columns }: Arrangement, facts: RunFa
       for (const direction of ['in', 'out'] as const) {
         const lane = laneOf(node, side, direction);
         lane.isMarked = true;
-        markFaults(lane, peers, facts.cluster.faultSettings);
+        markFaults(lane, peers, seat.group, facts.cluster.faultSettings);
         const counter = direction === 'in' ? 'receivedMessages' : 'sentMessages';
-        if (showsRates && isHome && facts.endReason === null)
+        if (showsRates && isHome && facts.endReason === null && seat.card.presence !== 'dead')
           lane.perSecond = facts.cluster.activity?.rateOf(node, counter, facts.elapsedMs) ?? 0;
       }
     }
@@ -138,15 +138,21 @@ const emptyLane = (node: NodeId, side: Lane['side'], direction: Lane['direction'
   perSecond: 0,
 });
 
-function markFaults(lane: Lane, peers: readonly Card[], faults: FaultSettings | null): void {
+function markFaults(lane: Lane, peers: readonly Card[], group: CardGroup, faults: FaultSettings | null): void {
   if (faults === null || faults.rules.length + faults.groups.length === 0) return;
-  const cut = peers.filter(({ node }) => {
+  const cut = peers.filter((peer) => {
+    const { node } = peer;
     const [from, to] = lane.direction === 'in' ? [node, lane.node] : [lane.node, node];
     const rules = faults.rules.filter((rule) => (rule.from ?? from) === from && (rule.to ?? to) === to);
     const isCut = rules.some(({ lossRatio, types }) => lossRatio >= 1 && types === null);
     if (isCut || arePartitioned(faults.groups, from, to)) return true;
-    lane.isLossy ||= rules.some(({ lossRatio, burst }) => lossRatio > 0 || burst !== null);
+    // The loss of one member of the group shows on its own lanes. On all lanes, it would look like loss everywhere.
+    const shown = group.cards.includes(peer) ? rules.filter((rule) => !isAboutOnly(rule, node)) : rules;
+    lane.isLossy ||= shown.some(({ lossRatio, burst }) => lossRatio > 0 || burst !== null);
     return false;
   });
   lane.cutPeers = cut.length > 0 && cut.length === peers.length ? 'all' : cut.map(({ name }) => name);
 }
+
+const isAboutOnly = ({ from, to }: FaultRule, node: NodeId): boolean =>
+  (from === node && to === null) || (from === null && to === node);

@@ -55,6 +55,12 @@ describe('without colours, the picture shows', () => {
       /╭ a2 .*\n.*~ ~ ~/,
     ],
     [
+      "a replica's loss on its own lanes only",
+      'replicas',
+      { untilMs: 20_000, requests: [[19_000, { type: 'loss', node: a2, lossRatio: 0.2 }]] },
+      /^[^~]*╭ r2 .*\n.*~ ~ ~/,
+    ],
+    [
       'held messages',
       'run3',
       { untilMs: 9_000, requests: [[1_200, rule({ to: a2, isHeld: true })]] },
