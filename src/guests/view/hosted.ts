@@ -1,11 +1,16 @@
 /** How runs of hosted programs are shown. The programs are black boxes, so most of the plain view fits. */
 import type { Mark } from '../../views/diagram/event-marks.js';
 import { type ProtocolView, plainView } from '../../views/protocol-view.js';
+import type { ClusterView } from '../../views/trace/node-view.js';
 import type { StepEvent } from '../../views/trace/step-events.js';
 import { answeredRequestsOutcome } from '../../views/cluster/outcome.js';
 import { forgetfulNarrator } from '../../views/sentences/sentence.js';
 import { hostedSentences } from './hosted-sentences.js';
 import { shortHostedMessageWords } from '../../views/words/json-words.js';
+
+/** A kill counts as a fault only once the node restarts. Until then, the header must not say that there was none. */
+const hasKilledNode = ({ nodes, endReason }: ClusterView): boolean =>
+  endReason === null && [...nodes.values()].some(({ processState }) => processState === 'killed');
 
 export const hostedView: ProtocolView = {
   ...plainView,
@@ -13,7 +18,9 @@ export const hostedView: ProtocolView = {
   outcome: (run) => [
     { text: run.cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
     answeredRequestsOutcome(run),
-    ...(run.traffic.hadFaults ? [] : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
+    ...(run.traffic.hadFaults || hasKilledNode(run.cluster)
+      ? []
+      : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
   ],
   measuresCost: true,
   markOf: hostedProgramMark,
