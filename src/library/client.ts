@@ -1,7 +1,5 @@
 /** `connect`: a client of a running cluster. Each request returns a promise. */
 import type { NodeId, Decree } from '../paxos/ballot.js';
-import { parseWords, quoteWord } from '../protocols/log/core/apps/words.js';
-import { withNodeNumbers } from '../protocols/log/core/membership/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
 import { WorkerFailure } from '../node/process/exit-codes.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
@@ -12,6 +10,7 @@ import type { Client, ConnectOptions, ProposeOptions, RequestOptions } from './p
 import { PaxosError } from './paxos-error.js';
 import type { Effect } from '../paxos/effect.js';
 import { warnOfUnusedFields } from './warnings.js';
+import { parseWords, quoteWord, withNodeNumbers } from '../protocols/log/core/service.js';
 
 const requestFields = ['timeoutMs', 'signal'] as const;
 export const defaultTimeoutMs = 30_000;

@@ -16,10 +16,8 @@ import { attachSession, isLostRequest } from '../cluster/attached-session.js';
 import { findRunningClusters } from '../cluster/run/run-folder.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { AppName } from '../paxos/settings/app.js';
-import { createBroadcastMachine } from '../protocols/broadcast/core/machine.js';
 import { bytesOfText } from '../paxos/encoding/value-bytes.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
-import { endSessionCommand } from '../protocols/log/core/state-machine.js';
 import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';
 import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';
@@ -28,6 +26,8 @@ import { formatList } from '../views/words/words.js';
 import { type ConnectionListener, startLogClient } from './log-client.js';
 import { PaxosError } from './paxos-error.js';
 import { readPreset } from './preset.js';
+import { endSessionCommand } from '../protocols/log/core/service.js';
+import { createBroadcastMachine } from '../protocols/broadcast/core/service.js';
 
 export type Connection = {
   readonly configuration: ClusterLayout;

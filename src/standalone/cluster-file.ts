@@ -4,13 +4,12 @@
  */
 import { nodeId, type NodeId, type Slot } from '../paxos/ballot.js';
 import type { AppName } from '../paxos/settings/app.js';
-import type { LogSettings } from '../paxos/settings/log-settings.js';
+import { type LogSettings, defaultLogSettings } from '../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';
 import { formatQuantity } from '../views/words/words.js';
 import { parseReplicasConfig } from '../preset/foreign/config-file.js';
 import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
-import { defaultLogSettings } from '../protocols/log/preset/shape.js';
 import { formatMistakes } from '../preset/shapes/problem.js';
 import { readSmallFile } from '../preset/foreign/user-text.js';
 import { standalonePreset } from './started-by-people.js';

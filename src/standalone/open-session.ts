@@ -62,9 +62,8 @@ export async function openSession(
     note(`another dashboard (process ${pid}) already watches this cluster; yours will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
-  // "no cluster listens" means that the other dashboard has exited or is exiting, so we can start our own session. Any
-  // other failure to connect is an error.
-  if (!/^no cluster listens/.test(attachment.reason)) {
+  // If nobody listens, the other dashboard has exited or is exiting, so we can start our own session.
+  if (attachment.isNobodyListening !== true) {
     return {
       ok: false,
       reason:

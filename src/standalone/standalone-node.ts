@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, layoutDigest } from '../paxos/configuration.js';
 import type { Machine } from '../paxos/machine-options.js';
-import { createLogClient, stepLogClient } from '../protocols/log/core/client/client.js';
 import { logSettingsText, type LogSettings } from '../paxos/settings/log-settings.js';
 import type { PeerAddress } from '../schema/control.js';
 import { decodeHeader, encodeDatagram, unknownDiskId } from '../schema/wire/datagram.js';
@@ -25,6 +24,7 @@ import { createStandaloneWorker, type StandaloneOptions } from './standalone-wor
 import type { Worker } from '../node/worker.js';
 import { errorReason } from '../system/system-reason.js';
 import { openHostSocket, type RemoteDashboards } from './hosts/hosts.js';
+import { createLogClient, stepLogClient } from '../protocols/log/core/service.js';
 
 /** The UDP port of each replica, in the order of the replicas' ids. */
 type ReplicaPorts = readonly { readonly node: NodeId; readonly port: number }[];

@@ -4,7 +4,6 @@ import { type ClusterLayout, isHosted, allNodes } from '../../paxos/configuratio
 import { notationOf } from '../../protocols/scenarios.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';
-import { hasCodeOf } from '../../protocols/log/core/state-machine.js';
 import { createMachine } from '../../protocols/machines.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { type ReplayCheckResult, ReplayChecker } from '../../sim/retrace.js';
@@ -24,6 +23,7 @@ import { exitCodeOfVerdict } from '../output/verdict-lines.js';
 import { readWithProgress } from '../output/read-with-progress.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { hasCodeOf } from '../../protocols/log/core/apps/custom.js';
 
 /** Checks a recording. Resolves to the exit code. */
 export async function checkRecording(file: string, options: RunOptions & { readonly junit?: true }): Promise<number> {

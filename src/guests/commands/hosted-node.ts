@@ -18,10 +18,7 @@ import { createTunneledSockets, type TunneledSockets } from '../../node/network/
 import { nodeId } from '../../paxos/ballot.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { createMachine } from '../../protocols/machines.js';
-import { parseWords, quoteWord } from '../../protocols/log/core/apps/words.js';
-import { createLogClient, stepLogClient } from '../../protocols/log/core/client/client.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
-import { defaultLogSettings } from '../../protocols/log/preset/shape.js';
 import { readLines } from '../../system/input-lines.js';
 import { lineMebibytesMax } from '../programs/program.js';
 import { writeErrorReason } from '../../system/line-file.js';
@@ -30,6 +27,8 @@ import type { NodeRecord } from '../../schema/trace.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { exitCodes } from '../../cli/basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { otherValue, parseWords, quoteWord, createLogClient, stepLogClient } from '../../protocols/log/core/service.js';
+import { defaultLogSettings } from '../../paxos/settings/log-settings.js';
 
 export type HostedNodeOptions = {
   /**
@@ -240,7 +239,7 @@ function replyBodyOf({ type }: MessageBody, result: string): MessageBody {
   }
   if (result === 'ok') return { type: `${type}_ok` };
   if (type !== 'cas') return { type: 'error', code: 12, text: result };
-  return result === 'no: the value is (none)' ? missingKeyError : { type: 'error', code: 22, text: result };
+  return result === otherValue(null) ? missingKeyError : { type: 'error', code: 22, text: result };
 }
 
 /** Writes a wrapper script that starts the node, for harnesses that cannot pass arguments to a program. */

@@ -3,6 +3,7 @@
  * these. Speed matters here, since a replica under load handles millions of these numbers a second.
  */
 import { update } from '../../collections/update.js';
+import { snapshotError } from '../recorded/ignored-reasons.js';
 
 /** Parses up to eight base-36 digits without a sign. Returns NaN for anything else. */
 function parseBase36(text: string, from: number, to: number): number {
@@ -72,7 +73,7 @@ export function parseFields(text: string): string[] {
   while (at < text.length) {
     const colon = text.indexOf(':', at);
     const end = colon + 1 + parseBase36(text, at, colon);
-    if (!(end <= text.length)) throw new Error(`a saved state has no field at character ${at} of ${text.length}`);
+    if (!(end <= text.length)) throw snapshotError({ kind: 'no-field', at, length: text.length });
     fields.push(text.slice(colon + 1, end));
     at = end;
   }
@@ -84,8 +85,7 @@ export function* parsePairs(text: string): Generator<readonly [string, string]> 
   const fields = parseFields(text);
   for (let at = 0; at < fields.length; at += 2) {
     const [first, second] = [fields[at], fields[at + 1]];
-    if (first === undefined || second === undefined)
-      throw new Error(`a saved state ends after ${at} pairs' first half`);
+    if (first === undefined || second === undefined) throw snapshotError({ kind: 'half-pair', at });
     yield [first, second];
   }
 }
@@ -94,7 +94,7 @@ export function* parsePairs(text: string): Generator<readonly [string, string]> 
 export function parseInteger(text: string): number {
   const number = Number(text);
   if (!Number.isSafeInteger(number) || String(number) !== text) {
-    throw new Error(`a saved state has "${text.slice(0, 40)}" where a whole number was expected`);
+    throw snapshotError({ kind: 'no-number', found: text.slice(0, 40) });
   }
   return number;
 }

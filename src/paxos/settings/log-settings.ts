@@ -27,6 +27,8 @@ export type LogSettings = {
   readonly skipSlot: Slot | null;
 };
 
+export const defaultLogSettings = { window: 32, batchMax: 64, snapshotEvery: 1_000 };
+
 export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[] =>
   [...members, ...joiners].sort((a, b) => a - b);
 

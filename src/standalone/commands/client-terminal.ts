@@ -23,6 +23,7 @@ import { watchForInterruption } from '../../cli/basics/interruption.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { guardTerminal } from '../../cli/dashboard/terminal-guard.js';
 import { parseFields } from '../../paxos/encoding/base-36.js';
+import { results } from '../../paxos/recorded/results.js';
 
 /**
  * After this long without an answer, the client tells the user that it is still waiting. The reminder repeats each time
@@ -273,8 +274,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
       }
     },
     handleOwnMessage({ result }) {
-      const number = /^message (\d+)$/.exec(result)?.[1];
-      if (number !== undefined) ownMessageNumbers.add(Number(number));
+      const posted = results.read(result);
+      if (posted?.kind === 'message-posted') ownMessageNumbers.add(posted.number);
     },
     stop: () => clearInterval(timer),
   };

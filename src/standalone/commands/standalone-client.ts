@@ -13,7 +13,6 @@ import {
 import { WorkerFailure } from '../../node/process/exit-codes.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/settings/app.js';
-import { startApp, endSessionCommand } from '../../protocols/log/core/state-machine.js';
 import { isChatPoll, parseChatLine } from '../../protocols/log/view/app-usage.js';
 import { exitAfterFlush } from '../../cli/basics/fatal-error.js';
 import { printNotice } from '../../cli/basics/say.js';
@@ -21,6 +20,7 @@ import type { RunOptions } from '../../cli/basics/run-options.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { DatagramRefusalReason, NodeRecord, RefusedDatagramRecord } from '../../schema/trace.js';
 import { plainIgnoredReason } from '../../views/words/recorded-words.js';
+import { endSessionCommand, startApp } from '../../protocols/log/core/service.js';
 
 export type ClientOptions = {
   readonly config?: string | undefined;

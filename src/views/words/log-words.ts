@@ -6,6 +6,7 @@ import { nodeOfMemberId } from '../../paxos/members.js';
 import type { Workload } from '../../paxos/settings/workload.js';
 import { plainResult } from './recorded-words.js';
 import { formatQuantity, formatList } from './words.js';
+import { results } from '../../paxos/recorded/results.js';
 
 /** Maximum length of a displayed operation. The load generator pads its operations, so they are often longer. */
 const shownOperationLengthMax = 40;
@@ -38,7 +39,7 @@ export function shortOperation(operation: string): string {
  * the user what to do.
  */
 export const resultWords = (result: string): string =>
-  result.startsWith('not done: ') ? result : shortOperation(result);
+  results.read(result)?.kind === 'members-unchanged' ? result : shortOperation(result);
 
 /**
  * Formats the result of a client's operation. Known errors are reworded and shown in full. Other results may be

@@ -16,6 +16,7 @@ import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from 
 import { plainIgnoredReason } from './recorded-words.js';
 import { formatProposal } from './words.js';
 import { hostedMessageWords } from './json-words.js';
+import type { IgnoredReason } from '../../paxos/recorded/ignored-reasons.js';
 
 export const messageName = (type: Message['type']): string => messageTraits(type).shownAs ?? type;
 
@@ -267,13 +268,14 @@ const unknownPartWords = (found: string): string =>
  * "1.p0".
  */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
-  plainIgnoredReason(withShownBallot(reason, ballotText));
+  plainIgnoredReason(reason, (fields) => withShownBallot(fields, ballotText));
 
-const withShownBallot = (reason: string, ballotText: BallotFormatter): string =>
-  reason.replace(/^(prepare|accept|p1a|p2a) (\d+)\.(\d+)\b/, (_, type: string, round: string, node: string) => {
-    const ballot = { round: Number(round), node: nodeId(Number(node)) };
-    return `${messageName(currentMessageType(type))} ${ballotText(ballot)}`;
-  });
+function withShownBallot(reason: IgnoredReason, ballotText: BallotFormatter): IgnoredReason {
+  if (!('ballot' in reason && 'type' in reason)) return reason;
+  const [round = 0, node = 0] = reason.ballot.split('.').map(Number);
+  const type = messageName(currentMessageType(reason.type));
+  return { ...reason, type, ballot: ballotText({ round, node: nodeId(node) }) };
+}
 
 /**
  * Returns a text such as `prepare message` or `"rejected" message`. Without the quotes, "rejected" and "accepted" would

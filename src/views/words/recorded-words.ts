@@ -1,236 +1,203 @@
 /**
- * Replaces some strings from the protocol code with clearer wording, for display only.
- *
- * The original strings must never change:
- * - Results of the state machine must be identical on all replicas.
- * - Reasons for ignoring a message must match the recording during a replay.
+ * The words that users read for the results of operations, and for the reasons why a node ignores something. Both are
+ * recorded as frozen texts (src/paxos/recorded). A kind without a sentence here is shown as it was recorded.
  */
-
+import {
+  type IgnoredReason,
+  ignoredReasons,
+  type SnapshotProblem,
+  snapshotProblems,
+} from '../../paxos/recorded/ignored-reasons.js';
+import {
+  type MembershipProblem,
+  membershipProblems,
+  type OperationResult,
+  results,
+} from '../../paxos/recorded/results.js';
 import { formatList } from './words.js';
 
-/** A pattern for a whole string, and its replacement. A reworded string must stay unchanged if it is reworded again. */
-type Rewording = readonly [recorded: RegExp, shown: string];
+type Sentences<Value extends { readonly kind: string }> = {
+  readonly [Kind in Value['kind']]?: (value: Extract<Value, { readonly kind: Kind }>) => string;
+};
 
-function reword(text: string, rewordings: readonly Rewording[]): string {
-  const rewording = rewordings.find(([recorded]) => recorded.test(text));
-  return rewording === undefined ? text : text.replace(...rewording);
+function sentenceOf<Value extends { readonly kind: string }>(sentences: Sentences<Value>, value: Value | null) {
+  const sentence = value === null ? undefined : sentences[value.kind as Value['kind']];
+  return (sentence as ((value: Value | null) => string) | undefined)?.(value) ?? null;
 }
 
-// Clearer wording for the results of operations. The first table covers the errors of the `members` command.
+// The results of operations.
 
-const membershipProblems: readonly Rewording[] = [
-  [
-    /^node (\d+) has not asked to join; start it, then ask again$/,
-    'node $1 has not asked to join yet. A node asks when it starts, so start node $1 and repeat this command',
-  ],
-  [
-    /^node (\d+) is a member with another disk; remove it in the same command$/,
-    'node $1 has a new disk, so it must leave the cluster and join again. ' +
-      'Do both in one command: "members remove $1 add $1"',
-  ],
-  [/^nobody would be left$/, 'the cluster would have no members left'],
-  [
-    /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
-    'the cluster would have only $3 members, too few for the quorum sizes $1 (phase 1) and $2 (phase 2)',
-  ],
-  [
-    /^quorums (\d+)\+(\d+) need not meet among (\d+) members$/,
-    'the quorum sizes $1 (phase 1) and $2 (phase 2) are too small for $3 members. ' +
-      'The quorums of the two phases must overlap, so the sizes must add up to more than $3',
-  ],
-  [
-    /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
+const membershipSentences: Sentences<MembershipProblem> = {
+  usage: () =>
     'expected node numbers, as in "members add 3" or "members add 3 remove 1", ' +
-      'or quorum sizes, as in "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
-  ],
-  [
-    /^(".*") is no node to add: expected a number below (\d+), or with its disk, as \S+$/,
-    'cannot add $1: expected a node number below $2, such as 3',
-  ],
-  [
-    /^(".*") is no node to remove: expected a number below (\d+)$/,
-    'cannot remove $1: expected a node number below $2, such as 3',
-  ],
-  [
-    /^(".*") are no quorums: expected phase 1 and phase 2, as 2\+2$/,
-    'expected two quorum sizes, for phase 1 and phase 2, as in "quorums 2+2", but found $1',
-  ],
-];
+    'or quorum sizes, as in "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
+  'no-node-to-add': ({ found, limit }) => `cannot add "${found}": expected a node number below ${limit}, such as 3`,
+  'no-node-to-remove': ({ found, limit }) =>
+    `cannot remove "${found}": expected a node number below ${limit}, such as 3`,
+  'no-quorums': ({ found }) =>
+    `expected two quorum sizes, for phase 1 and phase 2, as in "quorums 2+2", but found "${found}"`,
+  'has-not-asked': ({ node }) =>
+    `node ${node} has not asked to join yet. A node asks when it starts, so start node ${node} and repeat this command`,
+  'member-with-other-disk': ({ node }) =>
+    `node ${node} has a new disk, so it must leave the cluster and join again. ` +
+    `Do both in one command: "members remove ${node} add ${node}"`,
+  'nobody-left': () => 'the cluster would have no members left',
+  'quorums-too-large': ({ phase1, phase2, size }) =>
+    `the cluster would have only ${size} members, ` +
+    `too few for the quorum sizes ${phase1} (phase 1) and ${phase2} (phase 2)`,
+  'quorums-disjoint': ({ phase1, phase2, size }) =>
+    `the quorum sizes ${phase1} (phase 1) and ${phase2} (phase 2) are too small for ${size} members. ` +
+    `The quorums of the two phases must overlap, so the sizes must add up to more than ${size}`,
+};
 
 /** Says in plain words why a `members` command is invalid. */
-export const plainMembershipProblem = (reason: string): string => reword(reason, membershipProblems);
+export const plainMembershipProblem = (problem: MembershipProblem): string =>
+  sentenceOf(membershipSentences, problem) ?? membershipProblems.textOf(problem);
 
-const appResults: readonly Rewording[] = [
-  [/^not understood: ((?:open ACCOUNT|put KEY VALUE|read), .*) or (.*)$/, 'not understood; expected one of: $1, $2'],
-  [
-    /^not understood: an operation is one line; words with spaces go in "double quotes"$/,
-    'not understood; the operation has a line break, or a misplaced quote or parenthesis. ' +
-      'Write it on one line, and quote an argument like this: "two words"',
-  ],
-  [
-    /^no: an amount is a whole number from 1 on, of at most ten digits$/,
-    'no: the amount is not valid; use a positive whole number with at most ten digits',
-  ],
-  [/^no: a value has at most (\d+) characters$/, 'no: the value would be too long; the limit is $1 characters'],
-  [/^no: an account's name has at most (\d+) characters$/, 'no: the account name is longer than $1 characters'],
-  [/^no: it has no value$/, 'no: this key does not exist'],
-  [/^no: the value is (\S+|".*")$/, 'no: the stored value is $1, not the expected value'],
-  [/^no: nothing was said$/, 'no: the chat message is empty'],
-];
+const malformedOperation =
+  'the operation has a line break, or a misplaced quote or parenthesis. ' +
+  'Write it on one line, and quote an argument like this: "two words"';
 
-const notDone = 'not done: ';
+const expectedOneOf = (forms: string) => (): string => `not understood; expected one of: ${forms}`;
 
-/** Rewords the result of an operation for people to read. Programs get the original result. */
-export const plainResult = (result: string): string =>
-  result.startsWith(notDone)
-    ? notDone + plainMembershipProblem(result.slice(notDone.length))
-    : reword(result, appResults);
+const usageSentences: Sentences<OperationResult> = {
+  'malformed-operation': () => `not understood; ${malformedOperation}`,
+  'kv-usage': expectedOneOf('put KEY VALUE, get KEY, delete KEY, cas KEY OLD NEW, append KEY TEXT'),
+  'register-usage': expectedOneOf('read, write VALUE, cas OLD NEW'),
+  'bank-usage': expectedOneOf(
+    'open ACCOUNT, balance ACCOUNT, deposit ACCOUNT AMOUNT, withdraw ACCOUNT AMOUNT, transfer FROM TO AMOUNT, total',
+  ),
+  'other-usage': ({ rest }) => `not understood${rest}`,
+};
 
-/** Turns the result "members 0, 1 from slot 9 on" into "from slot 9 on, the members are r0 and r1". */
-export const withMemberNames = (result: string): string =>
-  result.replace(
-    /^members ([\d, ]+) (from slot \d+ on)$/,
-    (_, ids: string, from: string) => `${from}, the members are ${formatList(ids.split(', ').map((id) => `r${id}`))}`,
-  );
+/** Why an app refused an operation that it understood. */
+const refusalSentences: Sentences<OperationResult> = {
+  'invalid-amount': () => 'the amount is not valid; use a positive whole number with at most ten digits',
+  'value-too-long': ({ lengthMax }) => `the value would be too long; the limit is ${lengthMax} characters`,
+  'account-name-too-long': ({ lengthMax }) => `the account name is longer than ${lengthMax} characters`,
+  'empty-message': () => 'the chat message is empty',
+  'no-such-key': () => 'this key does not exist',
+  'other-value': ({ value }) => `the stored value is ${value}, not the expected value`,
+  'account-not-open': ({ account }) => `${account} is not open`,
+  'account-open-already': ({ account }) => `${account} is open already`,
+  'balance-too-low': ({ account, balance }) => `${account} has only ${balance}`,
+  'other-refusal': ({ why }) => why,
+};
 
-/** Returns why an operation of a built-in app failed, or null if the result does not report a failure. */
-export function failureReason(result: string): string | null {
-  const plain = plainResult(result);
-  if (plain.startsWith('not understood; the ')) return plain.slice('not understood; '.length);
-  return /^(?:no: |not done: |(?=not understood))(.*)$/s.exec(plain)?.[1] ?? null;
+const unchangedMembersReason = (problem: string): string =>
+  sentenceOf(membershipSentences, membershipProblems.read(problem)) ?? problem;
+
+/** Words the result of an operation for people to read. Programs get the recorded result. */
+export function plainResult(recorded: string): string {
+  const result = results.read(recorded);
+  if (result?.kind === 'members-unchanged') return `not done: ${unchangedMembersReason(result.problem)}`;
+  const refusal = sentenceOf(refusalSentences, result);
+  return refusal === null ? (sentenceOf(usageSentences, result) ?? recorded) : `no: ${refusal}`;
 }
 
-// Clearer wording for the reasons why a node ignores a message.
+/** Names the replicas in the result of a membership change: "from slot 9 on, the members are r0 and r1". */
+export function withMemberNames(recorded: string): string {
+  const result = results.read(recorded);
+  if (result?.kind !== 'members-changed') return recorded;
+  return `from slot ${result.from} on, the members are ${formatList(result.nodes.split(', ').map((id) => `r${id}`))}`;
+}
 
-const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
+/** Returns why an operation failed, or null if the result does not report a failure. */
+export function failureReason(recorded: string): string | null {
+  const result = results.read(recorded);
+  if (result?.kind === 'members-unchanged') return unchangedMembersReason(result.problem);
+  if (result?.kind === 'malformed-operation') return malformedOperation;
+  return sentenceOf(refusalSentences, result) ?? sentenceOf(usageSentences, result);
+}
 
-const ignoredReasons: readonly Rewording[] = [
-  [
-    /^an? (prepare|accept) from a node that does not own its ballot$/,
-    'this $1 message uses a ballot that does not belong to its sender',
-  ],
-  [
-    /^(prepare|accept) (\S+) from a node that does not own this ballot$/,
-    'this $1 message uses ballot $2, which does not belong to its sender',
-  ],
-  [
-    /^accept (\S+) with a second value in one ballot$/,
-    'this acceptor has already accepted a different value in ballot $1, and a ballot may have only one value',
-  ],
-  [
-    /^accept (\S+) with a second value in slot (\d+)$/,
-    'the message proposes a second value for slot $2 in ballot $1, but a ballot may have only one value per slot',
-  ],
-  [
-    /^accept (\S+) with another value than the decided one in slot (\d+)$/,
-    'slot $2 is already decided, but this accept message (ballot $1) carries a different value',
-  ],
-  [
-    /^a vote for a second value in ballot (\S+)$/,
-    'ballot $1 may have only one value, but an earlier vote in that ballot was for a different value',
-  ],
-  [/^a (promise|accepted|rejected) from a node that is not an acceptor$/, 'only acceptors may send $1 messages'],
-  [
-    /^a decision from a node that is neither learner nor proposer$/,
-    'only learners and proposers may announce the decided value',
-  ],
-  [
-    /^a decision that contradicts the known one: (.*)$/,
-    'this node has already decided $1, but the sender announces a different decision',
-  ],
-  [
-    /^asked to vote, but this node has lost the disk with its promises$/,
-    'this acceptor lost its disk and forgot its promises, so it must not promise or vote',
-  ],
-  [
-    /^acceptor (\d+) does not vote, as the configuration lists a different disk$/,
-    'acceptor $1 has lost its original disk. It may have forgotten promises, so it must not vote',
-  ],
-  [
-    /^a prepare without a configuration: its proposer runs an earlier version$/,
-    'this prepare message does not list the acceptors; its sender must be running an older version of paxos-tui',
-  ],
-  [
-    /^a (?:role assignment|START) whose lists are not those of this configuration$/,
-    'the sender and this node disagree about which nodes are the proposers, acceptors and learners',
-  ],
-  [
-    /^this cluster hosts no programs$/,
+// The reasons why a node ignores a message or an operation.
+
+const unreadable = 'the received snapshot cannot be read';
+
+const snapshotSentences: Sentences<SnapshotProblem> = {
+  'not-four-fields': () => `${unreadable}: it is not in the expected format`,
+  'not-three-fields': () => `${unreadable}: the application data in it is not in the expected format`,
+  'incomplete-session': ({ session }) =>
+    `the received snapshot is damaged. The saved results of one client (session ${session}) are incomplete`,
+  'half-pair': ({ at }) =>
+    `the received snapshot is damaged. One of its lists ends in the middle of an entry (at position ${at} of the list)`,
+  'no-field': ({ at, length }) => `the received snapshot is damaged at character ${at} of ${length}`,
+  'no-membership': () => 'the received snapshot has an invalid list of members',
+  'wrong-bank-total': ({ found, total }) =>
+    `the received snapshot of the bank app is damaged. The accounts add up to ${found} instead of ${total}`,
+  'too-many-register-values': ({ count }) =>
+    `the received snapshot holds ${count} values, but the app of this cluster (register) stores only one value`,
+};
+
+const foreignBallot = (type: string) => (): string =>
+  `this ${type} message uses a ballot that does not belong to its sender`;
+
+const otherLists = (): string =>
+  'the sender and this node disagree about which nodes are the proposers, acceptors and learners';
+
+const ignoredSentences: Sentences<IgnoredReason> = {
+  'hosted-message': () =>
     'only programs started by "paxos-tui host" use this type of message, and this cluster runs the built-in Paxos',
-  ],
-  [
-    /^(\S+): this cluster has no log$/,
-    'the message type $1 belongs to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
-  ],
-  [
-    /^(\S+): this cluster replicates a log$/,
-    'the message type "$1" belongs to another protocol, not to a replicated log',
-  ],
-  [/^(\S+) from a node that is not a replica$/, 'only replicas may send $1 messages'],
-  [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
-  [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
-  [
-    /^the log of another run of this cluster$/,
+  'slot-message': ({ type }) =>
+    `the message type ${type} belongs to a replicated log or an atomic broadcast, but this cluster runs basic Paxos`,
+  'not-log-message': ({ type }) => `the message type "${type}" belongs to another protocol, not to a replicated log`,
+  'not-for-clients': ({ type }) => `${type} messages are not meant for clients`,
+  'not-from-replica': ({ type }) => `only replicas may send ${type} messages`,
+  'not-from-acceptor': ({ type }) => `only acceptors may send ${type} messages`,
+  'decision-from-stranger': () => 'only learners and proposers may announce the decided value',
+  'prepare-of-other-node': foreignBallot('prepare'),
+  'accept-of-other-node': foreignBallot('accept'),
+  'ballot-of-other-node': ({ type, ballot }) =>
+    `this ${type} message uses ballot ${ballot}, which does not belong to its sender`,
+  'role-with-other-lists': otherLists,
+  'start-with-other-lists': otherLists,
+  'prepare-without-configuration': () =>
+    'this prepare message does not list the acceptors; its sender must be running an older version of paxos-tui',
+  'invalid-batch': ({ type, items }) => `the list of ${items} in this ${type} message is not valid`,
+  'second-value-in-ballot': ({ ballot }) =>
+    `this acceptor has already accepted a different value in ballot ${ballot}, and a ballot may have only one value`,
+  'second-value-in-slot': ({ ballot, slot }) =>
+    `the message proposes a second value for slot ${slot} in ballot ${ballot}, ` +
+    'but a ballot may have only one value per slot',
+  'slot-decided-otherwise': ({ ballot, slot }) =>
+    `slot ${slot} is already decided, but this accept message (ballot ${ballot}) carries a different value`,
+  'vote-for-second-value': ({ ballot }) =>
+    `ballot ${ballot} may have only one value, but an earlier vote in that ballot was for a different value`,
+  'second-decision': ({ known }) =>
+    `this node has already decided ${known}, but the sender announces a different decision`,
+  'replica-stops': ({ cause }) => replicaStopsSentence(cause),
+  'disk-lost': () => 'this acceptor lost its disk and forgot its promises, so it must not promise or vote',
+  'other-disk-listed': ({ id }) =>
+    `acceptor ${id} has lost its original disk. It may have forgotten promises, so it must not vote`,
+  'different-log': () =>
     'the sender and this replica belong to different runs of the cluster, so their logs must not be mixed',
-  ],
-  [
-    /^the snapshot of the slots below (\d+) does not match its digest$/,
-    'the snapshot of the slots below $1 arrived damaged (its checksum is wrong)',
-  ],
-  [
-    /^a snapshot that cannot be read: a snapshot has not the four fields .*$/,
-    'the received snapshot cannot be read: it is not in the expected format',
-  ],
-  [
-    /^a snapshot that cannot be read: a saved state has not the three fields .*$/,
-    'the received snapshot cannot be read: the application data in it is not in the expected format',
-  ],
-  [
-    /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
-    'the received snapshot is damaged. The saved results of one client (session $1) are incomplete',
-  ],
-  [
-    /^a snapshot that cannot be read: a saved state ends after (\d+) pairs' first half$/,
-    'the received snapshot is damaged. One of its lists ends in the middle of an entry (at position $1 of the list)',
-  ],
-  [
-    /^a snapshot that cannot be read: a saved state has no field at character (\d+) of (\d+)$/,
-    'the received snapshot is damaged at character $1 of $2',
-  ],
-  [
-    /^a snapshot that cannot be read: this is no membership: .*$/s,
-    'the received snapshot has an invalid list of members',
-  ],
-  [
-    /^a snapshot that cannot be read: a saved bank holds (\S+) where (\d+) was expected$/,
-    'the received snapshot of the bank app is damaged. The accounts add up to $1 instead of $2',
-  ],
-  [
-    /^a snapshot that cannot be read: a saved register has (\d+) fields where one was expected$/,
-    'the received snapshot holds $1 values, but the app of this cluster (register) stores only one value',
-  ],
-  [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
-  [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
-  [
-    /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica tried to join through replica $1, which is not a member of the cluster. Make sure that a member ' +
-      'is running. If all members have lost their disks, stop every replica and start again with a new log',
-  ],
-  [
-    /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
-    'this replica stops, because its log differs from that of other replicas (node ids $1) somewhere before slot $2. ' +
-      'Erase the disk of this replica before you restart it',
-  ],
-  [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
-  [
-    /^this session has ended; restart the client$/,
+  'admitted-by-non-member': ({ replica }) =>
+    `this replica tried to join through replica ${replica}, which is not a member of the cluster. Make sure that a ` +
+    'member is running. If all members have lost their disks, stop every replica and start again with a new log',
+  'snapshot-digest-differs': ({ slot }) =>
+    `the snapshot of the slots below ${slot} arrived damaged (its checksum is wrong)`,
+  'snapshot-unreadable': ({ problem }) =>
+    sentenceOf(snapshotSentences, snapshotProblems.read(problem)) ?? `${unreadable} (${problem})`,
+  'not-a-read': ({ sequence, operation }) =>
+    `request ${sequence} is marked as read-only, but its command "${operation}" is not a read`,
+  'session-ended': () =>
     'this client has signed off from the cluster, so it sends no more operations; restart the client',
-  ],
-  [
-    /^there is no replica (\d+) in this cluster$/,
-    'replica $1 cannot be added, because the cluster settings do not list it. The command was not sent',
-  ],
-];
+  'unknown-replica': ({ replica }) =>
+    `replica ${replica} cannot be added, because the cluster settings do not list it. The command was not sent`,
+};
 
-/** Says in plain words why a node ignored a message or an operation. */
-export const plainIgnoredReason = (reason: string): string => reword(reason, ignoredReasons);
+function replicaStopsSentence(cause: string): string {
+  const reason = ignoredReasons.read(cause);
+  if (reason?.kind !== 'log-differs')
+    return `${cause}, so this replica stops. Its log may be wrong, so erase its disk before you restart it`;
+  return (
+    `this replica stops, because its log differs from that of other replicas (node ids ${reason.replicas}) ` +
+    `somewhere before slot ${reason.slot}. Erase the disk of this replica before you restart it`
+  );
+}
+
+/** Says in plain words why a node ignored a message or an operation. `show` may reword the reason's fields. */
+export function plainIgnoredReason(recorded: string, show = (reason: IgnoredReason) => reason): string {
+  const reason = ignoredReasons.read(recorded);
+  return sentenceOf(ignoredSentences, reason === null ? null : show(reason)) ?? recorded;
+}

@@ -1,10 +1,10 @@
 /** The lines that a replica prints in its terminal. */
 import { describe, expect, test } from 'vitest';
-import { createReplicaOutput } from '../../../src/standalone/commands/replica.js';
 import { type Ballot, nodeId, type Slot } from '../../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../../src/paxos/effect.js';
 import type { Message } from '../../../src/paxos/message.js';
 import { formatCommand, noOp } from '../../../src/paxos/encoding/command.js';
+import { createReplicaOutput } from '../../../src/protocols/log/view/replica-output.js';
 
 const slot = (number: number): Slot => number as Slot;
 const ballot = (round: number, node: number): Ballot => ({ round, node: nodeId(node) });

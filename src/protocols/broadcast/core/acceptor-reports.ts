@@ -14,6 +14,7 @@ import {
 import { sendToGroup, type Configuration, isMember, isSameConfiguration, mayBeMember } from './configurations.js';
 import { groupOf, idInGroup } from '../../../paxos/settings/groups.js';
 import { broadcastTimerWaits, decisionMessagesMax, decisionsPerMessageMax, reportsWithoutLeaderMax } from './timing.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 type AcceptorProbe = BroadcastMessage & { type: 'acceptor-probe' };
 
@@ -83,8 +84,7 @@ function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]):
 export function startStatusReports(acceptor: Acceptor, effects: Effect[]): void {
   const { self, acceptorsMax } = acceptor;
   if (!mayBeMember(self, acceptorsMax)) {
-    const reason = `acceptor ids must be 1 to ${acceptorsMax}, so acceptor ${idInGroup(self)} does not take part`;
-    effects.push({ type: 'ignored', from: self, reason });
+    effects.push(ignored(self, { kind: 'acceptor-id-too-high', idMax: acceptorsMax, id: idInGroup(self) }));
     return;
   }
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

@@ -31,6 +31,7 @@ import {
 import { promisePartsMax, type SizeLimits } from './timing.js';
 import { idInGroup } from '../../../paxos/settings/groups.js';
 import { countFittingBatches } from '../../../paxos/encoding/command.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** The state of one slot. A decided slot stays decided, even if its value is accepted again at another ballot. */
 export type SlotState = {
@@ -137,11 +138,7 @@ export function handlePrepare(
   const { ballot, configuration } = message;
   if (ballot.node !== from) return;
   if (configuration === undefined) {
-    effects.push({
-      type: 'ignored',
-      from,
-      reason: 'a prepare without a configuration: its proposer runs an earlier version',
-    });
+    effects.push(ignored(from, { kind: 'prepare-without-configuration' }));
     return;
   }
   considerConfiguration(acceptor, from, configuration, true, effects);
@@ -297,8 +294,8 @@ function hasNewValues(
     const known = slots.get(slot);
     const isOfBallot = known !== undefined && compareBallots(known.ballot, ballot) === 0;
     if (known !== undefined && known.value !== values[index] && (isOfBallot || known.isDecided)) {
-      const why = isOfBallot ? 'a second value' : 'another value than the decided one';
-      effects.push({ type: 'ignored', from, reason: `accept ${formatBallot(ballot)} with ${why} in slot ${slot}` });
+      const kind = isOfBallot ? 'second-value-in-slot' : 'slot-decided-otherwise';
+      effects.push(ignored(from, { kind, type: 'accept', ballot: formatBallot(ballot), slot }));
       return null;
     }
     if (!isOfBallot || !known.isAcceptedHere) isNew = true;
@@ -414,8 +411,7 @@ function mayJoinRun(
 function reportAbstention(acceptor: Acceptor, from: NodeId, effects: Effect[]): void {
   if (acceptor.hasReportedAbstention || acceptor.persistedConfiguration !== null) return;
   acceptor.hasReportedAbstention = true;
-  const reason = `acceptor ${idInGroup(acceptor.self)} does not vote, as the configuration lists a different disk`;
-  effects.push({ type: 'ignored', from, reason });
+  effects.push(ignored(from, { kind: 'other-disk-listed', id: idInGroup(acceptor.self) }));
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   type SizeLimits,
 } from './timing.js';
 import { containsRange } from '../../slots/core/ranges.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 type SubmitMessage = {
   readonly firstSequence: number;
@@ -97,8 +98,7 @@ export function submitLines(client: BroadcastClient, text: string, effects: Effe
       client.waitingValues.push(value);
       continue;
     }
-    const reason = `the value is too long: ${value.length} characters, but the limit is ${longest}`;
-    effects.push({ type: 'ignored', from: client.self, reason });
+    effects.push(ignored(client.self, { kind: 'value-too-long', length: value.length, lengthMax: longest }));
   }
   sendNextMessages(client, false, effects);
 }

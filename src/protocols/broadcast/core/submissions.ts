@@ -15,6 +15,7 @@ import { acknowledgedRangesMax, queuedCharactersMax } from './timing.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
 import { update } from '../../../collections/update.js';
 import { createCommandPosition, moveToNextCommand } from '../../../paxos/encoding/command.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** Handles submitted values. Returns the `Leader` if it now has new values to propose, otherwise null. */
 export function handleSubmit(
@@ -43,7 +44,7 @@ export function handleSubmit(
     commands.length > sizeLimits.batchLength ||
     !consistsOfValues(commands, session, firstSequence, lastSequence)
   ) {
-    effects.push({ type: 'ignored', from, reason: 'submit: not a valid batch of values' });
+    effects.push(ignored(from, { kind: 'invalid-batch', type: 'submit', items: 'values' }));
     return null;
   }
   const { queue } = leadership;

@@ -14,6 +14,7 @@ import { type SingleDecreeRecord, type Effect, persist, send } from '../../../pa
 import type { SingleDecreeMessage } from '../../../paxos/message.js';
 import type { Bugs } from '../../../paxos/bugs.js';
 import { getOrAdd } from '../../../collections/update.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** The state of an acceptor for one decree. */
 type AcceptorMemory = {
@@ -97,8 +98,7 @@ function handleAccept(acceptor: Acceptor, from: NodeId, decree: Decree, proposal
   const { accepted } = memory;
   if (accepted !== null && ballotComparator(accepted.ballot, ballot) === 0) {
     if (accepted.value === proposal.value) return [vote]; // A repeated accept: send the same vote again.
-    const reason = `accept ${formatBallot(ballot)} with a second value in one ballot`;
-    return [{ type: 'ignored', from, reason }];
+    return [ignored(from, { kind: 'second-value-in-ballot', type: 'accept', ballot: formatBallot(ballot) })];
   }
   if (!bugs.has('accept-keeps-promise')) memory.promised = ballot;
   if (accepted === null || !bugs.has('keeps-first-accepted')) memory.accepted = proposal;

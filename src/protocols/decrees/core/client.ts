@@ -7,6 +7,7 @@ import type { Decree, NodeId, Proposal } from '../../../paxos/ballot.js';
 import { type Effect, type PlanValueInput, send, setTimer, type Timer } from '../../../paxos/effect.js';
 import type { SingleDecreeMessage } from '../../../paxos/message.js';
 import { singleDecreeTimerWaits, requestSendsMax } from './timing.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 type Request = { readonly sequence: number; readonly decree: Decree; readonly value: string; proposer: NodeId };
 
@@ -84,7 +85,7 @@ export function stepClient(client: Client, from: NodeId, message: SingleDecreeMe
     client.decisions.set(decree, proposal);
     effects.push({ type: 'decide', decree, proposal, counted: false });
   } else if (known.value !== proposal.value) {
-    effects.push({ type: 'ignored', from, reason: `a decision that contradicts the known one: ${known.value}` });
+    effects.push(ignored(from, { kind: 'second-decision', known: known.value }));
   }
   effects.push(send([from], { type: 'decision-ack', decree }));
   return effects;

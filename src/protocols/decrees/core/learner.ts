@@ -9,6 +9,7 @@ import { fakeVoterId, type Bugs } from '../../../paxos/bugs.js';
 import type { QuorumSizes } from '../../../paxos/quorum.js';
 import { decisionSendsMax, singleDecreeTimerWaits } from './timing.js';
 import { getOrAdd } from '../../../collections/update.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** The votes for the proposal of one ballot. Votes of different ballots are never added up. */
 type VoteCount = { readonly proposal: Proposal; readonly voters: Set<NodeId> };
@@ -135,7 +136,7 @@ function countVote(
   const voteCount = learning.votes.get(key) ?? { proposal, voters: new Set<NodeId>() };
   learning.votes.set(key, voteCount);
   if (voteCount.proposal.value !== proposal.value) {
-    return [{ type: 'ignored', from, reason: `a vote for a second value in ballot ${key}` }];
+    return [ignored(from, { kind: 'vote-for-second-value', ballot: key })];
   }
   voteCount.voters.add(bugs.has('counts-votes-by-message') ? fakeVoterId(voteCount.voters) : from);
   if (voteCount.voters.size < quorum.phase2 && !bugs.has('believes-one-vote')) return [];
@@ -159,11 +160,7 @@ function handleDecision(
     effects.push(...decide(decree, proposal, learning, false));
     if (!learner.learners.includes(from)) effects.push(...broadcastDecision(learner, decree, proposal));
   } else if (learning.decided.value !== proposal.value) {
-    effects.push({
-      type: 'ignored',
-      from,
-      reason: `a decision that contradicts the known one: ${learning.decided.value}`,
-    });
+    effects.push(ignored(from, { kind: 'second-decision', known: learning.decided.value }));
   }
   effects.push(send([from], { type: 'decision-ack', decree }));
   return effects;

@@ -49,6 +49,7 @@ import type { SingleDecreeMessage, Message, SlotMessage } from '../../../paxos/m
 import { noBugs } from '../../../paxos/bugs.js';
 import { quorumsWithBugs } from '../../../paxos/quorum.js';
 import { activeDecreesMax } from './timing.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** The whole state of a node: plain data, which only `step` changes. */
 export type SingleDecreeNode = ReturnType<typeof createNode>;
@@ -167,7 +168,7 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
     case 'query':
       return handleSingleDecreeMessage(node, from, message);
     case 'json':
-      return [{ type: 'ignored', from, reason: 'this cluster hosts no programs' }];
+      return [ignored(from, { kind: 'hosted-message' })];
     default:
       return ignoreForeignMessage(from, message);
   }
@@ -179,7 +180,7 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
  * compile error.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
-  { type: 'ignored', from, reason: `${type}: this cluster has no log` },
+  ignored(from, { kind: 'slot-message', type }),
 ];
 const ignoreForeignTimer = (_timer: SlotTimer): Effect[] => [];
 
@@ -214,24 +215,23 @@ const concatEffects = (effects: Effect[], more: Effect[]): Effect[] =>
  */
 function ignoreIfInvalid(node: SingleDecreeNode, from: NodeId, message: SingleDecreeMessage): Effect | null {
   const { proposers, acceptors, learners } = node.configuration;
-  const refusal = (reason: string): Effect => ({ type: 'ignored', from, reason });
   switch (message.type) {
     case 'prepare':
       return ownsBallot(from, message.ballot) && proposers.includes(from)
         ? ignoreIfWrongDisk(node, from)
-        : refusal('a prepare from a node that does not own its ballot');
+        : ignored(from, { kind: 'prepare-of-other-node' });
     case 'accept':
       return ownsBallot(from, message.proposal.ballot) && proposers.includes(from)
         ? ignoreIfWrongDisk(node, from)
-        : refusal('an accept from a node that does not own its ballot');
+        : ignored(from, { kind: 'accept-of-other-node' });
     case 'promise':
     case 'accepted':
     case 'rejected':
-      return acceptors.includes(from) ? null : refusal(`a ${message.type} from a node that is not an acceptor`);
+      return acceptors.includes(from) ? null : ignored(from, { kind: 'not-from-acceptor', type: message.type });
     case 'decision':
       return learners.includes(from) || proposers.includes(from)
         ? null
-        : refusal('a decision from a node that is neither learner nor proposer');
+        : ignored(from, { kind: 'decision-from-stranger' });
     default:
       return null;
   }
@@ -245,7 +245,7 @@ const ownsBallot = (from: NodeId, ballot: Ballot): boolean => ballot.node === fr
  */
 function ignoreIfWrongDisk(node: SingleDecreeNode, from: NodeId): Effect | null {
   if (node.canVote || node.acceptor === null) return null;
-  return { type: 'ignored', from, reason: 'asked to vote, but this node has lost the disk with its promises' };
+  return ignored(from, { kind: 'disk-lost' });
 }
 
 function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {

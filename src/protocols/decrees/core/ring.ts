@@ -13,6 +13,7 @@ import { type Effect, send, setTimer, type Timer } from '../../../paxos/effect.j
 import type { ElectionMessage, RoleLists } from '../../../paxos/message.js';
 import { singleDecreeTimerWaits, roleMessageSendsMax, startMessageSendsMax, tokenSendsMax } from './timing.js';
 import { allNodes, type ClusterLayout, consensusNodes } from '../../../paxos/configuration.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 type Token = ElectionMessage & { type: 'token' };
 
@@ -322,8 +323,7 @@ function unacknowledgedNodes(announcement: RoleAnnouncement): readonly NodeId[] 
 }
 
 function ignoreWrongRoles(from: NodeId, type: 'role' | 'start'): Effect {
-  const name = type === 'role' ? 'role assignment' : 'START';
-  return { type: 'ignored', from, reason: `a ${name} whose lists are not those of this configuration` };
+  return ignored(from, { kind: type === 'role' ? 'role-with-other-lists' : 'start-with-other-lists' });
 }
 
 function areSameRoles(a: RoleLists, b: RoleLists): boolean {

@@ -1,7 +1,6 @@
 /** Checks a run of a replicated log: the decisions, what the replicas execute, and the answers to clients. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { AppName } from '../../../paxos/settings/app.js';
-import { hasCodeOf } from '../core/state-machine.js';
 import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
 import type { Preset } from '../../../schema/preset.js';
 import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
@@ -15,6 +14,7 @@ import { LogReplay } from './replay.js';
 import { SlotRunChecker } from '../../slots/check/slot-run-checker.js';
 import { type AppliedState, readSnapshot, takeSnapshot } from '../core/snapshots/snapshot-transfer.js';
 import type { PersistRecord } from '../../../paxos/effect.js';
+import { hasCodeOf } from '../core/apps/custom.js';
 
 export const createLogChecker = (violations: Violations, preset: Preset, log: LogSettings): SlotRunChecker =>
   new ReplicaLogChecker(violations, preset, log).runChecker;

@@ -32,7 +32,7 @@ export function handlePrepare(
   const { ballot } = message;
   if (ownMember(replica) === null) return false; // This node is not a member, so it does not vote.
   if (!ownsBallot(replica, from, disk, ballot)) {
-    ignoreMessage(effects, from, `prepare ${formatBallot(ballot)} from a node that does not own this ballot`);
+    ignoreMessage(effects, from, { kind: 'ballot-of-other-node', type: 'prepare', ballot: formatBallot(ballot) });
     return false;
   }
   const order = acceptor.promised === null ? 1 : compareBallots(ballot, acceptor.promised);
@@ -103,7 +103,7 @@ export function acceptProposal(
   const { ballot } = message;
   if (ownMember(replica) === null) return 'refused'; // This node is not a member, so it does not vote.
   if (!ownsBallot(replica, from, disk, ballot)) {
-    ignoreMessage(effects, from, `accept ${formatBallot(ballot)} from a node that does not own this ballot`);
+    ignoreMessage(effects, from, { kind: 'ballot-of-other-node', type: 'accept', ballot: formatBallot(ballot) });
     return 'refused';
   }
   if (acceptor.promised !== null && compareBallots(ballot, acceptor.promised) < 0) {
@@ -142,7 +142,12 @@ function hasNewValues(
     if (known === undefined || compareBallots(known.ballot, ballot) !== 0) {
       isNew = true;
     } else if (known.value !== values[index]) {
-      ignoreMessage(effects, from, `accept ${formatBallot(ballot)} with a second value in slot ${first + index}`);
+      ignoreMessage(effects, from, {
+        kind: 'second-value-in-slot',
+        type: 'accept',
+        ballot: formatBallot(ballot),
+        slot: first + index,
+      });
       return null;
     }
   }

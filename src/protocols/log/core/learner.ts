@@ -55,7 +55,7 @@ function recordDecision(
   learner.endSlot = maxSlot(learner.endSlot, slotPlus(slot, 1));
   const known = learner.decided.get(slot);
   if (known !== undefined && known.value !== proposal.value) {
-    const reason = `a new decision for slot ${slot} contradicts the earlier decision`;
+    const reason = { kind: 'second-decision-in-slot', slot } as const;
     if (counted) stopReplica(replica, reason, effects);
     else ignoreMessage(effects, replica.self, reason);
   }

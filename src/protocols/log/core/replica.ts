@@ -90,6 +90,7 @@ import type { MemberConfiguration } from '../../../paxos/members.js';
 import { forwardReply, handleCommands, handleRead, redirectOrForward, serveReads } from './requests.js';
 import { createMembership } from './membership/membership.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
@@ -138,12 +139,7 @@ function step(node: LogNode, input: Input): Effect[] {
     case 'message':
       if (isLogMessage(input.message))
         stepMessage(node, input.from, input.disk ?? replica.ownDiskId, input.message, effects);
-      else
-        effects.push({
-          type: 'ignored',
-          from: input.from,
-          reason: `${input.message.type}: this cluster replicates a log`,
-        });
+      else effects.push(ignored(input.from, { kind: 'not-log-message', type: input.message.type }));
       break;
     case 'timer':
       if (isLogTimer(input.timer)) handleTimer(node, input.timer, effects);
@@ -264,7 +260,7 @@ function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMess
   } else if (message.type === 'client-request' || message.type === 'read') {
     if (!handleClientRequest(node, from, message, effects)) redirectOrForward(replica, from, message, effects);
   } else {
-    effects.push({ type: 'ignored', from, reason: `${message.type} from a node that is not a replica` });
+    effects.push(ignored(from, { kind: 'not-from-replica', type: message.type }));
   }
 }
 
@@ -347,7 +343,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
       forwardReply(replica, message, effects);
       break;
     case 'redirect':
-      effects.push({ type: 'ignored', from, reason: `${message.type} from a replica` });
+      effects.push(ignored(from, { kind: 'from-replica', type: message.type }));
       break;
     default:
       unreachable(message);

@@ -37,6 +37,7 @@ import { disksOfSameLog } from './membership/bootstrap.js';
 import { queueLengthMax, sessionsMax } from '../../../paxos/settings/timing.js';
 import { sessionCheckResult, sessionCheckSequence } from './session-check.js';
 import { pendingReadsMax } from './timing.js';
+import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 // Commands.
 
@@ -51,7 +52,7 @@ export function handleCommands(
   // The parser also enforces `batchLengthMax`. A longer batch might not fit in a datagram, for example in a promise.
   const commandArrays = parseSessionCommands(commands, session);
   if (commandArrays === null) {
-    ignoreMessage(effects, from, 'client-request: not a valid batch of commands');
+    ignoreMessage(effects, from, { kind: 'invalid-batch', type: 'client-request', items: 'commands' });
     return;
   }
   if (leader.queue.commandCount >= queueLengthMax) return; // A command that is dropped here is resent by its client.
@@ -178,7 +179,7 @@ export function handleRead(
   effects: Effect[],
 ): void {
   if (sequence !== sessionCheckSequence && !isRead(replica.learner.executor, operation)) {
-    effects.push({ type: 'ignored', from: replyTo, reason: `read ${sequence}: "${operation}" is not a read` });
+    effects.push(ignored(replyTo, { kind: 'not-a-read', sequence, operation }));
     return;
   }
   const { pendingReads } = leader;

@@ -12,10 +12,11 @@ import { letterMCode } from './membership/membership.js';
 import { formatField, parseFields, parseInteger, parsePairs } from '../../../paxos/encoding/base-36.js';
 import { bank } from './apps/bank.js';
 import { chat } from './apps/chat.js';
-import { custom, customApp } from './apps/custom.js';
+import { custom } from './apps/custom.js';
 import { kv } from './apps/kv.js';
 import { register } from './apps/register.js';
 import { type Effect, send } from '../../../paxos/effect.js';
+import { snapshotError } from '../../../paxos/recorded/ignored-reasons.js';
 
 /** The state of a client's session. */
 type SessionState = {
@@ -263,12 +264,6 @@ const appStarters: { readonly [Name in AppName]: (saved: string | null) => Runni
 
 export const startApp = (name: AppName, saved: string | null): RunningApp => appStarters[name](saved);
 
-/**
- * Whether this process can run the app. False only if the app is a user's state machine ('custom') that this process
- * has not loaded. The process then runs a placeholder, which returns empty results.
- */
-export const hasCodeOf = (name: AppName): boolean => name !== 'custom' || customApp() !== null;
-
 function createRunningApp<State>(app: App<State>, saved: string | null): RunningApp {
   const state = saved === null ? app.create() : app.load(saved);
   const quickly = (text: string, start: number, end: number): string | null =>
@@ -313,13 +308,13 @@ export function saveExecutor({ app, sessions, endedSessions, bugs }: Executor): 
 export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): Executor {
   const [state, savedSessions, savedEndedSessions, ...rest] = parseFields(text);
   if (state === undefined || savedSessions === undefined || savedEndedSessions === undefined || rest.length > 0) {
-    throw new Error('a saved state has not the three fields of app, sessions and ended sessions');
+    throw snapshotError({ kind: 'not-three-fields' });
   }
   const sessions = new Map<number, SessionState>();
   for (const [id, fields] of parsePairs(savedSessions)) {
     const [acknowledgedUpTo, rows] = parseFields(fields);
     if (acknowledgedUpTo === undefined || rows === undefined)
-      throw new Error(`saved session ${id} has not mark and results`);
+      throw snapshotError({ kind: 'incomplete-session', session: id });
     const results = new ResultRing();
     for (const [sequence, result] of parsePairs(rows)) results.set(parseInteger(sequence), result);
     sessions.set(parseInteger(id), { acknowledgedUpTo: parseInteger(acknowledgedUpTo), results });

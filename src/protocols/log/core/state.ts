@@ -15,6 +15,7 @@ import { emptyHistoryHash } from '../../../paxos/encoding/digest.js';
 import { createExecutor, type Executor } from './state-machine.js';
 import type { Pvalue } from '../../../paxos/message.js';
 import { createStoredSnapshots, type SnapshotFetch, type StoredSnapshots } from './snapshots/snapshot-transfer.js';
+import { ignored, type IgnoredReason, ignoredReasons } from '../../../paxos/recorded/ignored-reasons.js';
 
 export type Replica = {
   readonly self: NodeId;
@@ -543,11 +544,11 @@ export function knownLeader({ leadership }: Replica): NodeId | null {
  * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. The reason goes to the trace.
  * The replica ignores all further input, because anything that it sent could be wrong.
  */
-export function stopReplica(replica: Replica, reason: string, effects: Effect[]): void {
+export function stopReplica(replica: Replica, cause: IgnoredReason, effects: Effect[]): void {
   update(replica, { isStopped: true, leader: null, scout: null });
-  ignoreMessage(effects, replica.self, `this replica stops, and its disk must not be used again: ${reason}`);
+  ignoreMessage(effects, replica.self, { kind: 'replica-stops', cause: ignoredReasons.textOf(cause) });
 }
 
-export function ignoreMessage(effects: Effect[], from: NodeId, reason: string): void {
-  effects.push({ type: 'ignored', from, reason });
+export function ignoreMessage(effects: Effect[], from: NodeId, reason: IgnoredReason): void {
+  effects.push(ignored(from, reason));
 }

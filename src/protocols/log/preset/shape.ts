@@ -24,11 +24,10 @@ import {
   slowedDownNote,
   wholeNumberShape,
 } from '../../../preset/shapes/quantities.js';
+import { defaultLogSettings } from '../../../paxos/settings/log-settings.js';
 
 /** Maximum number of operations of one client. */
 export const operationsMax = 10_000;
-
-export const defaultLogSettings = { window: 32, batchMax: 64, snapshotEvery: 1_000 };
 
 const slotMax = 1_000_000_000;
 

@@ -9,7 +9,7 @@ import {
   type LogClusterView,
   currentConfiguration,
 } from '../../../views/trace/node-view.js';
-import { plainMembershipProblem, plainResult } from '../../../views/words/recorded-words.js';
+import { plainMembershipProblem, plainResult, failureReason } from '../../../views/words/recorded-words.js';
 import { formatWaitTime } from '../../../views/cluster/waits.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
@@ -57,6 +57,7 @@ import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js'
 import { storeRows } from './store-rows.js';
 import { electionWaits, slotStateText } from '../../slots/screen/state-text.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
+import { results } from '../../../paxos/recorded/results.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(slotStateText);
@@ -267,8 +268,9 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
 
-/** Matches the app's replies to malformed operations. These operations fail in every state of the app. */
-const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
+/** Operations with these results fail in every state of the app. */
+const invalidArgumentKinds = ['invalid-amount', 'value-too-long', 'account-name-too-long', 'empty-message'] as const;
+const usageKinds = ['malformed-operation', 'kv-usage', 'register-usage', 'bank-usage', 'other-usage'] as const;
 
 /** Parses the text typed after the `p` key. In the chat app, ordinary text becomes a chat message. */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
@@ -299,10 +301,11 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
 
 function operationProblem(operation: string, app: AppName): string | null {
   const result = startApp(app, null).execute(operation);
-  if (!invalidOperationPattern.test(result)) return null;
+  const kind = results.read(result)?.kind;
+  if (invalidArgumentKinds.some((each) => each === kind)) return `${capitalized(failureReason(result) ?? result)}.`;
+  if (!usageKinds.some((each) => each === kind)) return null;
   const [verb = ''] = operation.split(/\s+/);
   const verbs = appVerbs(app);
-  if (result.startsWith('no: ')) return `${capitalized(plainResult(result).slice(4))}.`;
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
   if (form !== undefined)
     return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;

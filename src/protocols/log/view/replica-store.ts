@@ -1,10 +1,11 @@
 /** Computes a replica's copy of the data by executing the decided commands. The trace does not contain the data. */
 import type { Slot } from '../../../paxos/ballot.js';
 import { parseFields, parsePairs } from '../../../paxos/encoding/base-36.js';
-import { createExecutor, type Executor, executeBatch, hasCodeOf } from '../core/state-machine.js';
+import { createExecutor, type Executor, executeBatch } from '../core/state-machine.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import { type SlotsView, decidedBatchAt } from '../../../views/trace/slots.js';
+import { hasCodeOf } from '../core/apps/custom.js';
 
 type StoreEntry = readonly [name: string, value: string];
 

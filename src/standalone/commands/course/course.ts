@@ -14,8 +14,6 @@ import {
 import { WorkerFailure } from '../../../node/process/exit-codes.js';
 import { writeStderr } from '../../../node/process/files.js';
 import { ignoresHangUp } from '../../../node/process/nohup.js';
-import { valueLengthMax } from '../../../protocols/broadcast/core/timing.js';
-import { createBroadcastMachine } from '../../../protocols/broadcast/core/machine.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../paxos/settings/groups.js';
 import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
 import type { Effect } from '../../../paxos/effect.js';
@@ -41,6 +39,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Message } from '../../../paxos/message.js';
 import { printable } from '../../../views/words/printable.js';
 import { datagramRefusalWords, ignoredReasonWords } from '../../../views/words/message-words.js';
+import { createBroadcastMachine, valueLengthMax } from '../../../protocols/broadcast/core/service.js';
 
 // Reads the values of a course client from standard input. Reading pauses while too many values are undecided.
 

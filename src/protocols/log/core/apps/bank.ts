@@ -8,6 +8,8 @@
 import { formatField, parseInteger, parsePairs } from '../../../../paxos/encoding/base-36.js';
 import type { App } from '../../../../paxos/settings/app.js';
 import { detachedCopy, parseWords, quoteWord, type Word } from './words.js';
+import { snapshotError } from '../../../../paxos/recorded/ignored-reasons.js';
+import { results } from '../../../../paxos/recorded/results.js';
 
 export type Bank = Map<string, number>;
 
@@ -15,9 +17,7 @@ export const bankTotal = 1_000_000_000;
 const vault = 'vault';
 const accountLengthMax = 100;
 
-const usage =
-  'not understood: open ACCOUNT, balance ACCOUNT, deposit ACCOUNT AMOUNT, withdraw ACCOUNT AMOUNT, ' +
-  'transfer FROM TO AMOUNT or total';
+const usage = results.textOf({ kind: 'bank-usage' });
 
 export const bank: App<Bank> = {
   create: () => new Map([[vault, bankTotal]]),
@@ -47,7 +47,7 @@ export const bank: App<Bank> = {
     const accounts: Bank = new Map();
     for (const [account, balance] of parsePairs(text)) accounts.set(account, parseInteger(balance));
     const total = totalBalance(accounts);
-    if (total !== bankTotal) throw new Error(`a saved bank holds ${total} where ${bankTotal} was expected`);
+    if (total !== bankTotal) throw snapshotError({ kind: 'wrong-bank-total', found: String(total), total: bankTotal });
     return accounts;
   },
 };
@@ -59,24 +59,26 @@ export function totalBalance(accounts: Bank): number {
   return total;
 }
 
-const accountNotOpen = (account: string): string => `no: ${quoteWord(account)} is not open`;
+const accountNotOpen = (account: string): string =>
+  results.textOf({ kind: 'account-not-open', account: quoteWord(account) });
 
 function openAccount(accounts: Bank, account: string): string {
-  if (account.length > accountLengthMax) return `no: an account's name has at most ${accountLengthMax} characters`;
-  if (accounts.has(account)) return `no: ${quoteWord(account)} is open already`;
+  if (account.length > accountLengthMax)
+    return results.textOf({ kind: 'account-name-too-long', lengthMax: accountLengthMax });
+  if (accounts.has(account)) return results.textOf({ kind: 'account-open-already', account: quoteWord(account) });
   accounts.set(detachedCopy(account), 0);
   return 'ok';
 }
 
 function transfer(accounts: Bank, from: string, to: string, amountText: Word | undefined): string {
   if (typeof amountText !== 'string' || !/^[1-9][0-9]{0,9}$/.test(amountText)) {
-    return 'no: an amount is a whole number from 1 on, of at most ten digits';
+    return results.textOf({ kind: 'invalid-amount' });
   }
   const amount = Number(amountText);
   const [has, toHas] = [accounts.get(from), accounts.get(to)];
   if (has === undefined) return accountNotOpen(from);
   if (toHas === undefined) return accountNotOpen(to);
-  if (has < amount) return `no: ${quoteWord(from)} has only ${has}`;
+  if (has < amount) return results.textOf({ kind: 'balance-too-low', account: quoteWord(from), balance: has });
   if (from === to) return `ok, ${quoteWord(from)} has ${has}`;
   accounts.set(from, has - amount);
   accounts.set(to, toHas + amount);

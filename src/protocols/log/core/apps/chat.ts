@@ -10,6 +10,7 @@
 import { formatField, parseFields } from '../../../../paxos/encoding/base-36.js';
 import type { App } from '../../../../paxos/settings/app.js';
 import { detachedCopy } from './words.js';
+import { results } from '../../../../paxos/recorded/results.js';
 
 export type Chat = { readonly lines: string[] };
 
@@ -25,9 +26,9 @@ export const chat: App<Chat> = {
     const said = operation.startsWith('say ') ? operation.slice(4) : operation;
     // A message must stay on one line, so control characters other than tabs become spaces.
     const line = said.replace(/[^\P{Cc}\t]+/gu, ' ').trim();
-    if (line === '' || line === 'say') return 'no: nothing was said';
+    if (line === '' || line === 'say') return results.textOf({ kind: 'empty-message' });
     state.lines.push(detachedCopy(line));
-    return `message ${state.lines.length}`;
+    return results.textOf({ kind: 'message-posted', number: state.lines.length });
   },
   isRead: (operation) => historyPattern.test(operation) || messagesPattern.test(operation),
   read({ lines }, operation) {

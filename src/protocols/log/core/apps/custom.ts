@@ -4,7 +4,7 @@
  *
  * Processes that have not loaded the user's code, such as clients, run a placeholder that returns empty results.
  */
-import type { App } from '../../../../paxos/settings/app.js';
+import type { App, AppName } from '../../../../paxos/settings/app.js';
 import { operationLengthMax } from '../../../../paxos/encoding/command.js';
 import { errorMessageOf, isUserCodeError, UserCodeError, userErrorText } from '../../../../paxos/user-error.js';
 
@@ -139,3 +139,9 @@ export function stateMachineProblem(given: unknown): string | null {
     return errorMessageOf(error);
   }
 }
+
+/**
+ * Whether this process can run the app. False only if the app is a user's state machine ('custom') that this process
+ * has not loaded. The process then runs a placeholder, which returns empty results.
+ */
+export const hasCodeOf = (name: AppName): boolean => name !== 'custom' || customApp() !== null;

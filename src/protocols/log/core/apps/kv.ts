@@ -5,13 +5,15 @@
  */
 import { formatField, parsePairs } from '../../../../paxos/encoding/base-36.js';
 import type { App } from '../../../../paxos/settings/app.js';
-import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word } from './words.js';
+import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word, otherValue } from './words.js';
+import { results } from '../../../../paxos/recorded/results.js';
 
 export type KeyValueStore = Map<string, string>;
 
 const [space, parenthesis] = [32, 40];
 
-const usage = 'not understood: put KEY VALUE, get KEY, delete KEY, cas KEY OLD NEW or append KEY TEXT';
+const usage = results.textOf({ kind: 'kv-usage' });
+const noSuchKey = results.textOf({ kind: 'no-such-key' });
 
 export const kv: App<KeyValueStore> = {
   create: () => new Map(),
@@ -22,11 +24,11 @@ export const kv: App<KeyValueStore> = {
     if (typeof key !== 'string') return usage;
     if (verb === 'put' && words.length === 3) return put(store, key, value);
     if (verb === 'get' && words.length === 2) return quoteWord(store.get(key) ?? null);
-    if (verb === 'delete' && words.length === 2) return store.delete(key) ? 'ok' : 'no: it has no value';
+    if (verb === 'delete' && words.length === 2) return store.delete(key) ? 'ok' : noSuchKey;
     if (verb === 'append' && words.length === 3) return append(store, key, value);
     if (verb !== 'cas' || words.length !== 4 || value === undefined) return usage;
     const present = store.get(key) ?? null;
-    return present === value ? put(store, key, next) : `no: the value is ${quoteWord(present)}`;
+    return present === value ? put(store, key, next) : otherValue(present);
   },
   /** Fast path for `put KEY VALUE` without quotes. Under load, nearly all operations have this form. */
   executeSlice(store, text, start, end) {

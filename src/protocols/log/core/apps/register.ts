@@ -3,11 +3,13 @@
  */
 import { formatField, parseFields } from '../../../../paxos/encoding/base-36.js';
 import type { App } from '../../../../paxos/settings/app.js';
-import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word } from './words.js';
+import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word, otherValue } from './words.js';
+import { snapshotError } from '../../../../paxos/recorded/ignored-reasons.js';
+import { results } from '../../../../paxos/recorded/results.js';
 
 export type Register = { value: string | null };
 
-const usage = 'not understood: read, write VALUE or cas OLD NEW';
+const usage = results.textOf({ kind: 'register-usage' });
 
 export const register: App<Register> = {
   create: () => ({ value: null }),
@@ -18,14 +20,14 @@ export const register: App<Register> = {
     if (verb === 'read' && words.length === 1) return quoteWord(state.value);
     if (verb === 'write' && words.length === 2) return write(state, first);
     if (verb !== 'cas' || words.length !== 3 || first === undefined) return usage;
-    return state.value === first ? write(state, second) : `no: the value is ${quoteWord(state.value)}`;
+    return state.value === first ? write(state, second) : otherValue(state.value);
   },
   isRead: (operation) => operation.trimEnd() === 'read',
   read: (state, operation) => (register.isRead(operation) ? register.execute(state, operation) : usage),
   save: ({ value }) => (value === null ? '' : formatField(value)),
   load(text) {
     const [value, ...rest] = parseFields(text);
-    if (rest.length > 0) throw new Error(`a saved register has ${rest.length + 1} fields where one was expected`);
+    if (rest.length > 0) throw snapshotError({ kind: 'too-many-register-values', count: rest.length + 1 });
     return { value: value ?? null };
   },
 };

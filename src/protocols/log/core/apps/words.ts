@@ -2,12 +2,13 @@
  * Splits an operation into words. A word must be in double quotes if it contains a space or a quote, or begins with a
  * parenthesis. Within quotes, a quote or backslash is escaped with a backslash. `(none)` stands for a missing value.
  */
+import { results } from '../../../../paxos/recorded/results.js';
 
 /** A word of an operation. Null stands for `(none)`. */
 export type Word = string | null;
 
 const missingValueText = '(none)';
-const parseProblem = 'not understood: an operation is one line; words with spaces go in "double quotes"';
+const parseProblem = results.textOf({ kind: 'malformed-operation' });
 
 /**
  * Maximum length of a value, in UTF-16 units. `quoteWord` can double the length of a value. The quoted value must still
@@ -60,7 +61,10 @@ export function quoteWord(word: Word): string {
   return /^[^\s"(][^\s"]*$/.test(word) ? word : `"${word.replace(/["\\]/g, '\\$&')}"`;
 }
 
-export const valueTooLong = `no: a value has at most ${valueLengthMax} characters`;
+export const valueTooLong = results.textOf({ kind: 'value-too-long', lengthMax: valueLengthMax });
+
+/** The result of a `cas` that finds `present` in place of the expected value. */
+export const otherValue = (present: Word): string => results.textOf({ kind: 'other-value', value: quoteWord(present) });
 
 /**
  * Copies a string, to save memory. In V8, a short substring keeps its whole parent string alive, such as a large batch

@@ -36,6 +36,7 @@ import type { Workload } from '../../../../paxos/settings/workload.js';
 import { nextSessionId, sessionCheckReads, sessionCheckResult, sessionCheckSequence } from '../session-check.js';
 import { generateOperation } from './load-generator.js';
 import { trueSentences } from '../../../../paxos/machine-options.js';
+import { ignored, type IgnoredReason } from '../../../../paxos/recorded/ignored-reasons.js';
 
 type LogClientOptions = {
   readonly self: NodeId;
@@ -188,14 +189,14 @@ function addUserRequest(client: LogClient, text: string, replica: NodeId | null)
   // Control characters could break the line, and unpaired surrogates have no UTF-8 encoding. Both become spaces.
   const forbiddenCharacters = client.options.app === 'chat' ? /[^\P{Cc}\t]|\p{Surrogate}/gu : /[\p{Cc}\p{Surrogate}]/gu;
   const operation = asChatMessage(client, withNodeNumbers(text.replace(forbiddenCharacters, ' ').trim()));
-  const refusal = (reason: string): Effect[] => [{ type: 'ignored', from: client.options.self, reason }];
-  if (operation === '') return refusal('the operation is empty');
+  const refusal = (reason: IgnoredReason): Effect[] => [ignored(client.options.self, reason)];
+  if (operation === '') return refusal({ kind: 'empty-operation' });
   if (operation.length > operationLengthMax) {
-    return refusal(`the operation is too long: ${operation.length} characters, but the limit is ${operationLengthMax}`);
+    return refusal({ kind: 'operation-too-long', length: operation.length, lengthMax: operationLengthMax });
   }
-  if (client.hasSessionEnded) return refusal('this session has ended; restart the client');
+  if (client.hasSessionEnded) return refusal({ kind: 'session-ended' });
   const unknownNode = unknownNodeToAdd(operation, client.options.replicas);
-  if (unknownNode !== null) return refusal(`there is no replica ${unknownNode} in this cluster`);
+  if (unknownNode !== null) return refusal({ kind: 'unknown-replica', replica: unknownNode });
   if (operation === endSessionCommand) {
     startWorkload(client, null, 0);
     client.hasSessionEnded = true;
@@ -270,7 +271,7 @@ function startOperation(
 
 function handleMessage(client: LogClient, from: NodeId, message: Message): Effect[] {
   if (message.type !== 'client-reply' && message.type !== 'redirect') {
-    return [{ type: 'ignored', from, reason: `${message.type}: clients have no log` }];
+    return [ignored(from, { kind: 'not-for-clients', type: message.type })];
   }
   if (message.session !== client.session) return []; // The reply dates from before our last restart.
   const { outstanding, connection, session } = client;
@@ -282,7 +283,7 @@ function handleMessage(client: LogClient, from: NodeId, message: Message): Effec
 }
 
 function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] {
-  if (!isAnswersText(text)) return [{ type: 'ignored', from, reason: 'client-reply: not a valid batch of answers' }];
+  if (!isAnswersText(text)) return [ignored(from, { kind: 'invalid-batch', type: 'client-reply', items: 'answers' })];
   const effects: Effect[] = [];
   const { session } = client;
   const place = createAnswerPosition();

@@ -292,9 +292,6 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 // We ignore a peer's Paxos messages until its `join-reply` shows that it belongs to our log. Even members are checked:
 // a user may have added a replica that still runs the old log.
 
-/** The reason shown to users when messages are ignored because their sender has a different log. */
-export const differentLogReason = 'the log of another run of this cluster';
-
 /**
  * We handle these message types only if we know that the sender has the same log as we do. `join` and `join-reply` are
  * not listed, because replicas use them to compare their logs.
@@ -362,7 +359,7 @@ export function handleLogIdentity(
     theirConfigurations,
   );
   sameLogByDisk.set(disk, isOurs);
-  if (isOurs === false) ignoreMessage(effects, from, differentLogReason);
+  if (isOurs === false) ignoreMessage(effects, from, { kind: 'different-log' });
   if (isOurs !== true) return;
   recordInitialConfiguration(replica, theirConfigurations);
   // `isFromSameLog` dropped the peer's messages while the peer's log was unknown. Ask for any decisions that we missed.
@@ -438,8 +435,7 @@ export function mayAcceptJoinReply(
     return true;
   if (sameLogByDisk.has(disk)) return false;
   sameLogByDisk.set(disk, null);
-  const remedy = 'start a member, or stop all replicas to begin a new log';
-  ignoreMessage(effects, self, `replica ${from} is not a member, so it cannot admit this replica: ${remedy}`);
+  ignoreMessage(effects, self, { kind: 'admitted-by-non-member', replica: from });
   return false;
 }
 

@@ -6,6 +6,8 @@
 import { nodeId, type NodeId, type Slot } from '../../../../paxos/ballot.js';
 import { majorityQuorums, type QuorumSizes } from '../../../../paxos/quorum.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId, memberIdStride } from '../../../../paxos/members.js';
+import { snapshotError } from '../../../../paxos/recorded/ignored-reasons.js';
+import { results, type MembershipProblem, membershipProblems } from '../../../../paxos/recorded/results.js';
 
 export type Membership = {
   /** A membership change that is decided in slot s takes effect at slot s + `slotWindow` (Lamport's alpha). */
@@ -65,28 +67,30 @@ export const newestConfiguration = ({ configurations }: Membership): MemberConfi
  */
 export function changeMembers(membership: Membership, slot: Slot, operation: string): ChangeOutcome {
   const parsed = parseMembershipChange(operation);
-  if (!parsed.ok) return { result: `not done: ${parsed.reason}`, configuration: null };
+  if (!parsed.ok) return unchanged(parsed.reason);
   const base = newestConfiguration(membership);
   // `base` is never null here, because a replica needs a configuration to apply slots.
   if (base === null)
     throw new Error(`cannot apply the membership change in slot ${slot}: the current members are unknown`);
   const reason = invalidChangeReason(base, parsed.change);
-  if (reason !== null) return { result: `not done: ${reason}`, configuration: null };
+  if (reason !== null) return unchanged(reason);
   const configuration = nextConfiguration(membership, base, slot, parsed.change);
   for (const { node } of parsed.change.add)
     membership.additionCountByNode.set(node, additionCountOf(membership, node) + 1);
   membership.configurations = [...membership.configurations, configuration];
   const nodes = configuration.members.map(({ node }) => node).join(', ');
-  return { result: `members ${nodes} from slot ${configuration.from} on`, configuration };
+  return { result: results.textOf({ kind: 'members-changed', nodes, from: configuration.from }), configuration };
 }
 
-/**
- * Returns the slot from which the new members vote, by parsing N from the result "members ... from slot N on". Returns
- * null if `result` reports a failed change.
- */
+const unchanged = (problem: MembershipProblem): ChangeOutcome => ({
+  result: results.textOf({ kind: 'members-unchanged', problem: membershipProblems.textOf(problem) }),
+  configuration: null,
+});
+
+/** Returns the slot from which the new members vote, or null if `result` reports a failed change. */
 export function firstSlotOfChange(result: string): Slot | null {
-  const [, slot] = /^members .* from slot (\d+) on$/.exec(result) ?? [];
-  return slot === undefined ? null : (Number(slot) as Slot);
+  const change = results.read(result);
+  return change?.kind === 'members-changed' ? (change.from as Slot) : null;
 }
 
 /** Returns the configuration that this operation would lead to, or null if the change is invalid. */
@@ -112,23 +116,24 @@ export function configurationsFrom({ configurations }: Membership, slot: Slot): 
  * Returns why a change is invalid, or null if it is valid. All replicas must get the same result. So this function may
  * use only the newest configuration, `base`: some replicas have already dropped the older ones.
  */
-function invalidChangeReason(base: MemberConfiguration, { add, remove, quorums }: MembershipChange): string | null {
+function invalidChangeReason(
+  base: MemberConfiguration,
+  { add, remove, quorums }: MembershipChange,
+): MembershipProblem | null {
   const isMember = (node: NodeId): boolean => base.members.some((member) => member.node === node);
   const unknown = remove.find((node) => !isMember(node));
-  if (unknown !== undefined) return `node ${unknown} is not a member, so it cannot be removed`;
+  if (unknown !== undefined) return { kind: 'not-a-member', node: unknown };
   for (const { node, disk } of add) {
-    if (disk === null) return `node ${node} has not asked to join; start it, then ask again`;
-    if (memberOf(base, node, disk) !== null) return `node ${node} is a member already`;
-    if (isMember(node) && !remove.includes(node)) {
-      return `node ${node} is a member with another disk; remove it in the same command`;
-    }
+    if (disk === null) return { kind: 'has-not-asked', node };
+    if (memberOf(base, node, disk) !== null) return { kind: 'member-already', node };
+    if (isMember(node) && !remove.includes(node)) return { kind: 'member-with-other-disk', node };
   }
   const size = base.members.length - remove.length + add.length;
-  if (size === 0) return 'nobody would be left';
+  if (size === 0) return { kind: 'nobody-left' };
   if (quorums === null) return null;
   const { phase1, phase2 } = quorums;
-  if (phase1 > size || phase2 > size) return `quorums ${phase1}+${phase2} are more than ${size} members can form`;
-  return phase1 + phase2 > size ? null : `quorums ${phase1}+${phase2} need not meet among ${size} members`;
+  if (phase1 > size || phase2 > size) return { kind: 'quorums-too-large', phase1, phase2, size };
+  return phase1 + phase2 > size ? null : { kind: 'quorums-disjoint', phase1, phase2, size };
 }
 
 function nextConfiguration(
@@ -197,7 +202,7 @@ export function loadMembership(text: string): Membership {
   // Validates the text by a round trip: serializing the parsed membership must give the same text.
   const first = membership.configurations[0];
   if (first === undefined || saveMembership(membership, first.from) !== text) {
-    throw new Error(`this is no membership: ${text.slice(0, 60)}`);
+    throw snapshotError({ kind: 'no-membership', found: text.slice(0, 60) });
   }
   return membership;
 }
@@ -237,9 +242,9 @@ type MembershipChange = {
 };
 
 type ParsedChange =
-  { readonly ok: true; readonly change: MembershipChange } | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly change: MembershipChange } | { readonly ok: false; readonly reason: MembershipProblem };
 
-const usage = 'expected "members add NODE remove NODE quorums 2+2", or some of these parts';
+const usage: MembershipProblem = { kind: 'usage' };
 
 export const isMembersOperation = (operation: string): boolean => isMembersOperationIn(operation, 0, operation.length);
 
@@ -258,7 +263,7 @@ export function isMembersOperationIn(text: string, start: number, end: number): 
 const operationName = 'members';
 export const letterMCode = 109;
 
-/** Parses a membership change. Users type these operations, so bad input returns a short `reason` and never throws. */
+/** Parses a membership change. Users type these operations, so bad input returns a `reason` and never throws. */
 export function parseMembershipChange(operation: string): ParsedChange {
   const [command, ...words] = operation.trim().split(/\s+/);
   if (command !== 'members' || words.length === 0 || words.length % 2 !== 0) return { ok: false, reason: usage };
@@ -268,7 +273,7 @@ export function parseMembershipChange(operation: string): ParsedChange {
     if (reason !== null) return { ok: false, reason };
   }
   if (hasDuplicates(change.add.map(({ node }) => node)) || hasDuplicates(change.remove)) {
-    return { ok: false, reason: 'a node is named twice' };
+    return { ok: false, reason: { kind: 'named-twice' } };
   }
   if (change.add.length + change.remove.length === 0 && change.quorums === null) return { ok: false, reason: usage };
   return { ok: true, change };
@@ -295,22 +300,22 @@ export function nodesRemovedBy(operation: string): readonly NodeId[] {
 type DraftChange = { add: { node: NodeId; disk: string | null }[]; remove: NodeId[]; quorums: QuorumSizes | null };
 
 /** Parses one clause of a membership change, such as `remove 2`, into `change`. Returns the error, or null. */
-function parseChangePart(change: DraftChange, verb: string, object: string): string | null {
+function parseChangePart(change: DraftChange, verb: string, object: string): MembershipProblem | null {
   if (verb === 'add') {
     const [, id, disk] = /^(\d{1,2})(?::([0-9a-f]{16}))?$/.exec(object) ?? [];
-    if (id === undefined) return `"${object}" is no node to add: ${expectedNodeFormat}`;
+    if (id === undefined) return { kind: 'no-node-to-add', found: object, limit: memberIdStride };
     change.add.push({ node: nodeId(Number(id)), disk: disk ?? null });
     return null;
   }
   if (verb === 'remove') {
-    if (!/^\d{1,2}$/.test(object)) return `"${object}" is no node to remove: expected a number below ${memberIdStride}`;
+    if (!/^\d{1,2}$/.test(object)) return { kind: 'no-node-to-remove', found: object, limit: memberIdStride };
     change.remove.push(nodeId(Number(object)));
     return null;
   }
   if (verb !== 'quorums' || change.quorums !== null) return usage;
   const [, phase1, phase2] = /^([1-9]\d?)\+([1-9]\d?)$/.exec(object) ?? [];
   change.quorums = { phase1: Number(phase1), phase2: Number(phase2) };
-  return phase2 === undefined ? `"${object}" are no quorums: expected phase 1 and phase 2, as 2+2` : null;
+  return phase2 === undefined ? { kind: 'no-quorums', found: object } : null;
 }
 
 /**
@@ -326,7 +331,5 @@ export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, st
     return disk === undefined ? words : `add ${id}:${disk}`;
   });
 }
-
-const expectedNodeFormat = `expected a number below ${memberIdStride}, or with its disk, as 3:0123456789abcdef`;
 
 const hasDuplicates = (nodes: readonly NodeId[]): boolean => new Set(nodes).size < nodes.length;

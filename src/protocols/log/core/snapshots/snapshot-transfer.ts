@@ -12,6 +12,7 @@ import type { AppName } from '../../../../paxos/settings/app.js';
 import { type Executor, loadExecutor, saveExecutor } from '../state-machine.js';
 import { loadMembership, type Membership, saveMembership } from '../membership/membership.js';
 import { formatField, parseFields, parseInteger } from '../../../../paxos/encoding/base-36.js';
+import { ignored, snapshotError } from '../../../../paxos/recorded/ignored-reasons.js';
 
 export type Snapshot = { readonly slot: Slot; readonly digest: number; readonly text: string };
 
@@ -39,7 +40,7 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
     executor === undefined ||
     rest.length
   ) {
-    throw new Error('a snapshot has not the four fields of slot, history, membership and executed state');
+    throw snapshotError({ kind: 'not-four-fields' });
   }
   return {
     slot: parseInteger(slot) as Slot,
@@ -238,8 +239,7 @@ function finishFetch({ from, slot, digest, partCount, receivedParts }: SnapshotF
   for (let part = 0; part < partCount; part++) ordered.push(receivedParts.get(part) ?? '');
   const text = ordered.join('');
   if (isDigestOf(digest, text)) return { fetch: null, effects: [], text };
-  const reason = `the snapshot of the slots below ${slot} does not match its digest`;
-  return { fetch: null, effects: [{ type: 'ignored', from, reason }], text: null };
+  return { fetch: null, effects: [ignored(from, { kind: 'snapshot-digest-differs', slot })], text: null };
 }
 
 const requestPart = ({ from, slot, digest }: SnapshotFetch, part: number): Effect =>

@@ -136,11 +136,8 @@ function installSnapshot(replica: Replica, from: NodeId, text: string, effects: 
     const snapshot = takeSnapshot(state);
     storeSnapshot(replica, snapshot, state.historyHash, true, effects);
   } catch (error) {
-    ignoreMessage(
-      effects,
-      from,
-      `a snapshot that cannot be read: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    const problem = error instanceof Error ? error.message : String(error);
+    ignoreMessage(effects, from, { kind: 'snapshot-unreadable', problem });
     return false;
   }
   for (const configuration of replica.membership?.configurations ?? []) {
@@ -382,6 +379,6 @@ export function matchesStateHashes(replica: Replica, slot: Slot, own: number, ef
   const against = others.filter(([, history]) => history !== own).map(([node]) => node);
   if (against.length <= others.length - against.length + 1) return true;
   const nodes = against.sort((a, b) => a - b).join(', ');
-  stopReplica(replica, `its log differs from that of replicas ${nodes} before slot ${slot}`, effects);
+  stopReplica(replica, { kind: 'log-differs', replicas: nodes, slot }, effects);
   return false;
 }
