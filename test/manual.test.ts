@@ -109,6 +109,9 @@ test('every link between the pages has a target, and README links to every page'
     'CONTRIBUTING.md',
     'CHANGELOG.md',
     ...docs.map((name) => `docs/${name}`),
+    ...readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('README.md'))
+      .map((name) => `src/${name}`),
   ];
   for (const page of pages) expect({ page, broken: brokenLinks(page, read(page)) }).toEqual({ page, broken: [] });
   for (const name of docs) expect(read('README.md')).toContain(`(docs/${name})`);

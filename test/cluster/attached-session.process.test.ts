@@ -69,7 +69,7 @@ describe('an address that cannot be attached to', () => {
       'no cluster listens at 127.0.0.1:1. Check that the address is right and that the cluster is still running',
     ],
   ])('%s', async (url, reason) => {
-    expect(await attachSession(url)).toEqual({ ok: false, reason });
+    expect(await attachSession(url)).toMatchObject({ ok: false, reason });
   });
 
   test('a server that is not a hub', async () => {

@@ -1,6 +1,6 @@
 /**
  * One node of an atomic broadcast: a client, proposer, acceptor or learner. This file passes each input to the function
- * that handles it. The table in src/paxos/README.md lists these functions.
+ * that handles it. The table in ../README.md lists these functions.
  */
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StateDump, Machine, MachineOptions } from '../../../paxos/machine-options.js';

@@ -2,7 +2,7 @@
  * One node of the single-decree protocol. A node can have several roles, and `step` passes each input to the right one.
  * A message is ignored if the sender's role may not send it, such as a vote from a client.
  *
- * The table in src/paxos/README.md says which function handles which message.
+ * The table in ../README.md says which function handles which message.
  */
 import { createAcceptor, recoverAcceptor, stepAcceptor } from './acceptor.js';
 import { createLearner, handleLearnerTimer, recoverLearner, setLearnerQueryTimer, stepLearner } from './learner.js';

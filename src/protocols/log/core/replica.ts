@@ -243,7 +243,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
   }
 }
 
-// Message handlers. The table in src/paxos/README.md says which function handles which message.
+// Message handlers. The table in ../README.md says which function handles which message.
 
 /** Handles a message. `disk` is the sender's disk id, which together with `from` identifies a member. */
 function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMessage, effects: Effect[]): void {
