@@ -9,6 +9,7 @@ import { type DiagramRow, DiagramRows, isShownAtLevel, visibleMessages } from '.
 import type { MessageView } from '../views/trace/messages.js';
 import { messageKeyText } from '../views/trace/step.js';
 import type { DiagramNames } from '../views/diagram/diagram-words.js';
+import { firstPlace } from '../collections/binary-search.js';
 
 /** A message, drawn from `sentRow` to `endRow`. An `endRow` of 3.5 means halfway between rows 3 and 4. */
 export type Arrow = {
@@ -130,11 +131,5 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
 
 /** Returns the index of the last row at or before `event`, or -1 if all rows are later. Rows are sorted by event. */
 function lastIndexUpTo(rows: readonly DiagramRow[], event: number): number {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((rows[middle]?.event ?? 0) <= event) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstPlace(rows, (row) => row.event > event) - 1;
 }

@@ -1,4 +1,5 @@
 /** Opens a recording for the dashboard. A short recording is held in memory, and a long one stays in the file. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { statSync } from 'node:fs';
 import type { Session } from '../schema/session.js';
 import { startReadingRecording, cutShortReason, type Recording, unreadableRestReason } from './read.js';
@@ -20,7 +21,7 @@ export async function openRecording(
   const reading = startReadingRecording(path, () => {
     for (const push of pushes) push();
   });
-  const patience = new Promise<null>((resolve) => setTimeout(resolve, waitMs, null));
+  const patience = delay(waitMs, null);
   const early = waitMs === 0 ? null : await Promise.race([reading.finished, patience]);
   if (early !== null) {
     return early.ok ? { ok: true, session: recordedSession(early.records), problem: () => null } : early;

@@ -2,7 +2,8 @@
  * Nodes on other hosts find their cluster's dashboard through a notice: a datagram with the dashboard's TCP port. The
  * cluster's key authenticates both the notice (sealed-socket.ts) and the TLS connection to that port.
  */
-import type { DiscoveryRecord } from './discovery-file.js';
+import * as v from 'valibot';
+import { type DiscoveryRecord, runStartShapes } from './discovery-file.js';
 
 export type DashboardNotice = {
   readonly cluster: string;
@@ -17,6 +18,13 @@ export type DashboardNotice = {
   readonly clock?: { readonly name: string; readonly zeroMs: number };
 };
 
+const noticeShape = v.object({
+  cluster: v.string(),
+  port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
+  address: v.optional(v.pipe(v.string(), v.regex(/^[\d.]*$/))),
+  ...runStartShapes,
+});
+
 /** Interval between notices. Each notice expires after `noticeLifetimeMs`. */
 export const noticeIntervalMs = 1_000;
 export const noticeLifetimeMs = 4_000;
@@ -26,13 +34,8 @@ export const encodeNotice = (notice: DashboardNotice): Buffer => Buffer.from(JSO
 /** Decodes a notice. Returns null if the bytes are invalid, or if the notice is about another cluster. */
 export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotice | null {
   try {
-    const value = JSON.parse(Buffer.from(bytes).toString('utf8')) as Partial<DashboardNotice> | null;
-    if (value === null || typeof value !== 'object') return null;
-    const { port = 0, address, startedAtMs, clock } = value;
-    const isPlace = Number.isInteger(port) && port > 0 && port < 65_536 && /^[\d.]*$/.test(address ?? '');
-    const isClock = clock === undefined || (typeof clock?.name === 'string' && Number.isFinite(clock.zeroMs));
-    const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
-    return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
+    const value: unknown = JSON.parse(Buffer.from(bytes).toString('utf8'));
+    return v.is(noticeShape, value) && value.cluster === cluster ? (value as DashboardNotice) : null;
   } catch {
     return null; // Not JSON. The notice may come from a newer version of paxos-tui.
   }

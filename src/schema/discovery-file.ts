@@ -6,6 +6,7 @@
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
+import * as v from 'valibot';
 import { machineClockMs, machineClockName } from '../system/machine-clock.js';
 import { errorReason } from '../system/system-reason.js';
 
@@ -133,14 +134,23 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   );
 }
 
-function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
-  if (typeof value !== 'object' || value === null) return false;
-  const { url, controlToken, pid, startedAtMs, clock } = value as Partial<DiscoveryRecord>;
-  const isAddress = typeof url === 'string' && URL.canParse(url) && new URL(url).hostname === '127.0.0.1';
-  const isClock = clock === undefined || (typeof clock?.name === 'string' && Number.isFinite(clock.zeroMs));
-  const isProcess = typeof controlToken === 'string' && Number.isSafeInteger(pid);
-  return isAddress && isProcess && Number.isFinite(startedAtMs) && isClock;
-}
+/** The start of a run, as a discovery file and a dashboard's notice give it. */
+export const runStartShapes = {
+  startedAtMs: v.pipe(v.number(), v.finite()),
+  clock: v.optional(v.object({ name: v.string(), zeroMs: v.pipe(v.number(), v.finite()) })),
+};
+
+const discoveryShape = v.object({
+  url: v.pipe(
+    v.string(),
+    v.check((url) => URL.canParse(url) && new URL(url).hostname === '127.0.0.1'),
+  ),
+  controlToken: v.string(),
+  pid: v.pipe(v.number(), v.safeInteger()),
+  ...runStartShapes,
+});
+
+const isDiscoveryRecord = (value: unknown): value is DiscoveryRecord => v.is(discoveryShape, value);
 
 /** Converts the cluster's start time to this process's monotonic clock. */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {

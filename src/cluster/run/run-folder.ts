@@ -18,6 +18,7 @@ import { rm } from 'node:fs/promises';
 import { createHash, randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import * as v from 'valibot';
 import type { NodeId } from '../../paxos/ballot.js';
 import { replicasOf } from '../../paxos/settings/log-settings.js';
 import { machineBootId } from '../../system/machine-clock.js';
@@ -225,17 +226,13 @@ function assertOwnedByUser(runtimeFolder: string): void {
 function readControlFile(path: string): ControlFile | null {
   try {
     const control: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    return isControlFile(control) ? control : null;
+    return v.is(controlFileShape, control) ? control : null;
   } catch {
     return null; // The file is missing or incomplete while a run starts or ends.
   }
 }
 
-function isControlFile(value: unknown): value is ControlFile {
-  if (typeof value !== 'object' || value === null) return false;
-  const { url, controlToken, pid } = value as Partial<ControlFile>;
-  return typeof url === 'string' && typeof controlToken === 'string' && typeof pid === 'number';
-}
+const controlFileShape = v.object({ url: v.string(), controlToken: v.string(), pid: v.number() });
 
 // A lock that shows whether its owner is still alive. The owner listens on a Unix socket, which the kernel closes even
 // if the owner is killed. Unlike a pid file, this works across containers.

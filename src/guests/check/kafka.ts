@@ -6,10 +6,11 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { exactIntegerOf } from '../../schema/exact-json.js';
 import { shortenedText, evidence, type Violations } from '../../checker/verdict/violations.js';
 import { formatQuantity } from '../../views/words/words.js';
-import { canonicalJson, firstPlace, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { reportRefusedEffect, RequestedValues } from './refusals.js';
 import type { HostedPropertyName } from '../../checker/verdict/verdict.js';
 import { getOrAdd } from '../../collections/update.js';
+import { firstPlace } from '../../collections/binary-search.js';
 
 /** A message and its offset, taken from the answer to `operation`. An offset may exceed 2^53, as a clock's does. */
 type SeenMessage = { readonly offset: bigint; readonly message: string; readonly operation: HostedOperation };

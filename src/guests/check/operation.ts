@@ -69,20 +69,6 @@ export function canonicalJson(value: unknown): string {
   return `{${fields.map(([name, each]) => `${JSON.stringify(name)}:${canonicalJson(each)}`).join(',')}}`;
 }
 
-/**
- * Binary search: returns the index of the first item for which `isAfter` is true, or the array's length if there is
- * none. `isAfter` must be true for all later items, too.
- */
-export function firstPlace<Item>(sorted: readonly Item[], isAfter: (item: Item) => boolean): number {
-  let [from, to] = [0, sorted.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if (isAfter(sorted[middle] as Item)) to = middle;
-    else from = middle + 1;
-  }
-  return from;
-}
-
 export function parseBody(text: string): MessageBody {
   try {
     const value = parseExactJson(text);

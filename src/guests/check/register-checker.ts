@@ -9,6 +9,7 @@ import {
   type SequentialModel,
 } from '../../checker/verdict/linearizability-search.js';
 import { getOrAdd } from '../../collections/update.js';
+import { firstPlace } from '../../collections/binary-search.js';
 
 type RegisterHistory = {
   /** The recent operations on the key. `#forgetPast` drops those that can no longer affect the check. */
@@ -297,13 +298,8 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
   // Finds the shortest non-linearizable prefix of the history. Binary search works, since every longer prefix is
   // non-linearizable, too.
   const ends = accesses.flatMap(({ operation }) => operation.completion?.index ?? []).sort((a, b) => a - b);
-  let [from, to] = [0, ends.length - 1];
-  while (from < to) {
-    const middle = Math.floor((from + to) / 2);
-    if (checkLinearizable(accessesKnownAt(accesses, ends[middle] ?? 0)) === false) to = middle;
-    else from = middle + 1;
-  }
-  return { until: ends[to] ?? 0 };
+  const first = firstPlace(ends.slice(0, -1), (end) => checkLinearizable(accessesKnownAt(accesses, end)) === false);
+  return { until: ends[first] ?? 0 };
 }
 
 /**

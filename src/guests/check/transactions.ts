@@ -13,7 +13,6 @@ import { type EvidenceRecord, evidence, shortenedText, type Violations } from '.
 import { type Dependency, DependencyGraph, dependencyKinds, type PathRule } from './dependency-graph.js';
 import {
   canonicalJson,
-  firstPlace,
   type HostedOperation,
   outcomeOf,
   type OperationOutcome,
@@ -21,6 +20,7 @@ import {
 } from './operation.js';
 import { reportRefusedEffect } from './refusals.js';
 import { getOrAdd } from '../../collections/update.js';
+import { firstPlace } from '../../collections/binary-search.js';
 
 type Step = {
   readonly isWrite: boolean;

@@ -2,6 +2,7 @@
  * Runs one hosted program (a user's program under test) in its own process group. We start only programs given on the
  * command line. We do not trust a program's output, so we limit its length.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
@@ -241,14 +242,14 @@ export class Program {
     });
     if (this.#stopTimer !== null) clearTimeout(this.#stopTimer);
     if (this.#isStoppedByPattern && this.leftoverCommandLines.length === 0) {
-      await new Promise((resolve) => setTimeout(resolve, childExitGraceMs));
+      await delay(childExitGraceMs);
       this.leftoverCommandLines = processesWithMarker(this.#environmentMarker).map(({ commandLine }) => commandLine);
     }
     // Kills any child processes that have outlived the program. Otherwise they could keep answering in the dead
     // program's name.
     this.#signal('SIGKILL');
     await killProcessesWithMarker(this.#environmentMarker);
-    await Promise.race([this.#child, new Promise((resolve) => setTimeout(resolve, outputDrainMs))]);
+    await Promise.race([this.#child, delay(outputDrainMs)]);
     this.hasExited = true;
     this.#child.stdin?.destroy();
     this.#child.stdout?.destroy();
@@ -285,7 +286,7 @@ async function killProcessesWithMarker(mark: string): Promise<void> {
     const left = processesWithMarker(mark);
     if (left.length === 0) return;
     for (const { pid } of left) signalProcess(pid, 'SIGKILL');
-    await new Promise((resolve) => setTimeout(resolve, killRetryMs));
+    await delay(killRetryMs);
   }
 }
 

@@ -7,6 +7,7 @@
  */
 import type { Pace } from '../../faults/pace.js';
 import { machineClockMs } from '../../system/machine-clock.js';
+import { firstPlace } from '../../collections/binary-search.js';
 
 /** The clock of a scheduler. A worker has a real clock, and a test has a virtual clock. */
 export type Clock = {
@@ -157,14 +158,8 @@ function createWaitQueue() {
   let waits: ScheduledWait[] = [];
   return {
     add(wait: ScheduledWait): void {
-      let low = 0;
-      let high = waits.length;
-      while (low < high) {
-        const middle = (low + high) >>> 1;
-        if (isDueBefore(wait, waits[middle])) high = middle;
-        else low = middle + 1;
-      }
-      waits.splice(low, 0, wait);
+      const place = firstPlace(waits, (other) => isDueBefore(wait, other));
+      waits.splice(place, 0, wait);
     },
     firstDueAtMs: (): number | null => waits[0]?.dueAtMs ?? null,
     takeDue(nowMs: number): readonly ScheduledWait[] {
@@ -179,8 +174,7 @@ function createWaitQueue() {
   };
 }
 
-function isDueBefore(wait: ScheduledWait, other: ScheduledWait | undefined): boolean {
-  if (other === undefined) return true;
+function isDueBefore(wait: ScheduledWait, other: ScheduledWait): boolean {
   if (wait.dueAtMs !== other.dueAtMs) return wait.dueAtMs < other.dueAtMs;
   return wait.kind === 'datagram' && other.kind === 'timer';
 }

@@ -1,5 +1,6 @@
 /** Opens the socket of a node in a cluster on several hosts, and checks that a replica runs on the right host. */
 import { randomBytes } from 'node:crypto';
+import * as v from 'valibot';
 import { workerExitCodes, WorkerFailure } from '../../node/process/exit-codes.js';
 import { localAddresses } from '../../system/local-addresses.js';
 import { type HostAddresses, type HostPort, isLocalAddress, resolveHosts } from './host-addresses.js';
@@ -89,12 +90,14 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
 // On a single host we need no check, because the second process cannot bind the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
-type DuplicateIdMessage = {
-  readonly cluster: string;
-  readonly replica: number;
-  readonly process: string;
-  readonly isAnswer: boolean;
-};
+const duplicateIdShape = v.object({
+  cluster: v.string(),
+  replica: v.number(),
+  process: v.string(),
+  isAnswer: v.boolean(),
+});
+
+type DuplicateIdMessage = v.InferOutput<typeof duplicateIdShape>;
 
 const queryIntervalMs = 100;
 const queryTimeoutMs = 1_000;
@@ -139,10 +142,8 @@ class DuplicateIdCheck {
 
 function parseMessage(bytes: Uint8Array): DuplicateIdMessage | null {
   try {
-    const said = JSON.parse(Buffer.from(bytes).toString('utf8')) as Partial<DuplicateIdMessage> | null;
-    return typeof said?.process === 'string' && typeof said.isAnswer === 'boolean'
-      ? (said as DuplicateIdMessage)
-      : null;
+    const said: unknown = JSON.parse(Buffer.from(bytes).toString('utf8'));
+    return v.is(duplicateIdShape, said) ? said : null;
   } catch {
     return null; // Not JSON, so it is some other kind of message.
   }

@@ -1,4 +1,5 @@
 /** Cursor movement, scrolling and filtering in lists. */
+import { firstPlace } from '../../collections/binary-search.js';
 
 /** -1 goes up or backwards, 1 goes down or forwards. */
 export type Direction = -1 | 1;
@@ -232,14 +233,7 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   #countAfter(id: number): number {
-    let low = 0;
-    let high = this.#all.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#all[middle]?.id ?? 0) <= id) low = middle + 1;
-      else high = middle;
-    }
-    return this.#all.length - low;
+    return this.#all.length - firstPlace(this.#all, (item) => item.id > id);
   }
 
   /** Appends new items to `#paused.items`. If that exceeds `pausedItemsMax`, drops the oldest items. */

@@ -7,6 +7,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Clocks } from '../../../checker/verdict/clocks.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
 import { getOrAdd } from '../../../collections/update.js';
+import { firstPlace } from '../../../collections/binary-search.js';
 
 const unknownReasonsMax = 4;
 
@@ -169,13 +170,8 @@ export class OperationTimeline {
 
   /** Returns the operation with the highest log position among those that had ended before this time. */
   highestOperationBefore(moment: number): OrderedOperation | null {
-    let [low, high] = [0, this.#byEnd.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#byEnd[middle]?.to ?? 0) < moment) low = middle + 1;
-      else high = middle;
-    }
-    return this.#highestSoFar[low - 1]?.orderedOperation ?? null;
+    const endedCount = firstPlace(this.#byEnd, ({ to }) => to >= moment);
+    return this.#highestSoFar[endedCount - 1]?.orderedOperation ?? null;
   }
 
   /** Whether any operation began after this time. */

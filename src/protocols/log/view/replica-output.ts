@@ -216,7 +216,7 @@ function mergeNoOpLines(lines: readonly Line[]): Line[] {
 }
 
 /**
- * Explains the lines that `historyLine` prints. Their format comes from "message log", a third-party chat service (see
+ * Explains the lines that `historyLine` prints. Their format is that of "message log", a third-party chat service (see
  * docs/your-files.md).
  */
 export const historyLineLegend =
