@@ -3,17 +3,9 @@ import { getOrAdd } from '../collections/update.js';
 import { protocolLayouts, protocolOf } from '../protocols/layouts.js';
 import type { BallotFormatter, NodeId } from './ballot.js';
 import { digestOfText } from './encoding/digest.js';
-import type {
-  ClusterLayout,
-  DecisionUnit,
-  HostedLayout,
-  MulticastCourseSettings,
-  ProtocolLayout,
-  Role,
-} from './layout.js';
+import type { ClusterLayout, DecisionUnit, ProtocolLayout, Role } from './layout.js';
 import { majorityQuorums, type QuorumSizes } from './quorum.js';
-import type { GroupName, MulticastSettings } from './settings/groups.js';
-import type { LogSettings } from './settings/log-settings.js';
+import type { GroupName } from './settings/groups.js';
 
 export { type Protocol, protocolOf } from '../protocols/layouts.js';
 export {
@@ -27,51 +19,7 @@ export {
 
 const protocolLayoutOf = (configuration: ClusterLayout): ProtocolLayout => protocolLayouts[protocolOf(configuration)];
 
-/** The three protocols that paxos-tui implements: single decrees, a replicated log, and an atomic broadcast. */
-export type PaxosProtocol = 'decrees' | 'log' | 'broadcast';
-
-/**
- * A switch over the protocols: one function for each, which receives that protocol's settings. Code that depends on the
- * protocol uses this type or a `Record<Protocol, ...>`, so the compiler reports any missing case.
- */
-type ByPaxosProtocol<Result> = {
-  decrees(): Result;
-  log(log: LogSettings): Result;
-  broadcast(log: LogSettings, multicast: MulticastSettings): Result;
-};
-type ByProtocol<Result> = ByPaxosProtocol<Result> & {
-  guests(guests: HostedLayout): Result;
-  course(course: MulticastCourseSettings): Result;
-};
-
-export function selectByProtocol<Result>(configuration: ClusterLayout, entries: ByProtocol<Result>): Result {
-  const { guests, course } = configuration;
-  if (course !== undefined) return entries.course(course);
-  return guests === undefined ? selectByPaxosProtocol(configuration, entries) : entries.guests(guests);
-}
-
-/**
- * Like `selectByProtocol`, but only for the three protocols that paxos-tui implements. Throws a RangeError if the
- * cluster runs user-written programs.
- */
-export function selectByPaxosProtocol<Result>(configuration: ClusterLayout, entries: ByPaxosProtocol<Result>): Result {
-  const { log, multicast } = configuration;
-  if (isHosted(configuration))
-    throw new RangeError('expected a cluster that runs the built-in Paxos, but this cluster runs user programs');
-  if (log === undefined) return entries.decrees();
-  return multicast === undefined ? entries.log(log) : entries.broadcast(log, multicast);
-}
-
 export const isHosted = (configuration: ClusterLayout): boolean => protocolLayoutOf(configuration).isHosted === true;
-
-export const paxosProtocolOf = (configuration: ClusterLayout): PaxosProtocol =>
-  selectByPaxosProtocol<PaxosProtocol>(configuration, paxosProtocolNames);
-
-const paxosProtocolNames: ByPaxosProtocol<PaxosProtocol> = {
-  decrees: () => 'decrees',
-  log: () => 'log',
-  broadcast: () => 'broadcast',
-};
 
 export const decisionUnitOf = (configuration: ClusterLayout): DecisionUnit => protocolLayoutOf(configuration).unit;
 
