@@ -166,7 +166,7 @@ function createProgram(version: string): Command {
     .argument(
       '[preset]',
       'the cluster to run: the name of a preset (see "paxos-tui presets"), ' +
-        'or a file such as preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf',
+        'or a file such as preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf, or your own protocol, such as raft.mjs',
     )
     .option(
       '--headless',

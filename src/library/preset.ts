@@ -72,7 +72,7 @@ function readPresetFile(nameOrPath: string, presetsFolder: string): UncheckedPre
  * n0, n1, n2, ...
  */
 export function readFaults(faults: unknown = []): readonly TimedEvent[] {
-  const read = v.safeParse(v.array(plannedFaultShape(numericNodeNaming('guests'))), faults);
+  const read = v.safeParse(v.array(plannedFaultShape(numericNodeNaming('own'))), faults);
   if (read.success) return read.output.map(timedEventOf);
   const [{ path = [], message }] = read.issues;
   throw new TypeError(`faults${formatPath(path.map(({ key }) => key as string | number))}: ${message}`);

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
 import { presetKindOf } from './kind.js';
+import type { ProtocolPresets } from './protocol-presets.js';
 import { type DataPath, formatPath, joinSentences, type UncheckedPreset, type Problem } from './shapes/problem.js';
 import { keyMistakeOf } from './shapes/quantities.js';
 
@@ -14,9 +15,19 @@ export type PresetResult =
 export function checkPreset(source: UncheckedPreset, name: string, seed: number): PresetResult {
   const kind = presetKindOf(source.data);
   if (!kind.ok) return invalidPreset(source, [kind.problem]);
-  const checked = v.safeParse(kind.kind.shape, source.data);
+  return checkPresetAs(kind.kind, source, name, seed);
+}
+
+/** Like `checkPreset`, for data whose protocol is known. */
+export function checkPresetAs<Shape extends v.GenericSchema>(
+  kind: Pick<ProtocolPresets<Shape>, 'shape' | 'presetOf'>,
+  source: UncheckedPreset,
+  name: string,
+  seed: number,
+): PresetResult {
+  const checked = v.safeParse(kind.shape, source.data);
   if (!checked.success) return invalidPreset(source, problemsOfIssues(checked.issues));
-  const conversion = kind.kind.presetOf(checked.output, { name, seed, data: source.data });
+  const conversion = kind.presetOf(checked.output, { name, seed, data: source.data });
   return conversion.ok ? conversion : invalidPreset(source, conversion.problems);
 }
 

@@ -6,11 +6,13 @@ import { broadcastChecks } from './broadcast/check/checks.js';
 import { decreesChecks } from './decrees/check/checks.js';
 import { type Protocol, protocolOf } from './layouts.js';
 import { logChecks } from './log/check/checks.js';
+import { ownChecks } from './own/check/checks.js';
 
 const protocolChecks: { readonly [Name in Protocol]: ProtocolChecks } = {
   decrees: decreesChecks,
   log: logChecks,
   broadcast: broadcastChecks,
+  own: ownChecks,
   guests: guestsChecks,
   course: courseChecks,
 };

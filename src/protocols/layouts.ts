@@ -4,10 +4,12 @@ import type { ClusterLayout } from '../paxos/layout.js';
 import { broadcastLayout } from './broadcast/layout.js';
 import { decreesLayout } from './decrees/layout.js';
 import { logLayout } from './log/layout.js';
+import { ownLayout } from './own/layout.js';
 
 /** The first entry that matches a layout is its protocol. Single decrees need no settings, so they come last. */
 export const protocolLayouts = {
   course: courseLayout,
+  own: ownLayout,
   guests: guestsLayout,
   broadcast: broadcastLayout,
   log: logLayout,

@@ -9,12 +9,14 @@ import { courseScreen } from '../guests/screen/course.js';
 import { decreesScreen } from './decrees/screen/screen.js';
 import { hostedScreen } from '../guests/screen/hosted.js';
 import { logScreen } from './log/screen/screen.js';
+import { ownScreen } from './own/screen/screen.js';
 import type { ProtocolScreen } from '../tui/parts/protocol-screen.js';
 
 const protocolScreens: { readonly [Name in Protocol]: ProtocolScreen } = {
   decrees: decreesScreen,
   log: logScreen,
   broadcast: broadcastScreen,
+  own: ownScreen,
   guests: hostedScreen,
   course: courseScreen,
 };

@@ -6,11 +6,13 @@ import { courseView } from '../guests/view/course.js';
 import { decreesView } from './decrees/view/view.js';
 import { hostedView } from '../guests/view/hosted.js';
 import { replicatedLogView } from './log/view/view.js';
+import { ownView } from './own/view/view.js';
 
 export const protocolViews: { readonly [Name in Protocol]: ProtocolView } = {
   decrees: decreesView,
   log: replicatedLogView,
   broadcast: broadcastView,
+  own: ownView,
   guests: hostedView,
   course: courseView,
 };

@@ -17,3 +17,6 @@ export async function loadMachine(options: MachineOptions): Promise<Machine> {
   if (load === undefined) throw new RangeError(`no worker can run a node of the protocol "${protocol}"`);
   return (await load())(options);
 }
+
+/** The machine of a user's protocol needs more than `MachineOptions`: the user's file, and the node's clock. */
+export const loadUserMachineCreator = async () => (await import('./own/worker/machine.js')).createUserMachine;

@@ -32,8 +32,7 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 /** A `HostedLayout` whose `workload` and `consistencyModel` are unions of the valid names instead of `string`. */
 export type HostedSettings = HostedLayout & {
-  /** 'protocol' means no workload: the run simulates a user's own protocol (src/protocols/own/lab). */
-  readonly workload: HostedWorkloadName | 'protocol';
+  readonly workload: HostedWorkloadName;
   readonly consistencyModel?: ConsistencyModel;
 };
 

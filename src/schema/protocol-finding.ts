@@ -21,6 +21,8 @@ export type ProtocolFinding =
       readonly requests: number;
     }
   | { readonly type: 'goal-reached' }
+  /** A fault has ended, and the goal, which was reached before, has to be reached again. */
+  | { readonly type: 'goal-lost' }
   /** The time for the goal is up. If `isHealed` is false, a fault was still in force. */
   | { readonly type: 'goal-missed'; readonly isHealed: boolean }
   /** The run reached a limit of size after the nodes had done their work, so it was not watched as long as others. */

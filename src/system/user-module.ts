@@ -1,6 +1,7 @@
 /** Loads a user's own module: a state machine or a protocol that is named on the command line. */
+import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
 import { errorMessageOf, placeOfError } from '../paxos/user-error.js';
@@ -42,3 +43,5 @@ export function loadStateMachine(file: string): void {
   if (problem !== null) throw new Error(problem);
   registerCustomApp({ stateMachine: stateMachine as UserStateMachine, file: resolve(file) });
 }
+
+export const userFileDigest = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');

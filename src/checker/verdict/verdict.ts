@@ -218,7 +218,6 @@ const propertiesOfWorkload: { readonly [Name in HostedSettings['workload']]: rea
   'txn-list-append': ['well-formed', 'nothing-invented'],
   'txn-rw-register': ['well-formed', 'nothing-invented'],
   consensus: ['well-formed', 'agreement', 'validity'],
-  protocol: ['agreement', 'invariants'],
 };
 
 /**

@@ -12,6 +12,8 @@ export type Installation = PresetsLocation & {
   /** Questions of students, with their answers. */
   readonly questionsFile: string;
   readonly lecturesFolder: string;
+  /** Protocols of the kind that users write. */
+  readonly examplesFolder: string;
   /** Scripts that start each Paxos role for the university assignment in docs/multicast.md. */
   readonly courseFolder: string;
   readonly workerPath: string;
@@ -34,6 +36,7 @@ export function installationAt(codeUrl: string): Installation {
     galleryFolder: pathOf('../gallery'),
     questionsFile: pathOf('../questions.txt'),
     lecturesFolder: pathOf('../lectures'),
+    examplesFolder: pathOf('../examples'),
     courseFolder: pathOf('../course'),
     workerPath: pathOf('./worker.cjs'),
     relayPath: pathOf('./relay.cjs'),

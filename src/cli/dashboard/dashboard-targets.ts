@@ -2,9 +2,9 @@
  * Opens what the user chooses in the dashboard: a cluster, a simulation, a recording, a playground, or a deliberately
  * broken version of Paxos.
  */
-import { loadPreset } from '../../preset/load.js';
+import { loadRun } from '../basics/load-run.js';
+import type { RunToStart } from '../basics/run-to-start.js';
 import { openRecording } from '../../recording/open.js';
-import type { Preset } from '../../schema/preset.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/runner.js';
 import type { Installation } from '../basics/installation.js';
@@ -52,19 +52,16 @@ export function createTargetOpener(
     }: { readonly defaultOverrides?: readonly string[]; readonly set?: readonly string[] },
   ): Promise<OpenTargetResult> => {
     const overrides = [...defaultOverrides, ...typedFor(name, set)];
-    const loaded = await loadPreset(name, {
-      ...installation,
-      overrides,
-      ...(isSimulated ? { seed: defaultSeed } : {}),
-    });
+    const seed = isSimulated ? { seed: defaultSeed } : {};
+    const loaded = await loadRun(name, { overrides, isNamed: name === named, ...seed }, installation);
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
-    return { ok: true, start: () => startPreset(loaded.preset, isSimulated) };
+    return { ok: true, start: () => startPreset(loaded, isSimulated) };
   };
 
-  const startPreset = async (preset: Preset, isSimulated: boolean): Promise<OpenRunResult> => {
+  const startPreset = async ({ preset, userProtocol }: RunToStart, isSimulated: boolean): Promise<OpenRunResult> => {
     if (isSimulated) {
       const { startSimulation } = await import('./simulation.js');
-      const simulation = startSimulation(preset, options);
+      const simulation = startSimulation(preset, options, userProtocol?.createUserCode);
       recordings.push(simulation);
       const { session, keepTrace } = simulation;
       return { ok: true, session, onViolation: () => void keptPaths.push(keepTrace()) };
@@ -78,6 +75,7 @@ export function createTargetOpener(
       pace: preset.pace,
       skipsSilence: true,
       isKernelLossWanted: options.netem === 'kernel',
+      userProtocol,
     });
     if (!started.ok) return started;
     const { cluster } = started;

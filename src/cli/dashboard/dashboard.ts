@@ -1,6 +1,7 @@
 /** Starts the dashboard on its home screen, on a preset, or on a session that is already open. */
 import { listPresets } from '../../preset/list.js';
-import { loadPreset, presetForMissingScript } from '../../preset/load.js';
+import { presetForMissingScript } from '../../preset/load.js';
+import { loadRun } from '../basics/load-run.js';
 import type { Playground } from '../../schema/playground.js';
 import type { Session } from '../../schema/session.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
@@ -25,7 +26,7 @@ export async function openDashboard(
   installation: Installation,
 ): Promise<number> {
   if (nameOrPath === null) return showHome('', options, installation);
-  const loaded = await loadPreset(nameOrPath, { ...installation, overrides: overridesOf(options) });
+  const loaded = await loadRun(nameOrPath, { overrides: overridesOf(options), isNamed: true }, installation);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const to = { type: 'preset', name: presetForMissingScript(nameOrPath), isSimulated: options.sim === true } as const;
   return startDashboard({ to }, to.name, options, installation);

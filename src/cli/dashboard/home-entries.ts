@@ -1,4 +1,5 @@
 /** The entries of the home screen: lessons, presets, scenarios, broken versions, saved files and running clusters. */
+import { exampleProtocols } from '../basics/example-protocols.js';
 import path from 'node:path';
 import type { PresetEntry } from '../../preset/list.js';
 import type { Question } from '../../sim/play/questions.js';
@@ -78,6 +79,7 @@ export function builtInEntries(
       .filter((preset) => !main.includes(preset))
       .toSorted((a, b) => familyIndex(a) - familyIndex(b))
       .map((preset) => entryOf(preset, 'Run', presetFolders[preset.family])),
+    ...exampleProtocols.map(exampleEntry),
     {
       section: 'Learn',
       group: '',
@@ -136,6 +138,17 @@ export function builtInEntries(
       target: { type: 'step', name } as const,
     })),
   ];
+}
+
+function exampleEntry({ name, title, teaches, nodeCount, hasClient, thingsToTry }: (typeof exampleProtocols)[number]) {
+  const nodes = { role: 'node', labels: Array.from({ length: nodeCount }, (_, id) => `n${id}`) };
+  return {
+    ...{ section: 'Run' as const, group: 'Protocols like your own', name: '', title, thingsToTry },
+    words: 'write, implement, my own protocol, example, JavaScript',
+    teaches: [teaches],
+    sketch: hasClient ? [{ role: 'client', labels: [`c${nodeCount}`] }, nodes] : [nodes],
+    target: { type: 'preset', name, isSimulated: false } as const,
+  };
 }
 
 const familyIndex = ({ family }: PresetEntry): number => Object.keys(presetFolders).indexOf(family);

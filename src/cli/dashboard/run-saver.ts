@@ -27,6 +27,7 @@ import { type Document, parseDocument } from 'yaml';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { presetNames } from '../../preset/load.js';
+import { isProtocolFile } from '../basics/run-options.js';
 import { applyOverrides } from '../../preset/overrides.js';
 import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
@@ -181,6 +182,8 @@ async function presetWithManualFaults(
   if (openedTarget?.type !== 'preset' || !/^[^/]+$|\.ya?ml$/.test(openedTarget.name) || first?.kind !== 'run') {
     return { problem: 'Only a run that you opened from a preset can be saved as a preset.' };
   }
+  if (isProtocolFile(openedTarget.name))
+    return { problem: 'A preset cannot name a protocol file. Save this run with :record.' };
   const isShipped = (await presetNames(presetsFolder)).includes(openedTarget.name);
   const file = isShipped ? path.join(presetsFolder, `${openedTarget.name}.yaml`) : openedTarget.name;
   const read = readUserFile(file, fileBytesMax.scenario);

@@ -1,4 +1,5 @@
 /** paxos-tui PRESET --sim: simulates a preset in the dashboard. */
+import type { CreateUserCode } from '../../sim/monitored-world.js';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createMachine } from '../../protocols/machines.js';
@@ -29,9 +30,13 @@ export type Simulation = {
 };
 
 /** Starts a simulation. The seed of the preset determines the whole run. */
-export function startSimulation(preset: Preset, options: Pick<RunOptions, 'record'>): Simulation {
+export function startSimulation(
+  preset: Preset,
+  options: Pick<RunOptions, 'record'>,
+  createUserCode?: CreateUserCode,
+): Simulation {
   const { seed } = preset;
-  const session = createSimulatedSession({ preset, seed, createMachine, wallClock, isRunning: true });
+  const session = createSimulatedSession({ preset, seed, createMachine, createUserCode, wallClock, isRunning: true });
   let keptPath: string | null = options.record ?? null;
   let problem: string | null = null;
   return {

@@ -11,7 +11,7 @@ import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { Session } from '../../schema/session.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
-import type { ProcessRecord, TraceRecord } from '../../schema/trace.js';
+import { cutOffReasonOf, type ProcessRecord, type TraceRecord } from '../../schema/trace.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { isColourWanted } from '../basics/output-mode.js';
 import { createLogPrinter, type LogPrinter } from './log-printer.js';
@@ -84,6 +84,7 @@ export function watchSession(
   let url: string | null = null;
   let ownFault: string | null = null;
   let isOver = false;
+  let isCutOff = false;
   let lastAtMs = 0;
   let wasEnding = false;
   let beforeEnd: RunResult | null = null;
@@ -101,7 +102,12 @@ export function watchSession(
     finish: (ending) => judge.finish(ending).verdict,
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
-      if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
+      if (!watchContext.isCutShort) {
+        const whole = (isOver && url !== null ? beforeEnd : null) ?? last;
+        // A run that was cut off has not run out of time.
+        const isUnknown = isCutOff && whole.expectation.state === 'open';
+        return isUnknown ? { ...whole, expectation: { ...whole.expectation, state: 'unknown' } } : whole;
+      }
       // The recording is truncated, so a missed deadline is not a failure. Passing time 0 makes the expectation ignore
       // its deadline.
       const inTime = expectation.state(0);
@@ -130,6 +136,7 @@ export function watchSession(
       expectation.fold(record);
       if (record.kind === 'run') ({ preset, url } = record);
       isOver ||= record.kind === 'end';
+      isCutOff ||= record.kind === 'end' && cutOffReasonOf(record) !== null;
       lastAtMs = Math.max(lastAtMs, record.atMs);
     }
     const isWhole = options.json === true || options.logLevel === 'debug';

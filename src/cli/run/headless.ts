@@ -16,12 +16,13 @@ import { whyNotWritable } from '../../system/writable.js';
 import { overridesOf, type RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { formatList } from '../../views/words/words.js';
-import { loadPreset } from '../../preset/load.js';
+import { loadRun } from '../basics/load-run.js';
+import type { RunToStart } from '../basics/run-to-start.js';
 import { missingWorkloadOf } from '../../preset/kind.js';
 
 /** Runs the cluster. Resolves to the exit code after all processes of the cluster have exited. */
 async function runHeadless(
-  preset: Preset,
+  { preset, userProtocol }: RunToStart,
   pace: PaceName,
   options: RunOptions,
   installation: Installation,
@@ -33,6 +34,7 @@ async function runHeadless(
     programVersion: installation.version,
     pace,
     isKernelLossWanted: options.netem === 'kernel',
+    userProtocol,
   });
   if (!started.ok) return exitWithUsageError(started.reason);
   reportHeadlessFallback(options);
@@ -40,7 +42,8 @@ async function runHeadless(
   const { cluster } = started;
   if (options.record !== undefined) cluster.keepTrace(options.record);
   try {
-    const code = await judgeCluster(cluster, { preset, pace, options, interruption });
+    const watchesOn = userProtocol !== undefined;
+    const code = await judgeCluster(cluster, { preset, pace, options, interruption, watchesOn });
     return exitCodeWithRecording(cluster.recordingProblem(), code);
   } finally {
     await cluster.close();
@@ -52,11 +55,16 @@ type HeadlessRun = {
   readonly pace: PaceName;
   readonly options: RunOptions;
   readonly interruption: Interruption;
+  /** Whether the run goes on after its outcome is known: through its planned faults, and for `afterWorkMs` more. */
+  readonly watchesOn: boolean;
 };
+
+/** A node that a user wrote may still change its mind after it has done its work. */
+const afterWorkMs = 1_000;
 
 async function judgeCluster(
   cluster: OwnedClusterSession,
-  { preset, pace, options, interruption }: HeadlessRun,
+  { preset, pace, options, interruption, watchesOn }: HeadlessRun,
 ): Promise<number> {
   // Import these modules only now, so that loading them overlaps with the workers' start-up.
   const [{ watchSession }, { exitCodeOf, liveSeedText, printExpectation, printResult }] = await Promise.all([
@@ -72,11 +80,20 @@ async function judgeCluster(
     settle = resolve;
   });
   let isEnding = false;
+  let lastWatch: NodeJS.Timeout | undefined;
   const watchContext = { isTeardown: () => isEnding, isCutShort: false };
   const watch = watchSession(cluster, options, watchContext, (watch) => {
     const isViolated = watch.verdict().state === 'violated';
     if (isViolated) keptPath ??= options.record ?? cluster.keepTrace(null);
-    if (isViolated || watch.result(elapsedMs()).expectation.state !== 'open') settle();
+    const isOpen = !isViolated && watch.result(elapsedMs()).expectation.state === 'open';
+    if (isOpen) {
+      clearTimeout(lastWatch);
+      lastWatch = undefined;
+    } else if (isViolated || !watchesOn) settle();
+    else {
+      const untilLastFaultMs = Math.max(0, (preset.events.at(-1)?.atMs ?? 0) - elapsedMs());
+      lastWatch ??= setTimeout(settle, (untilLastFaultMs + afterWorkMs) * timeScale).unref();
+    }
   });
 
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
@@ -128,11 +145,11 @@ export async function runPresetHeadless(
   const recordProblem = whyNotWritable('--record', options.record);
   if (recordProblem !== null) return exitWithUsageError(recordProblem);
   const overrides = overridesOf(options);
-  const loaded = await loadPreset(nameOrPath, { ...installation, overrides });
+  const loaded = await loadRun(nameOrPath, { overrides, isNamed: true }, installation);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const missing = missingWorkloadOf(loaded.preset);
   if (missing !== null) return exitWithUsageError(`the preset "${nameOrPath}" ${missing.reason}; ${missing.advice}`);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
   const { pace, headlessPace = 'full' } = loaded.preset;
-  return runHeadless(loaded.preset, isPaced ? pace : headlessPace, options, installation);
+  return runHeadless(loaded, isPaced ? pace : headlessPace, options, installation);
 }

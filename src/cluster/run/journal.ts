@@ -73,10 +73,15 @@ export class Journal {
       node: null,
       incarnation: 1,
       sequence: this.#sequence++,
-      atMs: elapsedSinceMs(this.zeroMs),
+      atMs: this.nowMs(),
       ...entry,
     } as SupervisorRecord;
     this.addAll([record], [recordingLine(record)]);
+  }
+
+  /** The time on the clock of the records. */
+  nowMs(): number {
+    return elapsedSinceMs(this.zeroMs);
   }
 
   note(level: 'info' | 'warning', text: string): void {

@@ -1,4 +1,5 @@
 /** The cluster-wide settings that can change during a run. A worker that starts later receives the current values. */
+import { type ScaledClock, startScaledClock, withPace } from '../../faults/scaled-clock.js';
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { PlanValueInput } from '../../paxos/effect.js';
 import { planValueInput, type SoleValue } from '../../paxos/sole-value.js';
@@ -13,6 +14,7 @@ export class RuntimeSettings {
   decree: Decree = firstDecree;
   /** Above 1 while the run fast-forwards through a silence. */
   clockSpeed = 1;
+  scaledClock: ScaledClock;
   #soleValue: SoleValue | null = null;
 
   constructor(
@@ -21,6 +23,7 @@ export class RuntimeSettings {
     private readonly journal: Journal,
   ) {
     this.faultSettings = { seed: preset.seed, rules: preset.rules, groups: preset.groups };
+    this.scaledClock = startScaledClock(pace);
   }
 
   recordInitialSettings(): void {
@@ -30,6 +33,7 @@ export class RuntimeSettings {
 
   setPace(pace: PaceName): void {
     this.pace = pace;
+    this.scaledClock = withPace(this.scaledClock, pace, this.journal.nowMs());
     this.journal.add({ kind: 'pace', pace });
   }
 

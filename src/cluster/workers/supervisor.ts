@@ -14,7 +14,7 @@ import {
   WorkerProcess,
   type WorkerSlot,
 } from './worker-process.js';
-import { plannedCrashExitCode, type WorkerOptions } from '../../schema/control.js';
+import { plannedCrashExitCode, type UserFile, type WorkerOptions } from '../../schema/control.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import type { ProcessEvent } from '../../schema/trace.js';
 import { waitForBusyWorkers } from './worker-wait.js';
@@ -26,6 +26,7 @@ export type SupervisorOptions = {
   readonly journal: Journal;
   readonly runtimeSettings: RuntimeSettings;
   readonly workerPath: string;
+  readonly protocolFile?: UserFile | undefined;
   readonly cluster: string;
   readonly controlToken: string;
   readonly runStartedAtMs: number;
@@ -133,6 +134,7 @@ export class Supervisor {
       });
     worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
+    this.sendScaledClock([worker]);
     // A worker that has lost its link may have missed a change of speed. A new one begins in slow motion.
     if (isBack) worker.send({ type: 'clock', speed: this.options.runtimeSettings.clockSpeed });
     // Include inactive faults: a fault may have been switched off while the worker was disconnected.
@@ -166,6 +168,13 @@ export class Supervisor {
     clearTimeout(killAll);
   }
 
+  /** Only a user's code reads a clock. */
+  sendScaledClock(workers = this.workers()): void {
+    const { protocolFile, runtimeSettings } = this.options;
+    if (protocolFile === undefined) return;
+    for (const worker of workers) worker.send({ type: 'scaled-clock', clock: runtimeSettings.scaledClock });
+  }
+
   workers(): readonly WorkerProcess[] {
     return [...this.workerSlots.values()].flatMap(({ worker }) => worker ?? []);
   }
@@ -180,7 +189,7 @@ export class Supervisor {
   }
 
   #spawn(workerSlot: WorkerSlot, portOptions: { readonly port: number; readonly portRequired: boolean }): void {
-    const { preset, guard, workerPath } = this.options;
+    const { preset, guard, workerPath, protocolFile } = this.options;
     const appFile = preset.configuration.log?.app === 'custom' ? customApp()?.file : null;
     const incarnation = workerSlot.incarnation + 1;
     const options: WorkerOptions = {
@@ -200,6 +209,7 @@ export class Supervisor {
       crashes: incarnation === 1 ? preset.crashes.filter(({ node }) => node === workerSlot.node) : [],
       ...(preset.quirks === undefined ? {} : { quirks: preset.quirks }),
       ...(appFile === undefined || appFile === null ? {} : { appFile }),
+      ...(protocolFile === undefined ? {} : { protocolFile }),
       ...(preset.trace === undefined ? {} : { trace: preset.trace }),
       logFolder: this.options.logFolderOf(workerSlot.node),
     };

@@ -13,7 +13,6 @@ import type { Preset } from '../../schema/preset.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { shortenedText } from '../../checker/verdict/violations.js';
 import { canonicalJson, parseBody } from './operation.js';
-import { OwnProtocolOutcome } from '../../protocols/own/check/own-protocol-outcome.js';
 import { askedProgram } from '../../views/trace/step.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
@@ -33,10 +32,7 @@ export class HostedAnswerTracker {
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
 
-  readonly #ownProtocol = new OwnProtocolOutcome();
-
   fold(record: TraceRecord): void {
-    this.#ownProtocol.fold(record);
     if (record.kind === 'process' && record.event.type === 'exited' && !record.event.expected) {
       this.#crash ??= { node: record.subject, exitText: formatExit(record.event) };
     }
@@ -81,7 +77,6 @@ export class HostedAnswerTracker {
   }
 
   state(_view: ClusterView, { configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
-    if (configuration.guests?.workload === 'protocol') return this.#ownProtocol.state();
     const { fulfilled, refused, silent, absent } = this.#outcomeCounts;
     const textWith = (quote: string): string =>
       [

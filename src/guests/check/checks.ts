@@ -5,18 +5,13 @@
 import type { ProtocolChecks } from '../../checker/protocol-checks.js';
 import { settingsOf } from '../../paxos/layout.js';
 import { asHostedSettings } from '../../schema/hosted-settings.js';
-import { OwnProtocolChecker } from '../../protocols/own/check/own-protocol-checker.js';
 import { HostedAnswerTracker } from './answered.js';
 import { CourseRunChecker } from './course/course-checker.js';
 import { HostedRunChecker } from './hosted-checker.js';
 
 export const guestsChecks: ProtocolChecks = {
-  createChecker(violations, { preset: { configuration } }) {
-    const guests = settingsOf(configuration, 'guests');
-    return guests.workload === 'protocol'
-      ? new OwnProtocolChecker(violations)
-      : new HostedRunChecker(violations, asHostedSettings(guests));
-  },
+  createChecker: (violations, { preset }) =>
+    new HostedRunChecker(violations, asHostedSettings(settingsOf(preset.configuration, 'guests'))),
   createAnswerTracker: () => new HostedAnswerTracker(),
 };
 

@@ -26,7 +26,6 @@ const fieldsByRequest: {
   'txn-list-append': { txn: ['txn'] },
   'txn-rw-register': { txn: ['txn'] },
   consensus: { propose: ['value'] },
-  protocol: {},
 };
 
 /** Returns the syntax of each request, such as "read KEY" or "write KEY VALUE". */

@@ -1,19 +1,11 @@
 /** The event log's sentences about hosted programs (users' own node implementations) and their clients. */
 import type { Effect } from '../../paxos/effect.js';
-import { brokenInvariantPrefix } from '../../paxos/effect.js';
-import type { FindingRecord, TraceRecord } from '../../schema/trace.js';
-import { findingText, stateWords } from '../../protocols/own/view/own-protocol-words.js';
-import { debug, info, type Sentence, warning, type Naming } from '../../views/sentences/sentence.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { type Sentence, warning, type Naming } from '../../views/sentences/sentence.js';
 import { plainEffectSentence, plainStepSentences } from '../../views/sentences/plain-sentences.js';
 
 export function hostedSentences(record: TraceRecord, naming: Naming): readonly Sentence[] | null {
-  if (record.kind === 'finding') return findingSentences(record);
   return record.kind === 'step' ? plainStepSentences(record, naming, effectSentence) : null;
-}
-
-function findingSentences({ finding, atMs }: FindingRecord): readonly Sentence[] {
-  const text = findingText(finding, atMs);
-  return text === null ? [] : [(finding.type === 'goal-reached' ? info : warning)(text)];
 }
 
 /** Converts "PROBLEM: LINE", as found in older recordings, to "PROBLEM. The line was: LINE". */
@@ -21,9 +13,6 @@ const problemAndLine = (text: string): string =>
   text.includes('. The line was: ') ? text : text.replace(': ', '. The line was: ');
 
 function effectSentence(effect: Effect, naming: Naming): Sentence | null {
-  if (effect.type === 'state') return debug(`has the state ${stateWords(effect.text)}`);
-  if (effect.type === 'print' && effect.text.startsWith(brokenInvariantPrefix))
-    return warning(`breaks a rule: ${effect.text.slice(brokenInvariantPrefix.length)}`);
   if (effect.type === 'print' && effect.isStray)
     return warning(`prints a line on standard output that is not a valid message: ${problemAndLine(effect.text)}`);
   return plainEffectSentence(effect, naming);

@@ -2,13 +2,14 @@
  * A node's end of the network. This file has three sections: the UDP socket, which is bound to loopback; the receiver,
  * which turns the datagrams of any socket into inputs for the node; and the counter of refused datagrams.
  */
+import { ruleMessageTypeOf } from '../../views/words/json-words.js';
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import type { MulticastGroup } from '../../paxos/settings/groups.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import { errorReason } from '../../system/system-reason.js';
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays, oneUndelayedCopy } from '../../faults/fate.js';
 import { createHeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
-import { isHeldByRule, type MessageCopy } from '../../faults/rules.js';
+import { hasTypedRule, isHeldByRule, type MessageCopy } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { MessageKey, NodeRunner } from '../../paxos/node-runner.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -334,8 +335,13 @@ export function createDatagramReceiver(options: {
     const part = subscription === null ? header.part : header.part + subscription.placeAmongReceiversOf(from);
     const key = { from, incarnation, step, part };
     const refusal = datagramRefusalReason(header, addressee, options.peers());
-    if (refusal !== null) refuse(datagram, { reason: refusal }, key);
-    else carry({ datagram, senderDisk: header.disk }, { key, to: identity.node, type });
+    if (refusal !== null) {
+      refuse(datagram, { reason: refusal }, key);
+      return;
+    }
+    const json = type === 'json' && hasTypedRule(options.faultSettings()) ? decodeMessage(datagram.bytes) : null;
+    const ruleType = json?.ok === true ? ruleMessageTypeOf(json.message) : type;
+    carry({ datagram, senderDisk: header.disk }, { key, to: identity.node, type: ruleType });
   };
 
   return {

@@ -196,6 +196,7 @@ const stepPlace = v.object(nodeHeaderFields);
 const finding = v.variant('type', [
   v.object({ type: v.literal('checks'), invariants: listOf(text), hasGoal: v.boolean(), requests: count }),
   v.object({ type: v.literal('goal-reached') }),
+  v.object({ type: v.literal('goal-lost') }),
   v.object({ type: v.literal('goal-missed'), isHealed: v.boolean() }),
   v.object({ type: v.literal('ended-early'), unit: v.picklist(runSizeUnits), limit: count }),
   v.object({

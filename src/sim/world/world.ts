@@ -2,10 +2,11 @@
  * A simulated cluster in virtual time. It runs the same protocol code and node runners as real workers, with messages,
  * timers and disks in one event queue. The same preset, seed and calls give an identical trace on any computer.
  */
+import { ruleMessageTypeOf } from '../../views/words/json-words.js';
 import { createHeap, type Heap } from '../../collections/heap.js';
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
-import { isHeldByRule, withLinkCut, withLossRatio } from '../../faults/rules.js';
+import { hasTypedRule, isHeldByRule, withLinkCut, withLossRatio } from '../../faults/rules.js';
 import {
   createBurstLossTracker,
   deliveryFaultOf,
@@ -178,7 +179,12 @@ function scheduleDelivery(
   pace: Pace,
   datagram: Datagram,
 ): void {
-  const copy = { key: datagram.key, to: datagram.to, type: datagram.header.type };
+  const { key, to, header, message } = datagram;
+  const copy = {
+    key,
+    to,
+    type: header.type === 'json' && hasTypedRule(settings) ? ruleMessageTypeOf(message) : header.type,
+  };
   const delaysMs = drawDeliveryDelays(settings, pace, copy, links.updateLinkBursts(settings, copy));
   heap.push(nowMs + (delaysMs[0] ?? pace.baseDelayMaxMs), {
     type: 'datagram',
@@ -241,7 +247,7 @@ function faultOnArrival(
   fate: DeliveryFault | null,
 ): DeliveryFault | null {
   if (holding === null || fate?.fate === 'lost') return fate;
-  return isHeldByRule(holding, { key, to, type: message.type }) ? heldFault : fate;
+  return isHeldByRule(holding, { key, to, type: ruleMessageTypeOf(message) }) ? heldFault : fate;
 }
 
 const hasHoldRule = ({ rules }: FaultSettings): boolean => rules.some(({ isHeld }) => isHeld);

@@ -144,7 +144,7 @@ export function stateCharacter(node: NodeView): string {
   if (node.processState === 'paused') return 'z';
   if (node.processState === 'starting') return '?';
   if (!node.isLeader) return ' ';
-  return node.replica === null ? 'E' : 'L';
+  return node.replica === null && node.userNode === undefined ? 'E' : 'L';
 }
 
 /** The faults of the node, the most serious one first. The list is empty without faults. */

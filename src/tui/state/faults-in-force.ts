@@ -4,7 +4,6 @@
  */
 import type { PaceName } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
-import type { Message } from '../../paxos/message.js';
 import { nodeFaultNames, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import { type NodeView, isAlive } from '../../views/trace/node-view.js';
@@ -29,7 +28,7 @@ import {
 } from '../../faults/grammar/node-fault-kinds.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
 import { formatList } from '../../views/words/words.js';
-import { hostedMessageParts } from '../../views/words/json-words.js';
+import { ruleMessageTypeOf } from '../../views/words/json-words.js';
 
 export const networkFaultSettings = (facts: RunFacts): NetworkFaults =>
   facts.cluster.faultSettings ?? { rules: [], groups: [] };
@@ -87,9 +86,6 @@ function includesLink(where: AffectedLinks, from: HeldMessageCopy['node'], to: H
   if (where.type === 'around') return where.nodes.includes(from) || where.nodes.includes(to);
   return (where.from?.includes(from) ?? true) && (where.to?.includes(to) ?? true);
 }
-
-const ruleMessageTypeOf = (message: Message): RuleMessageType =>
-  message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;
 
 /** Texts from which the faults panel builds example commands for one node. */
 export type FaultExample = NodeFaultExample & {

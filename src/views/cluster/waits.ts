@@ -82,11 +82,16 @@ const countdownVerbs: { readonly [Kind in Countdown['kind']]: string } = {
   retry: 'retries',
   resend: 'resends',
   'back-off': 'backs off',
+  named: 'timer',
 };
 
 /** The label of a countdown's bar, such as "retries" or "asks p1". */
 export const countdownLabel = ({ kind, target }: Countdown): string =>
-  target === undefined ? countdownVerbs[kind] : `${countdownVerbs[kind]} ${target}`;
+  kind === 'named' && /^\D/.test(target ?? '')
+    ? `${target}`
+    : target === undefined
+      ? countdownVerbs[kind]
+      : `${countdownVerbs[kind]} ${target}`;
 
 /** The words before the remaining time, such as "retries in". What is already under way has no "in". */
 export const countdownWords = (countdown: Countdown): string =>

@@ -86,6 +86,8 @@ export type NodeView = {
    * program. Null for all other nodes.
    */
   readonly hostedNode: HostedNodeView | null;
+  /** What a node or the client of a user's own protocol has reported. Absent in other protocols. */
+  readonly userNode?: UserNodeView;
   /** The node's pending timers that get a countdown on the screen (see waits.ts). */
   readonly waits: readonly Wait[];
 };
@@ -93,8 +95,8 @@ export type NodeView = {
 /** How a pending timer is shown. */
 export type Countdown = {
   /** What the node will do when the timer fires. */
-  readonly kind: 'election' | 'pre-vote' | 'ask' | 'retry' | 'resend' | 'back-off';
-  /** The label of the node that will be asked, if that is worth saying. */
+  readonly kind: 'election' | 'pre-vote' | 'ask' | 'retry' | 'resend' | 'back-off' | 'named';
+  /** The label of the node that will be asked, if that is worth saying. Of a 'named' timer, the user's name for it. */
   readonly target?: string;
   /**
    * What ends the countdown before the timer fires: the answer that the node waits for (the default), any message, or
@@ -121,6 +123,16 @@ export type Wait = {
    * old.
    */
   readonly maxMs: number;
+};
+
+export type UserNodeView = {
+  /** The node's state, and the names of the fields that its latest change touched. */
+  readonly fields: readonly { readonly name: string; readonly text: string }[];
+  readonly changedNames: readonly string[];
+  /** The decisions in the highest slots, ascending. */
+  readonly decisions: readonly { readonly slot: number; readonly value: string }[];
+  /** When the client began its latest request. */
+  readonly invokedAtMs: number;
 };
 
 export type HostedNodeView = {

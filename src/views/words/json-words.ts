@@ -2,6 +2,8 @@
  * Summarises `json` messages, which users' own programs and protocols send. The body may be any JSON or plain text, of
  * any length.
  */
+import type { RuleMessageType } from '../../faults/settings.js';
+import type { Message } from '../../paxos/message.js';
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 
 type HostedMessageParts = {
@@ -78,3 +80,7 @@ function parseJsonOrUndefined(text: string): unknown {
     return undefined; // The text is not JSON, so it is shown as it stands.
   }
 }
+
+/** The type by which a fault rule knows the message. */
+export const ruleMessageTypeOf = (message: Message): RuleMessageType =>
+  message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;

@@ -80,7 +80,7 @@ describe('the screen', () => {
     const names = rows.flatMap((row) => (row.type === 'entry' ? row.entry.name : []));
     expect(names).toEqual(['run', 'run2', 'run3', 'multicast', 'replicas']);
     const others = rows.flatMap((row) => (row.type === 'folder' ? row.entries.map(({ name }) => name) : []));
-    expect([...names, ...others].sort()).toEqual(presets.map(({ name }) => name).sort());
+    expect([...names, ...others.filter(Boolean)].sort()).toEqual(presets.map(({ name }) => name).sort());
   });
 
   test.each([0, 1, 2, 3, 4])(

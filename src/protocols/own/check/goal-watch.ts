@@ -45,6 +45,7 @@ export class GoalWatch {
 
   noteResult(isReached: boolean): void {
     if (isReached && this.#state === 'open') this.report({ type: 'goal-reached' });
+    if (!isReached && this.#state === 'unsure') this.report({ type: 'goal-lost' });
     this.#state = isReached ? 'reached' : 'open';
     if (isReached) this.#deadlineMs = null;
   }

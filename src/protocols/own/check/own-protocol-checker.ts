@@ -104,7 +104,7 @@ export class OwnProtocolChecker {
       this.violations.setCheckedProperties(this.checked);
     }
     const text = findingText(finding, record.atMs);
-    if (text === null || finding.type === 'goal-reached') return;
+    if (text === null || finding.type === 'goal-reached' || finding.type === 'goal-lost') return;
     if (finding.type === 'invariant-broken') this.#invariantBroken(finding);
     else if (finding.type === 'not-deterministic' || finding.type === 'check-interrupted')
       this.violations.addUnknownReason(text);

@@ -19,7 +19,7 @@ export class OwnProtocolOutcome {
       const { finding } = record;
       if (finding.type === 'checks') this.#checks = finding;
       else if (finding.type === 'goal-reached') this.#isGoalReached = true;
-      else if (finding.type === 'goal-missed') this.#isGoalReached = false;
+      else if (finding.type === 'goal-lost') this.#isGoalReached = false;
     }
     if (record.kind === 'end') this.#isCutOff = cutOffReasonOf(record) !== null;
     if (record.kind !== 'step') return;

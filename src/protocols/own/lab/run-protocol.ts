@@ -9,7 +9,7 @@ import { hashNumbers, seededRandom } from '../../../faults/random.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
 import type { Machine } from '../../../paxos/machine-options.js';
-import type { HostedSettings } from '../../../schema/hosted-settings.js';
+import { ownLayoutOf } from '../layout.js';
 import type { Preset } from '../../../schema/preset.js';
 import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
@@ -285,10 +285,6 @@ function presetOf(
   seed: number,
   { rules, events, lasting }: ProtocolFaults,
 ): Preset {
-  const nodes = membersOf(protocol);
-  const client = clientOf(protocol);
-  const clients = client === null ? [] : [client];
-  const guests: HostedSettings = { workload: 'protocol', nodes, services: [] };
   return {
     ...{
       name,
@@ -298,10 +294,7 @@ function presetOf(
       rules: [...rules, ...(lasting?.rules ?? [])],
       events,
     },
-    configuration: {
-      ...{ proposers: [], acceptors: [], learners: [], clients, guests },
-      names: [...nodes.map((node) => `n${node}`), ...clients.map((node) => `c${node}`)],
-    },
+    configuration: ownLayoutOf(protocol.nodes, clientOf(protocol)),
     ...{ clients: [], ports: [], storage: 'disk', pace: 'normal', groups: lasting?.groups ?? [], crashes: [] },
     expect: { outcome: 'answered', withinMs: goalWithinMs },
   };

@@ -9,6 +9,8 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
       return null;
     case 'goal-reached':
       return 'the goal was reached';
+    case 'goal-lost':
+      return `the faults are over: the nodes have ${goalWithinMs / 1000} s on their clock to reach the goal again`;
     case 'goal-missed':
       return finding.isHealed
         ? `the goal was not reached, although the nodes had ${goalWithinMs / 1000} s without faults`

@@ -1,0 +1,49 @@
+/** The protocol files that come with the program. The home screen describes them without running their code. */
+
+type ExampleProtocol = {
+  readonly name: string;
+  readonly title: string;
+  readonly teaches: string;
+  readonly nodeCount: number;
+  readonly hasClient: boolean;
+  readonly thingsToTry: readonly string[];
+};
+
+export const exampleProtocols: readonly ExampleProtocol[] = [
+  {
+    name: 'examples/paxos.mjs',
+    title: 'Paxos in one file',
+    teaches: 'Each node proposes a fruit, and one is chosen.',
+    nodeCount: 3,
+    hasClient: false,
+    thingsToTry: [
+      'Watch ballots and promises on the cards.',
+      'Kill a node (X) and restart it (r): it remembers its promise.',
+      'Step back (,) through the choice.',
+    ],
+  },
+  {
+    name: 'examples/raft.mjs',
+    title: 'Raft in one file',
+    teaches: 'The nodes elect a leader, and replicate a key-value store.',
+    nodeCount: 3,
+    hasClient: true,
+    thingsToTry: [
+      'Ask "put c 3" (p), then "get c".',
+      'Kill the leader (X): an election timer runs out.',
+      'Restart it (r): it catches up as a follower.',
+    ],
+  },
+  {
+    name: 'examples/two-phase-commit.mjs',
+    title: 'Two-phase commit in one file',
+    teaches: 'All must agree, so one dead coordinator blocks the rest.',
+    nodeCount: 4,
+    hasClient: true,
+    thingsToTry: [
+      'Ask for a transaction (p).',
+      'Kill n0 (X) while the others are in doubt: they block.',
+      'Restart it (r): they learn the outcome.',
+    ],
+  },
+];

@@ -1,0 +1,23 @@
+/** What a user's protocol gives to the checker. We cannot tell what blocks its nodes, or why they chose a value. */
+import type { AnswerTracker, ProtocolChecks } from '../../../checker/protocol-checks.js';
+import { OwnProtocolChecker } from './own-protocol-checker.js';
+import { OwnProtocolOutcome } from './own-protocol-outcome.js';
+
+export const ownChecks: ProtocolChecks = {
+  createChecker: (violations) => new OwnProtocolChecker(violations),
+  createAnswerTracker,
+};
+
+/** A simulation ends when its outcome is known. Real processes may still do their work while there is time. */
+function createAnswerTracker(): AnswerTracker {
+  const outcome = new OwnProtocolOutcome();
+  return {
+    fold: (record) => outcome.fold(record),
+    state({ url, endReason, nodes }, _preset, elapsedMs, withinMs) {
+      const state = outcome.state();
+      const hasTime = url !== null && endReason === null && elapsedMs < withinMs;
+      const isStarting = [...nodes.values()].some(({ processState }) => processState === 'starting');
+      return hasTime && (isStarting || !outcome.isWorkDone) ? { ...state, state: 'open' } : state;
+    },
+  };
+}

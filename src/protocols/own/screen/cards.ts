@@ -1,0 +1,146 @@
+/** The picture of a user's protocol: the client, a card with each node's state, and its decisions as a row of cells. */
+import type { Message } from '../../../paxos/message.js';
+import {
+  type CardContent,
+  cardOf,
+  minor,
+  nodesWithRole,
+  nothing,
+  textRow,
+  timerRow,
+} from '../../../tui/picture/cards.js';
+import { loadCaptions } from '../../../tui/picture/load-caption.js';
+import {
+  type CardRow,
+  type CellLog,
+  type MessageLabel,
+  type Picture,
+  type Span,
+  span,
+} from '../../../tui/picture/model.js';
+import type { RunFacts } from '../../../tui/state/facts.js';
+import { widthOf } from '../../../tui/terminal/width.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+import { hostedMessageParts } from '../../../views/words/json-words.js';
+import { formatThousands } from '../../../views/words/words.js';
+import { isLeadingState, none, type StateField, standingField } from '../view/state-fields.js';
+import { bodyFields, decidedEnd, decidesSlots, ownView } from '../view/view.js';
+
+const textWidth = 24;
+const fieldRowsMax = 6;
+
+export function ownPicture(facts: RunFacts): Picture {
+  const nodes = nodesWithRole(facts, 'guest');
+  const hasCells = decidesSlots(facts.cluster);
+  const clients = nodesWithRole(facts, 'client').map((node) => cardOf(node, facts, clientContent(node, facts)));
+  const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells)));
+  // Most rows hold two fields. Room is kept for a timer and a decision, so that cards stay put while these come and go.
+  const rowCounts = nodes.map(bodyFields).map((fields) => Math.max(fields.length / 2, packedRows(fields, []).length));
+  const bodyRows = Math.min(fieldRowsMax, Math.ceil(Math.max(1, ...rowCounts))) + (hasCells ? 1 : 2);
+  return {
+    groups: [
+      { title: 'CLIENT', cards: clients, bodyRows: 2, textWidth: 15, briefWidth: 12, laneRank: 0, stripOrder: 0 },
+      { title: 'NODES', cards, bodyRows, textWidth, briefWidth: 9, laneRank: 1, hasInnerLinks: true },
+    ].filter((group) => group.cards.length > 0),
+    log: hasCells ? decisionCells(nodes, facts) : null,
+    captions: clients.length > 0 ? loadCaptions(facts) : [],
+    cornerText: '',
+    labelOf: messageLabel,
+  };
+}
+
+const decisionCells = (nodes: readonly NodeView[], { cluster }: RunFacts): CellLog => ({
+  title: 'slot',
+  firstNumber: 0,
+  nodes: nodes.map(({ node }) => node),
+  end: decidedEnd(cluster),
+  decidedEnd: decidedEnd(cluster),
+  cellWidth: 8,
+  cellAt(node, slot) {
+    const decision = cluster.nodes.get(node)?.userNode?.decisions.find((each) => each.slot === slot);
+    return decision === undefined ? { state: 'empty' } : { state: 'decided', text: decision.value };
+  },
+});
+
+function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean): CardContent {
+  const { fields = [], changedNames = [], decisions = [] } = node.userNode ?? {};
+  const packed = packedRows(bodyFields(node), changedNames);
+  const rows = packed.length <= fieldRowsMax ? packed : [...packed.slice(0, fieldRowsMax - 1), moreRow];
+  const value = hasCells ? undefined : decisions.at(-1)?.value;
+  const decided = value === undefined ? [] : [textRow('', span('decided ', 'dim'), span(value, 'good'))];
+  const timer = timerRow(node, facts);
+  const counts = textRow('', span(`${formatThousands(node.receivedMessages)} messages in`, 'dim'));
+  const [first = counts, ...others] = rows;
+  const word = standingField(fields)?.text;
+  const standing = word === undefined ? null : standingSpan(word, node.isLeader, isLeadingState(fields));
+  const brief = ownView.nodeTable.shortText(node, facts);
+  return {
+    standing,
+    isLeader: node.isLeader,
+    // A short card drops its minor rows from the top, so of the fields all but the first two rows go first.
+    rows: [
+      first,
+      ...others.map((row, index) => (index === 0 && value === undefined ? row : minor(row))),
+      ...decided,
+    ].concat(timer === null ? [] : [minor(timer)]),
+    summary: decided[0] ?? first,
+    brief: brief === '' ? nothing : span(brief, brief === value ? 'good' : 'plain'),
+  };
+}
+
+const moreRow = textRow('', span('more on its page', 'dim'));
+
+function standingSpan(word: string, isLeader: boolean, claimsToLead: boolean): Span {
+  if (isLeader) return span(word.toUpperCase(), 'accentChip');
+  return span(word, claimsToLead || word === 'candidate' ? 'warn' : 'dim');
+}
+
+/** Puts as many fields on a row as fit. The fields that changed last are bold. */
+function packedRows(fields: readonly StateField[], changedNames: readonly string[]): readonly CardRow[] {
+  const rows: Span[][] = [];
+  let room = 0;
+  for (const { name, text } of fields) {
+    const label = name === '' ? '' : `${name} `;
+    const value = withNewestEnd(text, textWidth - widthOf(label));
+    const width = widthOf(label + value);
+    const isBeside = width + 2 <= room;
+    if (!isBeside) rows.push([]);
+    room = isBeside ? room - width - 2 : textWidth - width;
+    const look = text === none ? 'dim' : changedNames.includes(name) ? 'bold' : 'plain';
+    rows.at(-1)?.push(span(`${isBeside ? '  ' : ''}${label}`, 'dim'), span(text === none ? '–' : value, look));
+  }
+  return rows.map((spans) => textRow('', ...spans));
+}
+
+/** A list or a map grows at its end, so that is the part to show. */
+const withNewestEnd = (text: string, room: number): string =>
+  text.length <= room || room < 4 || !/^[[{]/.test(text) ? text : `${text.charAt(0)}…${text.slice(2 - room)}`;
+
+function clientContent({ client, userNode, processState }: NodeView, { elapsedMs }: RunFacts): CardContent {
+  const { invokedOperations = 0, lastOperation = '', lastResult = '' } = client ?? {};
+  if (invokedOperations === 0) {
+    const idle = textRow('', span('no request', 'dim'));
+    return { rows: [idle], summary: idle, brief: nothing };
+  }
+  const request = textRow('', span(lastOperation));
+  if (lastResult !== '') {
+    const answer = span(lastResult, 'good');
+    const summary = textRow('', span(`${lastOperation}: `, 'dim'), answer);
+    return { rows: [request, textRow('got', answer)], summary, brief: answer };
+  }
+  const seconds = Math.floor(Math.max(0, elapsedMs - (userNode?.invokedAtMs ?? 0)) / 1_000);
+  return {
+    rows: [request, textRow('', span(processState === 'up' ? `waits ${seconds} s` : '', 'warn'))],
+    summary: textRow('', span('waits ', 'warn'), span(lastOperation)),
+    brief: span('waits', 'warn'),
+  };
+}
+
+function messageLabel(message: Message): MessageLabel {
+  const { type = '', otherFields = '' } = message.type === 'json' ? hostedMessageParts(message.body) : {};
+  // The client's messages wrap a request or an answer, which is all that matters of them.
+  const [, wrapped] = /^id \d+, (?:request |answer )?(.*)$/s.exec(otherFields) ?? [];
+  if (wrapped !== undefined && type === 'request') return { name: '', detail: wrapped, look: 'plain' };
+  if (wrapped !== undefined && type === 'answer') return { name: type, detail: wrapped, look: 'good' };
+  return { name: type, detail: otherFields, look: 'accent' };
+}

@@ -1,0 +1,113 @@
+/** The dashboard for a user's own protocol. */
+import { requestRejected } from '../../../schema/session.js';
+import {
+  columnsByScreen,
+  faultsColumn,
+  lostMessagesLook,
+  leaderLook,
+  nameColumn,
+  numberColumn,
+  pidColumn,
+  stateAndFaultColumn,
+  textColumn,
+} from '../../../tui/parts/column.js';
+import { plainScreen } from '../../../tui/parts/plain-screen.js';
+import { type NodePageRows, type ProtocolScreen, submitOperation } from '../../../tui/parts/protocol-screen.js';
+import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
+import { type PageRow, type ParsedCommand, pageRow, parsedCommands, type State } from '../../../tui/state/state.js';
+import { looks } from '../../../tui/terminal/look.js';
+import { currentWaits, formatWaitTime } from '../../../views/cluster/waits.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+import { formatThousands } from '../../../views/words/words.js';
+import { fieldsText, standingField } from '../view/state-fields.js';
+import { bodyFields, decidedCell, requestText } from '../view/view.js';
+import { ownPicture } from './cards.js';
+
+const standingText = ({ processState, userNode }: NodeView): string =>
+  (processState === 'up' ? standingField(userNode?.fields ?? [])?.text : undefined) ?? processState;
+const holdingsText = (node: NodeView): string => requestText(node) ?? fieldsText(bodyFields(node));
+
+// biome-ignore format: keeps the columns of this table aligned.
+const columns = columnsByScreen(
+  [   40,    80,   120,   150], [
+  [[   5,     5,     5,     5], nameColumn],
+  [[   9,    16,    18,    18], stateAndFaultColumn(standingText)],
+  [[   0,     0,     0,     8], pidColumn],
+  [['20+', '40+', '50+', '50+'], textColumn('what it holds', holdingsText, leaderLook)],
+  [[   0,     0,    20,    22], textColumn(...decidedCell, () => looks.good)],
+  [[   0,     0,     7,     7], numberColumn('in', (node) => formatThousands(node.receivedMessages))],
+  [[   0,     0,     7,     7], numberColumn('out', (node) => formatThousands(node.sentMessages))],
+  [[   0,     0,     6,     6], numberColumn('lost', (node) => formatThousands(node.lostMessages), lostMessagesLook)],
+  [[   0,     0,     0,    20], faultsColumn],
+]);
+
+export const ownScreen: ProtocolScreen = {
+  ...plainScreen,
+  isHosted: true,
+  picture: ownPicture,
+  columns,
+  clientColumns: columns,
+  nodeRows,
+  wipeWarning: () => 'The node will forget all that it saved, and take part as if it were new.',
+  messageColumnWidths: { label: 4, ballot: 0 },
+  inputPrompt: () => 'Ask:',
+  inputHint,
+  parseProposalInput: parseRequest,
+  parseProposeCommand: parseRequest,
+  unavailableReasons: {
+    ...plainScreen.unavailableReasons,
+    whyNoSlots: "The decisions of your protocol stand beside its cards (0), and on each node's page (Enter).",
+    whyNoLoad: 'The client of your protocol generates no load. Press p to send one request.',
+  },
+};
+
+const decisionRowsMax = 8;
+
+function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
+  const { client, userNode, hostedNode } = node;
+  if (client !== null) {
+    const [asked, answered] = [client.invokedOperations, client.answeredOperations].map(formatThousands);
+    return {
+      roleRows: [pageRow('role', 'client, built into paxos-tui. It asks one node after the other, until one answers')],
+      stateRows: [
+        pageRow('requests', `${asked}, of which ${answered} were answered`),
+        pageRow('last request', client.lastOperation || 'none yet'),
+        pageRow('its answer', client.lastResult || 'none yet'),
+      ],
+    };
+  }
+  const { fields = [], decisions = [] } = userNode ?? {};
+  const decided = decisions.slice(-decisionRowsMax).map(({ slot, value }) => `slot ${slot}: ${value}`);
+  const timers = currentWaits(node, facts).map((wait) => `${wait.countdown.target} in ${formatWaitTime(wait.leftMs)}`);
+  return {
+    roleRows: [pageRow('runs', facts.cluster.preset?.name ?? '')],
+    stateRows: [
+      ...fields.map(({ name, text }) => pageRow(name || 'state', text)),
+      ...(fields.length === 0
+        ? [pageRow('state', 'none to show. Give the node fields, or a describe() function')]
+        : []),
+      pageRow('', ''),
+      ...listRows('decided', decided, 'nothing so far'),
+      ...listRows('timers', timers, null),
+      ...listRows('last printed', hostedNode?.lastPrintedLine ? [hostedNode.lastPrintedLine] : [], null),
+    ],
+  };
+}
+
+const listRows = (name: string, items: readonly string[], ifEmpty: string | null): readonly PageRow[] =>
+  (items.length === 0 && ifEmpty !== null ? [ifEmpty] : items).map((item, at) => pageRow(at === 0 ? name : '', item));
+
+const noClientText = 'This protocol has no client. To get one, export "requests" (it may be []).';
+const clientIn = (facts: RunFacts) => nodesOf(facts).find(({ client }) => client !== null)?.client ?? null;
+
+function inputHint(_text: string, _state: State, facts: RunFacts): string {
+  const client = clientIn(facts);
+  if (client === null) return noClientText;
+  return `text or JSON for request()${client.lastOperation === '' ? '' : `, such as: ${client.lastOperation}`}`;
+}
+
+function parseRequest(text: string, _state: State, facts: RunFacts): ParsedCommand {
+  if (clientIn(facts) === null) return requestRejected(noClientText);
+  if (text.trim() === '') return requestRejected('The request is empty. Type text or JSON.');
+  return parsedCommands(submitOperation(facts, text.trim(), null));
+}

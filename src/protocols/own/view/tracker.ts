@@ -1,0 +1,118 @@
+/** Follows each node of a user's protocol: its state, its decisions and its timers; and the request that was typed. */
+import type { Effect } from '../../../paxos/effect.js';
+import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
+import type { NodeTracker, TrackedCluster } from '../../../views/cluster/node-steps.js';
+import { plainTracker } from '../../../views/cluster/plain-tracker.js';
+import { forkInto } from '../../../views/trace/fork.js';
+import { isAlive, type MutableNode, type UserNodeView, type Wait } from '../../../views/trace/node-view.js';
+import type { TypedCommand } from '../../../views/trace/typed-request.js';
+import { changedFields, isLeadingState, standingField, stateFields } from './state-fields.js';
+
+/** More than the widest screen shows. */
+const decisionsMax = 64;
+const waitsMax = 16;
+
+const emptyUserNode: UserNodeView = { fields: [], changedNames: [], decisions: [], invokedAtMs: 0 };
+
+export class OwnTracker implements NodeTracker {
+  typedCommand: TypedCommand | null = null;
+  /** The client takes requests in turn. This many typed ones wait, of which the newest is `typedCommand`. */
+  private typedWaiting = 0;
+  private fileRequests = 0;
+
+  fork(): OwnTracker {
+    return forkInto(new OwnTracker(), this);
+  }
+
+  initialize(node: MutableNode): void {
+    plainTracker.initialize?.(node);
+    node.userNode = emptyUserNode;
+  }
+
+  foldStep(node: MutableNode, record: StepRecord, cluster: TrackedCluster): void {
+    const { input, effects, atMs } = record;
+    plainTracker.foldStep(node, record, cluster);
+    let view = node.userNode ?? emptyUserNode;
+    // A decision stands even if the node forgets it, unless the node has become a new one by losing its disk.
+    if (input.type === 'boot') view = { ...emptyUserNode, decisions: input.recovered.length > 0 ? view.decisions : [] };
+    for (const effect of effects) view = viewAfter(view, effect, atMs);
+    node.userNode = view;
+    node.waits = waitsAfter(node.waits, record);
+    if (node.client !== null) this.#foldClientStep(node, record);
+    if (input.type === 'boot' || effects.some(({ type }) => type === 'state')) findLeader(cluster, node);
+  }
+
+  fold(record: TraceRecord, cluster: TrackedCluster): void {
+    if (record.kind === 'finding' && record.finding.type === 'checks') this.fileRequests = record.finding.requests;
+    if (record.kind === 'process' && record.event.type === 'exited') findLeader(cluster, null);
+  }
+
+  #foldClientStep(node: MutableNode, { input, effects }: StepRecord): void {
+    if (input.type === 'boot') {
+      this.typedWaiting = 0;
+      if (this.typedCommand?.answer === null) this.typedCommand = { ...this.typedCommand, isForgotten: true };
+    }
+    if (input.type === 'propose') {
+      this.typedWaiting++;
+      const unknown = { id: null, slot: null, answer: null, refusal: null, place: null };
+      const flags = { isDecided: false, isRead: false, isForgotten: false };
+      this.typedCommand = { client: node.node, operation: input.value, ...unknown, ...flags };
+    }
+    for (const effect of effects) {
+      if (node.client === null || (effect.type !== 'invoke' && effect.type !== 'respond')) continue;
+      const { session, sequence } = effect;
+      const typed = this.typedCommand;
+      if (effect.type === 'respond') {
+        node.client = { ...node.client, lastResult: effect.result };
+        if (typed?.id?.sequence === sequence) this.typedCommand = { ...typed, answer: effect.result };
+        continue;
+      }
+      node.client = { ...node.client, lastOperation: effect.operation, lastResult: '' };
+      if (typed !== null && sequence >= this.fileRequests && --this.typedWaiting === 0)
+        this.typedCommand = { ...typed, id: { session, sequence } };
+    }
+  }
+}
+
+function viewAfter(view: UserNodeView, effect: Effect, atMs: number): UserNodeView {
+  switch (effect.type) {
+    case 'state': {
+      const fields = stateFields(effect.text);
+      const changed = view.fields.length === 0 ? [] : changedFields(fields, view.fields);
+      return { ...view, fields, changedNames: changed.map(({ name }) => name) };
+    }
+    case 'decide': {
+      const decision = { slot: effect.decree, value: effect.proposal.value };
+      const decisions = [...view.decisions.filter(({ slot }) => slot !== decision.slot), decision];
+      return { ...view, decisions: decisions.sort((a, b) => a.slot - b.slot).slice(-decisionsMax) };
+    }
+    case 'invoke':
+      return { ...view, invokedAtMs: atMs };
+    default:
+      return view;
+  }
+}
+
+function waitsAfter(before: readonly Wait[], { input, effects, atMs: setAtMs }: StepRecord): readonly Wait[] {
+  let waits = input.type === 'boot' ? [] : before;
+  const fired = input.type === 'timer' && input.timer.type === 'lane-due' ? input.timer.lane : null;
+  if (fired !== null) waits = waits.filter(({ timer }) => timer.type !== 'lane-due' || timer.lane !== fired);
+  for (const [index, effect] of effects.entries()) {
+    const set = effects[index - 1];
+    if (effect.type === 'timer-cancelled') waits = waits.filter(({ countdown }) => countdown.target !== effect.name);
+    if (effect.type !== 'timer-named' || set?.type !== 'set-timer') continue;
+    const countdown = { kind: 'named', target: effect.name } as const;
+    waits = [...waits.slice(1 - waitsMax), { timer: set.timer, countdown, setAtMs, maxMs: set.maxMs }];
+  }
+  return waits;
+}
+
+/** Of several nodes that call themselves leader, the one that began last counts. */
+function findLeader(cluster: TrackedCluster, stepped: MutableNode | null): void {
+  const claimants = [...cluster.nodes.values()].filter(
+    (node) => isAlive(node) && isLeadingState(node.userNode?.fields ?? []),
+  );
+  const isNew = stepped?.userNode?.changedNames.includes(standingField(stepped.userNode.fields)?.name ?? '') === true;
+  const newest = claimants.find((node) => isNew && node === stepped);
+  cluster.setLeader((newest ?? claimants.find(({ isLeader }) => isLeader) ?? claimants[0])?.node ?? null);
+}

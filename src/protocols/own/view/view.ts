@@ -1,0 +1,121 @@
+/** How the runs of a user's protocol are shown. All of it comes from the trace, so the user's file is not needed. */
+import { jsonBytesMax } from '../../../schema/wire/datagram.js';
+import { answeredShareText, type NodeCell, type ShownRun } from '../../../views/cluster/node-cells.js';
+import {
+  type DecidingRun,
+  labelIn,
+  type Outcome,
+  quotedValue,
+  type TypedOutcome,
+} from '../../../views/cluster/outcome.js';
+import type { Mark } from '../../../views/diagram/event-marks.js';
+import { plainView, type ProtocolView } from '../../../views/protocol-view.js';
+import { type ClusterView, isAlive, type NodeView } from '../../../views/trace/node-view.js';
+import type { StepEvent } from '../../../views/trace/step-events.js';
+import { shortOperation } from '../../../views/words/log-words.js';
+import { formatCount, formatThousands } from '../../../views/words/words.js';
+import { OwnNarrator } from './narrator.js';
+import { fieldsText, type StateField, standingField } from './state-fields.js';
+import { OwnTracker } from './tracker.js';
+
+const stateCell: NodeCell = ['what it holds', (node) => requestText(node) ?? stateText(node)];
+export const decidedCell: NodeCell = ['decided', decidedText];
+
+export const ownView: ProtocolView = {
+  ...plainView,
+  createNarrator: () => new OwnNarrator(),
+  createTracker: () => new OwnTracker(),
+  nodeTable: { cells: [stateCell, decidedCell], clientCells: [stateCell], shortText },
+  outcome,
+  typedOutcome,
+  clientRequests: {
+    ...plainView.clientRequests,
+    findProblem: problemOfRequest,
+    workloadProblem: 'the client of your protocol generates no load; press p to send one request',
+  },
+  markOf,
+};
+
+/** The field that says what the node is has a place of its own on the screen, and is not among these. */
+export function bodyFields({ userNode }: NodeView): readonly StateField[] {
+  const { fields = [] } = userNode ?? {};
+  const standing = standingField(fields);
+  return fields.filter((field) => field !== standing);
+}
+
+const stateText = ({ userNode }: NodeView): string => fieldsText(userNode?.fields ?? []);
+
+export function requestText({ client }: NodeView): string | null {
+  if (client === null) return null;
+  if (client.invokedOperations === 0) return '';
+  return `${client.lastOperation}: ${client.lastResult || 'no answer yet'} (${answeredShareText(client, 'done')})`;
+}
+
+function decidedText({ userNode }: NodeView): string {
+  const last = userNode?.decisions.at(-1);
+  if (last === undefined) return '';
+  return last.slot === 0 ? shortOperation(last.value) : `slot ${last.slot}: ${shortOperation(last.value)}`;
+}
+
+function shortText(node: NodeView): string {
+  if (node.client !== null) return answeredShareText(node.client, 'done');
+  const { fields = [], decisions = [] } = node.userNode ?? {};
+  return standingField(fields)?.text ?? decisions.at(-1)?.value ?? fields[0]?.text ?? '';
+}
+
+/** One above the highest slot that any node has decided. */
+export const decidedEnd = ({ nodes }: ClusterView): number =>
+  Math.max(0, ...[...nodes.values()].map(({ userNode }) => (userNode?.decisions.at(-1)?.slot ?? -1) + 1));
+
+/** Whether the protocol seems to decide a sequence, rather than one value or nothing. */
+export const decidesSlots = (cluster: ClusterView): boolean =>
+  decidedEnd(cluster) > 1 ||
+  [...cluster.nodes.values()].some(
+    ({ client }) => client !== null && (client.answeredOperations === 0 || decidedEnd(cluster) > 0),
+  );
+
+function outcome({ cluster, traffic }: DecidingRun, isShort: boolean): readonly Outcome[] {
+  const nodes = [...cluster.nodes.values()].filter(({ client }) => client === null);
+  const { answeredOperations: answered, invokedOperations: asked } = traffic;
+  const [done, all] = [answered, asked].map(formatThousands);
+  const requests: readonly Outcome[] =
+    asked === 0 ? [] : [{ text: `${done} of ${all} ${isShort ? '' : 'requests '}answered`, tone: 'plain' }];
+  const values = nodes.flatMap(({ userNode }) => userNode?.decisions.map(({ value }) => value) ?? []);
+  const [value] = values;
+  if (value === undefined) return requests;
+  if (decidesSlots(cluster))
+    return [{ text: `decided up to slot ${decidedEnd(cluster) - 1}`, tone: 'good' }, ...requests];
+  if (values.some((each) => each !== value)) return [{ text: 'the decisions differ', tone: 'bad' }, ...requests];
+  const who = `${values.length} of ${formatCount(nodes.length, 'node')}`;
+  return [{ text: `${quotedValue(value)} is decided${isShort ? '' : ` by ${who}`}`, tone: 'good' }, ...requests];
+}
+
+function typedOutcome(run: ShownRun): TypedOutcome | null {
+  const typed = run.cluster.typedCommand;
+  if (typed === null) return null;
+  const [request, client] = [quotedValue(typed.operation), labelIn(run, typed.client)];
+  if (typed.answer !== null) return { text: `${request} is answered: ${quotedValue(typed.answer)}.`, tone: 'good' };
+  const node = run.cluster.nodes.get(typed.client);
+  if (typed.isForgotten || node === undefined || !isAlive(node))
+    return { text: `${client} went down before ${request} was answered. It may still take effect.`, tone: 'warn' };
+  const text =
+    typed.id === null
+      ? `${request} waits until ${client} has the answer to ${quotedValue(node.client?.lastOperation ?? '')}.`
+      : `${client} asks one node after the other for ${request}, until one answers.`;
+  return { text, tone: 'warn', isUnderWay: true };
+}
+
+/** JSON may take six bytes for a character, and the request needs room around it. */
+const requestLengthMax = Math.floor(jsonBytesMax / 6_000) * 1_000;
+
+function problemOfRequest(request: string): string | null {
+  if (request === '') return 'an empty request cannot be sent';
+  if (request.length <= requestLengthMax) return null;
+  return `the request is too long: ${request.length} characters, the limit is ${requestLengthMax}`;
+}
+
+function markOf(event: StepEvent): Mark | null {
+  if (event.type === 'learned') return { type: 'decide', text: `decides ${event.proposal.value}` };
+  if (event.type === 'invoke') return { type: 'submit', text: `wants ${shortOperation(event.operation)}` };
+  return event.type === 'respond' ? { type: 'submit', text: `gets ${shortOperation(event.result)}` } : null;
+}

@@ -1,0 +1,55 @@
+/** A node of a user's protocol in a worker process, which loads the user's file itself. */
+import { hashNumbers, seededRandom } from '../../../faults/random.js';
+import { workerExitCodes, WorkerFailure } from '../../../node/process/exit-codes.js';
+import type { Effect } from '../../../paxos/effect.js';
+import type { Machine } from '../../../paxos/machine-options.js';
+import { errorMessageOf } from '../../../paxos/user-error.js';
+import type { UserFile, WorkerOptions } from '../../../schema/control.js';
+import { jsonBytesMax } from '../../../schema/wire/datagram.js';
+import { runUserCode } from '../../../system/user-code.js';
+import { loadUserModule, userFileDigest } from '../../../system/user-module.js';
+import { formatThousands } from '../../../views/words/words.js';
+import { createGuardedMachine } from '../core/guarded-machine.js';
+import type { UserProtocol } from '../core/user-protocol.js';
+
+type Process = {
+  nowMs(): number;
+  /** Exits, and ends the run with this sentence. */
+  stop(reason: string): never;
+};
+
+export function createUserMachine(
+  file: UserFile,
+  { node, incarnation, seed }: WorkerOptions,
+  process: Process,
+): Machine {
+  const random = seededRandom(hashNumbers(seed, 0x5eed, node, incarnation));
+  const host = { now: process.nowMs, random: () => random.next() / 2 ** 32 };
+  const machine = createGuardedMachine(loadProtocol(file), node, { host, runUserCode, stop: process.stop });
+  return {
+    step(input) {
+      const effects = machine.step(input);
+      const body = effects.map(bodyOf).find((each) => Buffer.byteLength(each) > jsonBytesMax);
+      if (body === undefined) return effects;
+      const [bytes, limit] = [Buffer.byteLength(body), jsonBytesMax].map(formatThousands);
+      return process.stop(
+        `node ${node} sent a message of ${bytes} bytes as JSON, but a datagram holds only ${limit} ` +
+          `(it begins with ${body.slice(0, 40)}). Send it in parts`,
+      );
+    },
+  };
+}
+
+const bodyOf = (effect: Effect): string =>
+  effect.type === 'send' && effect.message.type === 'json' ? effect.message.body : '';
+
+/** All nodes must run the code that their copies run, on which the invariants are judged. */
+function loadProtocol({ path, digest }: UserFile): UserProtocol {
+  try {
+    if (userFileDigest(path) !== digest)
+      throw new Error('the file has changed since paxos-tui loaded it. Start paxos-tui again to run the new version');
+    return loadUserModule(path) as UserProtocol;
+  } catch (error) {
+    throw new WorkerFailure(workerExitCodes.badOptions, `${path}: ${errorMessageOf(error)}`, { cause: error });
+  }
+}

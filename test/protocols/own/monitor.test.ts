@@ -1,0 +1,200 @@
+/** The monitor, which judges a user's protocol on copies of its nodes, in a simulated world and on a doctored trace. */
+import { expect, test } from 'vitest';
+import { createJudge } from '../../../src/checker/judge.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
+import { createMachine } from '../../../src/protocols/machines.js';
+import { ProtocolMonitor } from '../../../src/protocols/own/check/protocol-monitor.js';
+import { createGuardedMachine, type RunUserCode } from '../../../src/protocols/own/core/guarded-machine.js';
+import { clientOf } from '../../../src/protocols/own/core/protocol-machine.js';
+import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
+import { ownLayoutOf } from '../../../src/protocols/own/layout.js';
+import { ownPresetOf } from '../../../src/protocols/own/preset/preset.js';
+import { parseTraceRecord } from '../../../src/schema/parse/trace-parser.js';
+import type { ProtocolFinding } from '../../../src/schema/protocol-finding.js';
+import { recordingLine } from '../../../src/schema/released-names.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { createMonitoredWorld } from '../../../src/sim/monitored-world.js';
+import { loopbackPace, type World } from '../../../src/sim/world/world.js';
+import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
+import { typedOutcome } from '../../../src/views/cluster/typed-outcome.js';
+
+const runToEnd: RunUserCode = (step) => {
+  while (step());
+  return 'done';
+};
+
+/** Runs for 30 virtual seconds. `plan` may schedule more than `--set` can. */
+function run(protocol: UserProtocol, settings: readonly string[] = [], plan: (world: World) => void = () => {}) {
+  const made = ownPresetOf('a.mjs', ownLayoutOf(protocol.nodes, clientOf(protocol)), ['pace=full', ...settings], 1);
+  if (!made.ok) throw new Error(made.reason);
+  const records: TraceRecord[] = [];
+  const cutOffs: string[] = [];
+  let draws = 0;
+  const world = createMonitoredWorld(
+    { preset: made.preset, seed: 1, pace: loopbackPace, createMachine, onRecord: (record) => records.push(record) },
+    (output, now) => ({
+      monitor: new ProtocolMonitor(protocol, runToEnd, output),
+      createMachine: ({ self }) =>
+        createGuardedMachine(protocol, self, {
+          host: { now, random: () => (++draws % 7) / 7 },
+          runUserCode: runToEnd,
+          stop: output.cutOff,
+        }),
+    }),
+    (reason) => cutOffs.push(reason),
+  );
+  plan(world);
+  world.runUntil(() => cutOffs.length > 0, { atMs: 30_000, events: 100_000 });
+  world.monitor.finish();
+  const findings = records.flatMap((record) => (record.kind === 'finding' ? [record.finding] : []));
+  return { records, cutOffs, findings, types: findings.map(({ type }) => type), verdict: verdictOf(records) };
+}
+
+/** Judges the records as `check` would: after they were written and read again, and without the protocol. */
+function verdictOf(records: readonly TraceRecord[]) {
+  const judge = createJudge();
+  for (const record of records) {
+    const parsed = parseTraceRecord(JSON.parse(recordingLine(record)));
+    if (!parsed.ok) throw new Error(parsed.reason);
+    judge.fold(parsed.record);
+  }
+  return judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
+}
+
+/** Feeds a second monitor, as the supervisor of real processes would. */
+function findingsOf(protocol: UserProtocol, records: readonly TraceRecord[]): readonly ProtocolFinding[] {
+  const findings: ProtocolFinding[] = [];
+  const output = { report: (finding: ProtocolFinding) => findings.push(finding), warn() {}, cutOff() {} };
+  const monitor = new ProtocolMonitor(protocol, runToEnd, output);
+  monitor.advance(records, 0);
+  monitor.finish();
+  return findings;
+}
+
+type Counter = { readonly id: number; count: number };
+const counts = (nodes: readonly unknown[]): number[] => (nodes as readonly Counter[]).map(({ count }) => count);
+
+/** Two nodes count to 6 in turns. They read the clock and a random number, and save nothing. */
+const counting = (more: Partial<UserProtocol>): UserProtocol => ({
+  nodes: 2,
+  create(id, _nodes, _disk, host) {
+    const node = {
+      id,
+      count: 0,
+      read: [0, 0],
+      start: () => (id === 0 ? [{ send: { type: 'ping', count: 1 }, to: 1 }] : []),
+      message(from: number, message: unknown) {
+        node.count = (message as Counter).count;
+        node.read = [host?.now() ?? 0, host?.random() ?? 0];
+        return node.count < 6 ? [{ send: { type: id === 0 ? 'ping' : 'pong', count: node.count + 1 }, to: from }] : [];
+      },
+      request: (request: number, text: unknown) => [{ answer: { got: text }, to: request }],
+    };
+    return node;
+  },
+  ...more,
+});
+
+const close = { close: (nodes: readonly unknown[]) => Math.max(...counts(nodes)) - Math.min(...counts(nodes)) <= 1 };
+const small = { small: (nodes: readonly unknown[]) => counts(nodes).every((count) => count < 4) };
+const goal = (nodes: readonly unknown[]): boolean => counts(nodes).every((count) => count >= 5);
+
+test('copies that get the recorded clock and random numbers do what their nodes did', () => {
+  const { types, verdict } = run(counting({ invariants: close, goal }));
+  expect([types, verdict.state]).toEqual([['checks', 'goal-reached'], 'holds']);
+});
+
+test('a broken invariant is written into the trace once, with the state of each node', () => {
+  const { findings, verdict } = run(counting({ invariants: small }));
+  expect(findings.slice(1)).toMatchObject([{ type: 'invariant-broken', invariant: 'small', step: { node: 0 } }]);
+  expect(verdict.violations).toMatchObject([{ property: 'invariants', text: 'small' }]);
+  const evidence = verdict.violations[0]?.evidence.map(({ node, text }) => [node, /count\D(\d)/.exec(text)?.[1]]);
+  expect(evidence).toEqual([
+    [1, '3'],
+    [0, '4'],
+  ]);
+});
+
+test('steps are judged in causal order, even if all records of one node come first', () => {
+  const { records } = run(counting({ invariants: close }));
+  const byNode = records.toSorted((a, b) => (a.node ?? -1) - (b.node ?? -1));
+  expect(findingsOf(counting({ invariants: close }), byNode)).toMatchObject([{ type: 'checks' }]);
+  expect(findingsOf(counting({ invariants: small }), byNode).at(-1)).toMatchObject({ type: 'invariant-broken' });
+});
+
+test('after a gap, the copies accuse nobody, and the verdict is unknown', () => {
+  const protocol = counting({ invariants: close, goal });
+  const gapped = run(protocol).records.filter(({ node, sequence }) => node !== 1 || sequence !== 2);
+  expect(findingsOf(protocol, gapped)).toMatchObject([{ type: 'checks' }]);
+  expect(verdictOf(gapped).state).toBe('unknown');
+});
+
+test('a protocol that is not deterministic is told the first step that differs, and gets no verdict', () => {
+  let outside = 0;
+  const { findings, verdict } = run({
+    nodes: 1,
+    create: () => ({ start: () => [{ send: 'hi', to: 0 }], message: () => [{ decide: outside++ }] }),
+    invariants: { fine: () => true },
+  });
+  const step = { node: 0, sequence: 1 };
+  expect(findings.slice(1)).toMatchObject([
+    { type: 'not-deterministic', step, node: '{decide: 0, slot: 0}', copy: '{decide: 1, slot: 0}' },
+  ]);
+  expect(verdict.state).toBe('unknown');
+});
+
+const restart = (wipe = ''): string => `faults=[{at: 1s, kill: 1}, {at: 2s, restart: 1${wipe}}]`;
+
+test.each([
+  ['a restart loses it for good', [restart()], ['goal-reached', 'goal-lost', 'goal-missed'], 'violated'],
+  ['the disk was wiped', [restart(', wipe: true')], ['goal-reached', 'goal-lost', 'goal-excused'], 'holds'],
+  ['the fault never ends', ['loss=100%'], ['goal-excused'], 'holds'],
+  ['a pause does no harm', ['faults=[{at: 1s, pause: 1}, {at: 2s, resume: 1}]'], ['goal-reached'], 'holds'],
+])('the goal is due again after each fault: %s', (_, settings, expected, state) => {
+  const { types, verdict } = run(counting({ invariants: { fine: () => true }, goal }), settings);
+  expect([types.slice(1), verdict.state]).toEqual([expected, state]);
+});
+
+test('the goal is missed ten seconds after the last fault', () => {
+  const { records } = run(counting({ goal }), [restart()]);
+  const missed = records.find((record) => record.kind === 'finding' && record.finding.type === 'goal-missed');
+  expect(missed?.atMs).toBe(12_000);
+});
+
+test('a flood cuts the run off', () => {
+  const flooding: UserProtocol = {
+    nodes: 60,
+    create: (_, to) => ({ start: () => [{ send: 1, to }], message: () => [{ send: 1, to }] }),
+  };
+  expect(run(flooding).cutOffs).toEqual([expect.stringContaining('100,000 messages and timers within 5 s')]);
+});
+
+test('a fault rule can name the type of a message of the protocol', () => {
+  const { records } = run(counting({}), [], (world) => {
+    const none = { from: null, to: null, duplicateRatio: 0, delayMinMs: 0, delayMaxMs: 0, reorderRatio: 0 };
+    world.setRules([{ ...none, types: ['json:pong'], lossRatio: 1, burst: null, isHeld: false }]);
+  });
+  expect(records.filter((record) => record.kind === 'fate')).toMatchObject([{ node: 0, fate: 'lost' }]);
+});
+
+test("a typed request waits behind the file's, gets an id of its own after a restart, and is followed", () => {
+  const [client, requestId] = [nodeId(2), 'typed'];
+  const { records } = run(counting({ requests: [1] }), ['faults=[{at: 1s, restart: 2}]'], (world) => {
+    world.propose(client, '{"a":1}', null);
+    world.schedule(2_000, () => world.propose(client, requestId, null));
+  });
+  const effects = records.flatMap((record) => (record.kind === 'step' ? record.effects : []));
+  expect(effects.flatMap((each) => (each.type === 'respond' ? [[each.sequence, each.result]] : []))).toEqual([
+    [0, '{"got":1}'],
+    [1, '{"got":{"a":1}}'],
+    [0, '{"got":1}'],
+    [1_000_001, '{"got":"typed"}'],
+  ]);
+  const cluster = createClusterView();
+  const tones = records.flatMap((record) => {
+    cluster.fold(record);
+    return typedOutcome({ cluster })?.tone ?? [];
+  });
+  expect(tones.filter((tone, at) => tone !== tones[at - 1])).toEqual(['warn', 'good', 'warn', 'good']);
+  expect(cluster.nodes.get(nodeId(0))?.userNode?.fields).toContainEqual({ name: 'count', text: '6' });
+});
