@@ -145,7 +145,11 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const last = decidedRow(node) ?? timerRow(node, facts);
   const meter = { preparing: promises, accepting: votes }[ballotPhase];
   return {
-    standing: phaseStandings[ballotPhase] ?? null,
+    // A proposer that stops because it has learned the decision has not failed.
+    standing:
+      ballotPhase === 'given up' && node.decidedProposal !== null
+        ? span('done', 'dim')
+        : (phaseStandings[ballotPhase] ?? null),
     tag: ballotText(ballot, facts),
     rows: [
       textRow('ballot', span(ballotText(ballot, facts))),
