@@ -51,7 +51,7 @@ export type ObstacleFinder = {
   readonly activityCount: number;
 };
 
-export type ProtocolCertificates = {
+type ProtocolCertificates = {
   /** Creates the fold that collects the promises, proposals and votes of each decree or slot in `latest`. */
   createFold(latest: LatestDecrees, layout: ClusterLayout): CertificateFold;
   /**
