@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatBallot } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';
-import { messageWords } from '../../src/views/words/message-words.js';
+import { messageWords, messageCellsOf } from '../../src/views/words/message-words.js';
 
 const ballot = { round: 1, node: 0 };
 
@@ -13,4 +13,10 @@ test.each([
   [{ type: 'query' }, 'query'],
 ] as const)('%o is called %s', (message, words) => {
   expect(messageWords(message as unknown as Message, formatBallot)).toBe(words);
+});
+
+test('a type of message without words of its own reads as its type and its fields', () => {
+  const message = { type: 'ping', round: 3 } as unknown as Message;
+  expect(messageWords(message, formatBallot)).toBe('ping round 3');
+  expect(messageCellsOf(message, formatBallot)).toEqual({ type: 'ping', ballot: '', value: 'round 3' });
 });

@@ -38,7 +38,7 @@ test.each([
   for (const record of recordsOf(session)) {
     cluster.fold(record);
     const elapsedMs = cluster.lastRecordAtMs;
-    for (const [text, nodes] of waitingNodes({ cluster, elapsedMs, endReason: null }))
+    for (const [text, { nodes }] of waitingNodes({ cluster, elapsedMs, endReason: null }))
       for (const node of nodes) seen.add(`${cluster.nodes.get(node)?.label} ${text.replace(/ [\d.]+ s$/, '')}`);
     for (const { label, waits } of cluster.nodes.values())
       for (const { countdown, setAtMs, maxMs } of waits)

@@ -263,9 +263,9 @@ function arrowLabelText(message: Message, ballotText: BallotFormatter): string {
   }
   if (message.type === 'rejected') return `rejected, promised ${ballotText(message.promised)}`;
   if (message.type === 'accepted') return `accepted ${ballotText(message.proposal.ballot)}`;
-  return 'election' in message
-    ? messageWords(message, ballotText).replace(/ \(startup election.*?(?:so far:( \d+))?\)$/, '$1')
-    : messageWords(message, ballotText);
+  if (!('election' in message)) return messageWords(message, ballotText);
+  if ('candidate' in message) return `${message.type} ${message.candidate}`;
+  return message.type === 'start' ? 'START' : message.type;
 }
 
 function tooltipOf({ message, deliveryOutcome, isDuplicate }: Arrow, ballotText: BallotFormatter): string {

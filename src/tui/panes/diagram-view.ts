@@ -258,7 +258,7 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
   if (row.nodes.length === 0) return separatorLines(sentence, row.turningPoint !== null, time, width, wrap);
   const lifelines = `${drawDiagramRow(row, visibleMessages(row, layout.showRoutineMessages), layout)} `;
   const room = Math.max(1, width - time.length - lifelines.length);
-  const actors = actingNodeNames(row, diagramNames, sentence);
+  const actors = actingNodeNames(row, diagramNames);
   const whole = `${actors} ${sentence}`;
   const [first = '', ...rest] = wrap ? wrapText(whole, room) : [truncate(whole, room)];
   const isNamed = first.startsWith(`${actors} `);
@@ -302,12 +302,13 @@ export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: R
   const waits = [...waitingNodes(facts)];
   const lifelines = drawDiagramRow({ ...newest, nodes: [] }, [], layout);
   const marked = [...lifelines];
-  for (const node of waits.flatMap(([, nodes]) => nodes)) {
+  for (const node of waits.flatMap(([, { nodes }]) => nodes)) {
     const offset = layout.lifelineOffsets.get(node);
     if (offset !== undefined) marked[offset] = diagramCharacters.waiting;
   }
   const texts = waits.map(
-    ([wait, nodes]) => `${actingNodeNames({ ...newest, nodes }, layout.diagramNames, wait)} ${wait}`,
+    ([wait, { nodes, isPredicate }]) =>
+      `${actingNodeNames({ ...newest, nodes }, layout.diagramNames, isPredicate)} ${wait}`,
   );
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
   const room = layout.width - time.length - lifelines.length - 1;

@@ -1,15 +1,12 @@
 /** Paints the message pane: each message and its delivery state. Like the event log, it is painted outside React. */
 import { formatBallotIn } from '../../views/cluster/node-cells.js';
-import type { BallotFormatter } from '../../paxos/ballot.js';
-import { unreachable } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
-import { isSlotMessage } from '../../schema/wire/messages.js';
-import { slotMessageParts, messageName, isRoutineMessage } from '../../views/words/message-words.js';
+import { isRoutineMessage, messageCellsOf } from '../../views/words/message-words.js';
 import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/trace/messages.js';
-import { formatProposal, formatSeconds, formatThousands } from '../../views/words/words.js';
+import { formatSeconds, formatThousands } from '../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { type Glyphs, bold, dim, inverse, messagePaint, warn } from '../terminal/look.js';
 import {
@@ -26,7 +23,6 @@ import { paragraphRows } from '../parts/rows.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import type { State } from '../state/state.js';
 import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../terminal/width.js';
-import { hostedMessageParts } from '../../views/words/json-words.js';
 
 const typeColumnWidth = 12;
 const stateColumnWidth = 11;
@@ -216,47 +212,6 @@ function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolea
 
 /** The cell of a value. It ends with a space, since another column follows. */
 const valueCell = (value: string, width: number): string => (width <= 0 ? '' : `${alignLeft(value, width - 1)} `);
-
-type MessageCells = { readonly type: string; readonly ballot: string; readonly value: string };
-
-function messageCellsOf(message: Message, ballotText: BallotFormatter): MessageCells {
-  const { type } = message;
-  if (isSlotMessage(message)) return { type: messageName(type), ...slotMessageParts(message, ballotText) };
-  switch (message.type) {
-    case 'json': {
-      const { type: name, otherFields } = hostedMessageParts(message.body);
-      return { type: name, ballot: '', value: otherFields };
-    }
-    case 'token':
-    case 'token-ack':
-      return { type, ballot: '', value: `for node ${message.candidate}` };
-    case 'role':
-    case 'start':
-      return { type, ballot: '', value: `node ${message.leader} won` };
-    case 'role-ack':
-    case 'start-ack':
-    case 'start-query':
-    case 'decision-ack':
-    case 'query':
-      return { type, ballot: '', value: '' };
-    case 'request':
-      return { type, ballot: '', value: message.value };
-    case 'prepare':
-      return { type, ballot: ballotText(message.ballot), value: '' };
-    case 'promise': {
-      const value = message.accepted === null ? '' : `had ${formatProposal(message.accepted, ballotText)}`;
-      return { type, ballot: ballotText(message.ballot), value };
-    }
-    case 'accept':
-    case 'accepted':
-    case 'decision':
-      return { type, ballot: ballotText(message.proposal.ballot), value: message.proposal.value };
-    case 'rejected':
-      return { type, ballot: ballotText(message.ballot), value: `promised ${ballotText(message.promised)}` };
-    default:
-      return unreachable(message);
-  }
-}
 
 /** A message as plain text, for the clipboard. */
 export function plainMessageText(message: MessageView, facts: RunFacts): string {

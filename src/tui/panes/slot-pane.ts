@@ -164,7 +164,7 @@ function paintSlot(
   if (isChosen && state.focus === 'eventLog') {
     return inverse(alignLeft(`${pointer}${number}${ballotCell}${command}${accepted}${stateCell}${applied}`, width));
   }
-  const isQuiet = word === 'hole' || command.startsWith('no-op ');
+  const isQuiet = word === 'hole' || (proposal?.value ?? view?.decision?.value) === noOp;
   const row = `${bold(pointer)}${number}${accent(ballotCell)}${isQuiet ? dim(command) : command}${accepted}`;
   const used = pointer.length + columns.slotWidth + 1 + columns.ballotWidth + commandColumnWidth(columns, width) + 1;
   const rest =

@@ -113,20 +113,25 @@ export function waitText({ timer, countdown, leftMs }: CurrentWait, lengthMax: n
   return fitting ?? (countdown.kind === 'ask' && countdown.target === undefined ? `in ${time}` : `wait ${seconds}`);
 }
 
+/** `isPredicate` says whether the text goes on from the names: "retries in 6 s" does, "election in 6 s" does not. */
+type WaitingGroup = { readonly nodes: readonly NodeId[]; readonly isPredicate: boolean };
+
 /**
  * Maps each countdown text, such as "retries in 6 s", to its nodes. A node is listed only under its shortest countdown.
  * The shortest countdowns come first.
  */
-export function waitingNodes(moment: Moment): ReadonlyMap<string, readonly NodeId[]> {
+export function waitingNodes(moment: Moment): ReadonlyMap<string, WaitingGroup> {
   const waits = [...moment.cluster.nodes.values()].flatMap((node) =>
     currentWaits(node, moment)
       .slice(0, 1)
       .map((wait) => ({ node: node.node, wait })),
   );
-  const byText = new Map<string, readonly NodeId[]>();
+  const byText = new Map<string, WaitingGroup>();
   for (const { node, wait } of waits.sort((a, b) => a.wait.leftMs - b.wait.leftMs)) {
     const text = waitText(wait, Number.POSITIVE_INFINITY);
-    byText.set(text, [...(byText.get(text) ?? []), node]);
+    const { kind } = wait.countdown;
+    const nodes = [...(byText.get(text)?.nodes ?? []), node];
+    byText.set(text, { nodes, isPredicate: kind !== 'election' && kind !== 'pre-vote' });
   }
   return byText;
 }

@@ -12,6 +12,25 @@ import type { DiagramRow } from './rows.js';
 import type { ClusterChange } from '../trace/turning-points.js';
 import type { DiagramNames } from './diagram-words.js';
 import { protocolViewOf } from '../../protocols/views.js';
+import type { Sentence } from '../sentences/sentence.js';
+import { getOrAdd } from '../../collections/update.js';
+
+/** One of the things that a row says. */
+type Action = {
+  readonly text: string;
+  /**
+   * A 'predicate' goes on from the node's name, as "promises 1.p0" does. A 'clause' stands alone, and follows another
+   * action after a semicolon. A 'sentence' stands alone, too, and follows after a full stop.
+   */
+  readonly form: 'predicate' | 'clause' | 'sentence';
+  readonly answer?: string | undefined;
+};
+
+const actionOfLine = ({ text, standsAlone, answer }: Sentence): Action => ({
+  text,
+  form: standsAlone ? 'clause' : 'predicate',
+  answer,
+});
 
 export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
   const labels = new Map<NodeId, string>();
@@ -43,7 +62,7 @@ const actingNodeNamesMax = 4;
 export function actingNodeNames(
   row: DiagramRow,
   diagramNames: DiagramNames,
-  sentence = rowSentence(row, diagramNames),
+  isPredicate = rowActions(row, diagramNames)[0]?.form === 'predicate',
 ): string {
   const { nodes } = row;
   if (nodes.length === 0) return '';
@@ -53,15 +72,9 @@ export function actingNodeNames(
     .map(diagramNames.label);
   const more = nodes.length - names.length;
   const list = formatList(more === 0 ? names : [...names, `${more} more`]);
-  if (!leadingVerbPattern.test(sentence)) return `${list}:`;
+  if (!isPredicate) return `${list}:`;
   return nodes.length === 1 ? list : `each of ${list}`;
 }
-
-/**
- * Guesses whether a sentence starts with a verb, mainly by a final "s". "sends ..." matches, while "slots 1 to 3 ..."
- * and "apples is chosen" do not. A program's output line ("| ...") matches too.
- */
-const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
 /** Returns the sentence without the names of the acting nodes. */
 export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
@@ -78,14 +91,15 @@ export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): s
  * Joins a row's actions into sentences. The first action has no subject, since the caller puts the node's name in
  * front. Each later sentence gets its own subject.
  */
-function joinActions(actions: readonly string[], { nodes }: DiagramRow, { label }: DiagramNames): string {
+function joinActions(actions: readonly Action[], { nodes }: DiagramRow, { label }: DiagramNames): string {
   const [node] = nodes;
   return actions
-    .map((action, index) => {
-      if (index === 0) return action;
-      if (action.startsWith('the message ')) return `. T${action.slice(1)}`;
-      const needsSubject = node !== undefined && nodes.length === 1 && leadingVerbPattern.test(action);
-      return needsSubject ? `. ${label(node)} ${action}` : `; ${action}`;
+    .map(({ text, form }, index) => {
+      if (index === 0) return text;
+      if (form === 'sentence') return `. ${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+      return form === 'predicate' && node !== undefined && nodes.length === 1
+        ? `. ${label(node)} ${text}`
+        : `; ${text}`;
     })
     .join('');
 }
@@ -93,43 +107,44 @@ function joinActions(actions: readonly string[], { nodes }: DiagramRow, { label 
 /** A row spells out at most this many actions that begin with the same words. More are summarized. */
 const similarActionsMax = 3;
 
-function shortenActions(actions: readonly string[]): readonly string[] {
-  const kinds = new Map<string, string[]>();
-  for (const action of actions) {
-    const [kind = action] = /^(?:gets the answer |[a-z]+ [a-z]+:? |[a-z]+s )/.exec(action) ?? [];
-    kinds.set(kind, [...(kinds.get(kind) ?? []), action.slice(kind.length)]);
-  }
-  return [...kinds].flatMap(([kind, rests]) => {
-    const [first = ''] = rests;
-    if (rests.length > 1 && rests.every((rest) => rest === first)) {
-      if (kind === 'gets the answer ') return [`gets ${rests.length} answers, each ${first}`];
-      return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
+function shortenActions(actions: readonly Action[]): readonly Action[] {
+  const groups = new Map<string, Action[]>();
+  for (const action of actions) getOrAdd(groups, openingOf(action), () => []).push(action);
+  return [...groups].flatMap(([opening, group]): readonly Action[] => {
+    const [first] = group;
+    if (first === undefined || group.length === 1) return group;
+    const saying = (text: string): readonly Action[] => [{ text, form: first.form }];
+    if (group.every(({ text }) => text === first.text)) {
+      if (first.answer !== undefined) return saying(`gets ${group.length} answers, each ${first.answer}`);
+      return saying(`${first.text}, ${group.length === 2 ? 'twice' : `${group.length} times`}`);
     }
-    if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
+    if (group.length <= similarActionsMax) return group;
+    const rests = group.map(({ text }) => text.slice(opening.length));
     // A list of actions is unreadable if the actions contain commas. Then show only the first action, and count the
     // rest.
-    const isOfLists = rests.some((rest) => rest.includes(', '));
-    return isOfLists
-      ? [kind + first, `${rests.length - 1} similar events are not shown`]
-      : [kind + formatFirstValues(rests)];
+    return rests.some((rest) => rest.includes(', '))
+      ? [first, { text: `${group.length - 1} similar events are not shown`, form: 'clause' }]
+      : saying(opening + formatFirstValues(rests));
   });
 }
 
-function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly string[] {
+/** The first one or two words, whichever they are. A list of similar actions says them only once. */
+const openingOf = ({ text, answer }: Action): string =>
+  answer === undefined ? (/^(?:[a-z]+ [a-z]+:? |[a-z]+s )/.exec(text)?.[0] ?? text) : text.slice(0, -answer.length);
+
+function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly Action[] {
   const { turningPoint, lines, messages } = row;
   if (turningPoint?.type === 'gap') {
-    return [
+    const text =
       `${formatQuantity(turningPoint.skippedCount, 'event')} skipped to keep up with the run; press F to stop ` +
-        'scrolling and see every event',
-    ];
+      'scrolling and see every event';
+    return [{ text, form: 'clause' }];
   }
-  if (turningPoint !== null) return [turningPointWords(turningPoint, diagramNames)];
-  const news = lines.filter(({ level }) => level !== 'debug').map(({ text }) => text);
-  const quiet = lines.filter(({ level, text }) => level === 'debug' && !/^(?:sends|saved) /.test(text));
-  const told = news.length > 0 ? news : quiet.map(({ text }) => text);
-  const text = addSentMessages(messages, told, news.length > 0, diagramNames);
-  const all = text.length > 0 ? text : lines.map((line) => line.text);
-  return [...all, ...lostMessageTexts(messages, diagramNames)];
+  if (turningPoint !== null) return [{ text: turningPointWords(turningPoint, diagramNames), form: 'clause' }];
+  const news = lines.filter(({ level }) => level !== 'debug');
+  const told = news.length > 0 ? news : lines.filter(({ isPlumbing }) => !isPlumbing);
+  const actions = addSentMessages(messages, told.map(actionOfLine), news.length > 0, diagramNames);
+  return [...(actions.length > 0 ? actions : lines.map(actionOfLine)), ...lostMessageActions(messages, diagramNames)];
 }
 
 /** Returns the caption of a divider across the diagram. A divider marks a chosen value or a new leader. */
@@ -147,10 +162,10 @@ export function turningPointWords(turn: ClusterChange, diagramNames: DiagramName
  */
 function addSentMessages(
   messages: readonly MessageView[],
-  told: readonly string[],
+  told: readonly Action[],
   isNews: boolean,
   diagramNames: DiagramNames,
-): readonly string[] {
+): readonly Action[] {
   const { messageAction } = diagramNames;
   if (messageAction === undefined) return told;
   const words = new Set<string>();
@@ -160,8 +175,10 @@ function addSentMessages(
     if (!isRoutineMessage(message) && (!isNews || message.type === 'client-reply'))
       words.add(messageAction(message, key.from, diagramNames));
   }
-  const verbs = told.map((text) => text.split(' ', 1)[0]);
-  const sent = [...words].filter((text) => !verbs.includes(text.split(' ', 1)[0]));
+  const verbs = told.map(({ text }) => text.split(' ', 1)[0]);
+  const sent = [...words]
+    .filter((text) => !verbs.includes(text.split(' ', 1)[0]))
+    .map((text): Action => ({ text, form: 'predicate' }));
   return isNews ? [...told, ...sent] : [...sent, ...told];
 }
 
@@ -173,16 +190,17 @@ const lossWordsByState: { readonly [state in MessageState]?: string } = {
 };
 
 /** Describes the messages that did not arrive, grouped by their fate. */
-function lostMessageTexts(messages: readonly MessageView[], { label }: DiagramNames): readonly string[] {
-  const found = new Map<string, Set<string>>();
+function lostMessageActions(messages: readonly MessageView[], { label }: DiagramNames): readonly Action[] {
+  const found = new Map<string, { readonly form: Action['form']; readonly names: Set<string> }>();
   for (const { state, to, message } of messages) {
     const fate = isRoutineMessage(message) ? undefined : lossWordsByState[state];
     if (fate === undefined) continue;
     const name = 'election' in message ? 'election ' : message.type === 'json' ? '' : `${messageName(message.type)} `;
     const words = `the ${name}message ${fate}`;
-    found.set(words, (found.get(words) ?? new Set()).add(label(to)));
+    const form: Action['form'] = name === '' ? 'sentence' : 'clause';
+    getOrAdd(found, words, () => ({ form, names: new Set<string>() })).names.add(label(to));
   }
-  return [...found].map(([words, names]) => `${words} ${formatList([...names])}`);
+  return [...found].map(([words, { form, names }]) => ({ text: `${words} ${formatList([...names])}`, form }));
 }
 
 // Filters for the rows of a diagram: by node, decree or slot, ballot, or text.
@@ -229,8 +247,9 @@ function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate 
 
 /** Returns the text against which a search matches a row: the node names and the description, in lower case. */
 export function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string {
-  const sentence = rowSentence(row, diagramNames);
-  return `${actingNodeNames(row, diagramNames, sentence)} ${sentence}`.toLowerCase();
+  const actions = rowActions(row, diagramNames);
+  const names = actingNodeNames(row, diagramNames, actions[0]?.form === 'predicate');
+  return `${names} ${joinActions(actions, row, diagramNames)}`.toLowerCase();
 }
 
 function isRowAboutDecree({ turningPoint, messages }: DiagramRow, decree: number): boolean {

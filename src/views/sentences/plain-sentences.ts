@@ -1,6 +1,6 @@
 /** Sentences that fit the steps of any protocol: what a node received, sent, printed and decided. */
 import type { Effect, SendEffect } from '../../paxos/effect.js';
-import { type Naming, type Sentence, debug, info, warning } from './sentence.js';
+import { type Naming, type Sentence, debug, info, warning, plumbing, standingAlone } from './sentence.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { decisionWords, formatFirstValues, formatNodes } from '../words/words.js';
 import { hostedMessageWords } from '../words/json-words.js';
@@ -27,7 +27,7 @@ export function plainEffectSentence(effect: Effect, naming: Naming): Sentence | 
     case 'decide':
       return info(decisionWords(effect));
     case 'warning':
-      return warning(effect.text);
+      return standingAlone(warning(effect.text));
     case 'respond':
       return debug(`gets ${hostedMessageWords(effect.result)}`);
     default:
@@ -42,7 +42,7 @@ export const receivedMessageSentence = ({ input }: StepRecord, { label, ballotTe
 
 export function sentMessageSentence({ message, group, to }: SendEffect, { label, ballotText }: Naming): Sentence {
   const receivers = group === undefined ? formatNodes(to, label) : `the ${group}`;
-  return debug(`sends ${messageWords(message, ballotText)} to ${receivers}`);
+  return plumbing(`sends ${messageWords(message, ballotText)} to ${receivers}`);
 }
 
 /**

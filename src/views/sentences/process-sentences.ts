@@ -8,7 +8,7 @@ import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord, ActivityCountsRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { breaksPaxos, crashedText, nodeFaultText } from '../../faults/grammar/node-fault-kinds.js';
-import { debug, info, type Sentence, warning } from './sentence.js';
+import { debug, info, type Sentence, warning, standingAlone } from './sentence.js';
 import { formatGroups, formatList, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
 import type { ProcessState } from '../trace/node-view.js';
 
@@ -36,11 +36,11 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
     case 'ending':
       return info(event.how === 'kill' ? 'is killed (SIGKILL)' : 'is asked to stop');
     case 'exited': {
-      if (event.crashPoint !== null) return warning(formatExit(event));
+      if (event.crashPoint !== null) return standingAlone(warning(formatExit(event)));
       if (event.expected) return info(`has ended (${formatExit(event)})`);
       if (event.signal !== null) return warning(`was killed by an unexpected signal: ${formatExit(event)}`);
       const words = event.stderrTail === '' ? '' : `: ${event.stderrTail}`;
-      return warning(`exited with code ${event.code ?? 'unknown'}${words}`);
+      return standingAlone(warning(`exited with code ${event.code ?? 'unknown'}${words}`));
     }
     case 'reporting':
       return info(`is now connected to the dashboard (port ${event.port}, disk id ${event.disk})`);
@@ -103,10 +103,11 @@ function cutLinksText(cuts: readonly CutRule[], label: (node: NodeId) => string)
  * is empty for a rule without effect.
  */
 function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceName): string {
-  const kinds = rule.types === null ? 'all messages' : `all ${formatList(rule.types.map(ruleTypeName))} messages`;
+  const kinds = rule.types === null ? 'messages' : `${formatList(rule.types.map(ruleTypeName))} messages`;
   const from = rule.from === null ? '' : ` from ${label(rule.from)}`;
   const to = rule.to === null ? '' : ` to ${label(rule.to)}`;
-  let what = `${kinds}${from}${to}`;
+  const messages = `${kinds}${from}${to}`;
+  let what = `all ${messages}`;
   const does: string[] = [];
   const say = (text: string): void => {
     does.push(text);
@@ -123,7 +124,7 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
     say(`delays ${what} by ${span}${isExponential ? ' on average' : ''}${note}`);
   }
   if (rule.reorderRatio > 0) say(`delivers ${formatRatio(rule.reorderRatio)} of ${what} out of order`);
-  if (rule.burst !== null) say(lossBurstText(rule.burst, what));
+  if (rule.burst !== null) say(lossBurstText(rule.burst, does.length === 0 ? messages : what));
   if (rule.isHeld) say(`holds back ${what} until you release them`);
   return formatList(does);
 }
@@ -133,7 +134,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
     leaveRatio === 0 ? 'never ends' : `lasts for about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
   const lost = lossRatio === 1 ? 'all' : formatRatio(lossRatio);
   return (
-    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of ` +
+    `loses ${what} in bursts. Each message has a ${formatRatio(enterRatio)} chance of ` +
     `starting a burst. A burst ${length}. During a burst, ${lost} of the messages are lost`
   );
 }

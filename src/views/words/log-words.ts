@@ -89,10 +89,12 @@ export function firedTimerText(
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
   if (!hasActed && timer === 'operation-retry') return 'checks for overdue requests, and resends nothing this time';
-  return hasActed ? firedTimerTexts[timer] : 'wakes up on a timer, and sends nothing this time';
+  return hasActed
+    ? (firedTimerTexts[timer] ?? `wakes up on the timer "${timer}"`)
+    : 'wakes up on a timer, and sends nothing this time';
 }
 
-const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
+const firedTimerTexts: { readonly [Type in Timer['type']]?: string } = {
   'token-resend': 'got no answer to its election message and sends it again',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'resends the election result to the nodes that have not confirmed the result',

@@ -15,7 +15,7 @@ import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/
 import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from './log-words.js';
 import { plainIgnoredReason } from './recorded-words.js';
 import { formatProposal } from './words.js';
-import { hostedMessageWords } from './json-words.js';
+import { hostedMessageWords, hostedMessageParts } from './json-words.js';
 import type { IgnoredReason } from '../../paxos/recorded/ignored-reasons.js';
 
 export const messageName = (type: Message['type']): string => messageTraits(type).shownAs ?? type;
@@ -116,12 +116,53 @@ export function messageWords(message: Message, ballotText: BallotFormatter): str
     case 'decision-ack':
     case 'query':
       return message.type;
-    case 'json':
-      return hostedMessageWords(message.body);
     default:
-      return unreachable(message);
+      return hostedMessageWords(bodyOf(message));
   }
 }
+
+type MessageCells = { readonly type: string; readonly ballot: string; readonly value: string };
+
+/** Returns the columns of a message in a list of messages. */
+export function messageCellsOf(message: Message, ballotText: BallotFormatter): MessageCells {
+  const { type } = message;
+  if (isSlotMessage(message)) return { type: messageName(type), ...slotMessageParts(message, ballotText) };
+  switch (message.type) {
+    case 'token':
+    case 'token-ack':
+      return { type, ballot: '', value: `for node ${message.candidate}` };
+    case 'role':
+    case 'start':
+      return { type, ballot: '', value: `node ${message.leader} won` };
+    case 'role-ack':
+    case 'start-ack':
+    case 'start-query':
+    case 'decision-ack':
+    case 'query':
+      return { type, ballot: '', value: '' };
+    case 'request':
+      return { type, ballot: '', value: message.value };
+    case 'prepare':
+      return { type, ballot: ballotText(message.ballot), value: '' };
+    case 'promise': {
+      const value = message.accepted === null ? '' : `had ${formatProposal(message.accepted, ballotText)}`;
+      return { type, ballot: ballotText(message.ballot), value };
+    }
+    case 'accept':
+    case 'accepted':
+    case 'decision':
+      return { type, ballot: ballotText(message.proposal.ballot), value: message.proposal.value };
+    case 'rejected':
+      return { type, ballot: ballotText(message.ballot), value: `promised ${ballotText(message.promised)}` };
+    default: {
+      const { type: name, otherFields } = hostedMessageParts(bodyOf(message));
+      return { type: name, ballot: '', value: otherFields };
+    }
+  }
+}
+
+/** A type of message that has no words of its own reads like a `json` message: its type, and then its fields. */
+const bodyOf = (message: Message): string => (message.type === 'json' ? message.body : JSON.stringify(message));
 
 /** The startup election is repeated only if it gets stuck, so the first attempt needs no number. */
 const attemptWords = (election: number): string => (election === 1 ? '' : `, attempt ${election}`);

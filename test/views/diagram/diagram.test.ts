@@ -20,6 +20,7 @@ import { isRoutineMessage } from '../../../src/views/words/message-words.js';
 import { simulated } from '../../recording/diagram/small-run.js';
 import { verdictAlone } from '../../sim/judged.js';
 import { presetNamed } from '../../tui/scene.js';
+import { info, type Sentence, standingAlone } from '../../../src/views/sentences/sentence.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
@@ -161,32 +162,35 @@ describe('the diagram at level info', () => {
     const row = rowsOf(records, false).find(({ lines }) => lines.length > 0) ?? expect.fail('nothing is told');
     const [line] = row.lines;
     if (line === undefined) expect.fail('nothing is told');
-    const telling = (...texts: readonly string[]) => ({
+    const { id, event, atMs, node, label } = line;
+    const telling = (...sentences: readonly (string | Sentence)[]) => ({
       ...row,
       messages: [],
-      lines: texts.map((text) => ({ ...line, level: 'info' as const, text })),
+      lines: sentences.map((each) => ({
+        id,
+        event,
+        atMs,
+        node,
+        label,
+        ...(typeof each === 'string' ? info(each) : each),
+      })),
     });
-    const busy = telling(
-      ...Array<string>(5).fill('gets the answer "ok"'),
-      ...[1, 2, 3, 4, 5].map((k) => `requests "get k${k}"`),
-    );
+    const ok: Sentence = { ...info('gets the answer "ok"'), answer: '"ok"' };
+    const busy = telling(...Array<Sentence>(5).fill(ok), ...[1, 2, 3, 4, 5].map((k) => `requests "get k${k}"`));
     expect(shortRowSentence(busy, diagramNames)).toBe(
       'gets 5 answers, each "ok"; requests "get k1", "get k2", "get k3" and 2 more',
     );
     expect(rowSentence(busy, diagramNames)).toContain('requests "get k5"');
-    expect(shortRowSentence(telling('gets the answer "ok"', 'gets the answer "ok"'), diagramNames)).toBe(
-      'gets 2 answers, each "ok"',
-    );
+    expect(shortRowSentence(telling(ok, ok), diagramNames)).toBe('gets 2 answers, each "ok"');
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
     expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; 3 similar events are not shown');
-    const calm = telling('gets the answer "ok"', 'requests "get k1"', 'requests "get k2"');
+    const calm = telling(ok, 'requests "get k1"', 'requests "get k2"');
     expect(shortRowSentence(calm, diagramNames)).toBe(rowSentence(calm, diagramNames));
-    const named = (text: string, ...nodes: number[]): string =>
-      `${actingNodeNames({ ...telling(text), nodes: nodes as NodeId[] }, diagramNames)} ${text}`;
-    expect(named('applies slot 3', 1)).toBe('r1 applies slot 3');
-    expect(named('applies slot 3', 1, 2)).toBe('each of r1 and r2 applies slot 3');
-    for (const text of ['slot 3 is decided', 'slots 3-4 are decided', '1.r1 is pre-empted', 'apples is chosen'])
-      expect(named(text, 1)).toBe(`r1: ${text}`);
+    const named = (sentence: Sentence, ...nodes: number[]): string =>
+      actingNodeNames({ ...telling(sentence), nodes: nodes as NodeId[] }, diagramNames);
+    expect(named(info('applies slot 3'), 1)).toBe('r1');
+    expect(named(info('applies slot 3'), 1, 2)).toBe('each of r1 and r2');
+    expect(named(standingAlone(info('apples is chosen')), 1)).toBe('r1:');
   });
 
   test('shows a killed node, and that messages to it are lost', async () => {

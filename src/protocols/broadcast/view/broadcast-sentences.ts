@@ -17,6 +17,7 @@ import type { LogTracker } from '../../slots/view/log-tracker.js';
 import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
 import { printedLinesSentence } from '../../../views/sentences/plain-sentences.js';
+import { groupOf } from '../../../paxos/settings/groups.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(
@@ -49,13 +50,13 @@ function inputSentence(
   const { incarnation, recovered, canVote } = input;
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
-  const role = label(record.node).charAt(0);
-  if (role === 'c')
+  const group = groupOf(record.node);
+  if (group === 'clients')
     return info(
       `${starts} and forgets what it has submitted. If it submits a value again, learners may print that value twice`,
     );
-  if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
-  if (role === 'a' && !canVote) {
+  if (group === 'learners') return info(`${starts} and prints all values again from the beginning`);
+  if (group === 'acceptors' && !canVote) {
     return warning(
       `${starts} without its original disk. If ${label(record.node)} was a member, it may have forgotten promises, ` +
         'so it must not vote any more',

@@ -54,7 +54,8 @@ function requestText(node: NodeView, facts: ShownRun): string {
  */
 function decreeCellText(node: NodeView, facts: ShownRun): string {
   if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
-  if (node.acceptedProposal !== null) return acceptedProposalText(node, facts).replaceAll(' = ', '=');
+  const { acceptedProposal } = node;
+  if (acceptedProposal !== null) return `${ballotText(acceptedProposal.ballot, facts)}=${acceptedProposal.value}`;
   const value = requestedValueOf(node, facts);
   return value === null ? ballotText(node.ballot ?? node.promisedBallot, facts) : `asks ${value}`;
 }

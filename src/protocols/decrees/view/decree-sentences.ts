@@ -7,7 +7,7 @@ import {
   type NodeId,
   type Proposal,
 } from '../../../paxos/ballot.js';
-import { type Effect, type Input, isLogEffect, unreachable, type SendEffect } from '../../../paxos/effect.js';
+import { type Effect, type Input, isLogEffect, type SendEffect } from '../../../paxos/effect.js';
 import type { Message, RoleLists } from '../../../paxos/message.js';
 import { isSlotMessage } from '../../../schema/wire/messages.js';
 import type { StepRecord } from '../../../schema/trace.js';
@@ -20,6 +20,8 @@ import {
   ownWork,
   quotedSend,
   type Naming,
+  plumbing,
+  standingAlone,
 } from '../../../views/sentences/sentence.js';
 import { logEffectWords } from '../../../views/words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
@@ -70,7 +72,9 @@ export function stepSentences(record: StepRecord, context: DecreeSentenceContext
     if (sentence !== null) sentences.unshift(sentence);
   }
   const note = decreeNote(record, context.currentDecree ?? 0);
-  return note === '' ? sentences : sentences.map((sentence) => ({ ...sentence, text: `${note}${sentence.text}` }));
+  return note === ''
+    ? sentences
+    : sentences.map((sentence) => standingAlone({ ...sentence, text: `${note}${sentence.text}` }));
 }
 
 /**
@@ -208,17 +212,8 @@ function effectSentence(effect: Effect, record: StepRecord, context: DecreeSente
       return info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
     case 'ignored':
       return warning(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`);
-    case 'persist':
-    case 'set-timer':
-    case 'print':
-    case 'state':
-    case 'read':
-    case 'timer-named':
-    case 'timer-cancelled':
-    case 'warning':
-      return null; // These effects need no sentence of their own.
     default:
-      return unreachable(effect);
+      return null; // The other effects need no sentence of their own.
   }
 }
 
@@ -247,7 +242,8 @@ function lateAnswerSentence(
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
   const known = `${valueWords(proposal.value)} was already decided in ballot ${ballotText(proposal.ballot)}`;
-  return info(own === proposal.value ? known : `learns that its value ${valueWords(own)} was not chosen: ${known}`);
+  if (own === proposal.value) return standingAlone(info(known));
+  return info(`learns that its value ${valueWords(own)} was not chosen: ${known}`);
 }
 
 function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
@@ -367,10 +363,10 @@ function sendSentence(
   if (isSlotMessage(message))
     return quotedSend(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
   switch (message.type) {
-    case 'token':
-      return (isFirstForward(message.candidate, record) ? info : debug)(
-        tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
-      );
+    case 'token': {
+      const text = tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label);
+      return isFirstForward(message.candidate, record) ? info(text) : plumbing(text);
+    }
     case 'role':
       // A node assigns the roles in the step in which it wins the election. Any later 'role' message is a resend.
       return hasEffect(record, 'elected')
@@ -403,12 +399,10 @@ function sendSentence(
       return debug(`tells ${formatNodes(to, label)} that ${acknowledgedWords[message.type]} has arrived`);
     case 'start-query':
       return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
-    case 'json':
-      return null; // Only users' own programs send 'json' messages. See hosted-sentences.ts.
     case 'query':
       return debug(`asks ${formatNodes(to, label)} what was decided`);
     default:
-      return unreachable(message);
+      return null; // A message of another protocol.
   }
 }
 

@@ -220,7 +220,10 @@ function clientReplySentence(
   { record, logTracker }: LogSentenceContext,
 ): Sentence {
   const userOperation = logTracker.userOperation(record.node, sequence);
-  if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
+  if (userOperation === null) {
+    const answer = `"${shortOperation(plainResult(result))}"`;
+    return { level: 'debug', text: `gets the answer ${answer}`, answer };
+  }
   const { operation, atMs } = userOperation;
   const quote = operation.includes('"') ? "'" : '"';
   const quoted = `${quote}${operationText(operation)}${quote}`;

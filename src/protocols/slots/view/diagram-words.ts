@@ -5,7 +5,7 @@ import { type Mark, decisionMark, plainMark, proposalMark } from '../../../views
 import type { Message } from '../../../paxos/message.js';
 import type { StepEvent } from '../../../views/trace/step-events.js';
 import { batchWords, shortOperation, slotWords } from '../../../views/words/log-words.js';
-import { messageWords } from '../../../views/words/message-words.js';
+import { slotMessageParts } from '../../../views/words/message-words.js';
 
 /** Describes a sent message as an action of the sender, such as "promises 1.r0". */
 export function slotMessageAction(message: Message, from: NodeId, names: DiagramNames): string {
@@ -18,7 +18,7 @@ export function slotMessageAction(message: Message, from: NodeId, names: Diagram
     case 'submit':
       return `${isClient(from) ? 'submits' : 'forwards'} ${valueText(message.commands)}`;
     case 'client-reply':
-      return `replies "${messageWords(message, ballotText).replace(/^client-reply /, '')}"`;
+      return `replies "${slotMessageParts(message, ballotText).value}"`;
     case 'redirect':
       return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
     case 'slot-prepare':

@@ -25,8 +25,10 @@ import {
   ownWork,
   quotedSend,
   type Naming,
+  plumbing,
 } from '../../../views/sentences/sentence.js';
 import { type DiskEvent, hasEvent } from '../../../views/trace/step-events.js';
+import { groupOf } from '../../../paxos/settings/groups.js';
 
 export type LogSentenceContext = {
   readonly record: StepRecord;
@@ -163,7 +165,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     case 'slot-promise': {
       const { pvalues, part, parts, from, compactedBelow } = message;
       const ballot = ballotText(message.ballot);
-      const again = debug(
+      const again = plumbing(
         `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votesText(pvalues)}`,
       );
       if (part > 0 || !logTracker.isFirstMention(`${node} promises`, ballot)) return again;
@@ -219,7 +221,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
         `is far behind, so it asks ${receivers} for a snapshot of the slots below ${message.slot}`,
       );
     case 'snapshot':
-      return debug(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
+      return plumbing(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
     case 'join-reply': {
       const added = message.configurations.at(-1)?.members.map((member) => member.node) ?? [];
       const joiners = to.filter((each) => !logTracker.settings.members.includes(each) && !added.includes(each));
@@ -232,8 +234,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
-      // Both proposers and learners send this probe, but only proposers ("p0", "p1", ...) look for a leader.
-      const leader = label(node).startsWith('p') ? ', and whether there is already a leader' : '';
+      // Both proposers and learners send this probe, but only proposers look for a leader.
+      const leader = groupOf(node) === 'proposers' ? ', and whether there is already a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(
         configuration.members.map((member) => member.node),

@@ -35,7 +35,7 @@ import { quorumWords } from '../../../../views/words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf } from '../../../../paxos/configuration.js';
 import { stepSentences } from '../decree-sentences.js';
-import type { Naming, EventLogLine } from '../../../../views/sentences/sentence.js';
+import { type Naming, type EventLogLine, info, standingAlone } from '../../../../views/sentences/sentence.js';
 
 /** Introduces the nodes of a new cluster. */
 export function explainClusterRoles(
@@ -248,7 +248,8 @@ export function explainEachOf(records: readonly TraceRecord[]): readonly EventLo
     ballotStatus.fold(record);
     if (explanation === '') continue;
     const text = withoutLeadingLabel(explanation, label);
-    lines.push({ id: lines.length, event: index + 1, atMs: record.atMs, node, label, level: 'info', text });
+    const sentence = text === explanation ? standingAlone(info(text)) : info(text);
+    lines.push({ id: lines.length, event: index + 1, atMs: record.atMs, node, label, ...sentence });
   }
   return lines;
 }

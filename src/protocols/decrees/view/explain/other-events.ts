@@ -1,6 +1,6 @@
 /** Explains submitted values, timers, decisions, queries, crashes and restarts: all steps except promises and votes. */
 import { type Ballot, compareBallots, type NodeId } from '../../../../paxos/ballot.js';
-import { isLogTimer, type Timer, unreachable } from '../../../../paxos/effect.js';
+import { isLogTimer, type Timer } from '../../../../paxos/effect.js';
 import type { Message, SingleDecreeMessage } from '../../../../paxos/message.js';
 import type { ProcessRecord } from '../../../../schema/trace.js';
 import { messageNoun } from '../../../../views/words/message-words.js';
@@ -111,19 +111,8 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
             `${self} has not heard of a decision yet, and sends the request again.`,
             ...(hasEvent(step.record, 'began-round') ? explainNewBallot(step) : []),
           ];
-    case 'token-resend':
-    case 'election-silence':
-    case 'announce-resend':
-    case 'start-query':
-    case 'submit-due':
-    case 'submit-resend':
-    case 'acceptor-probe':
-    case 'lead':
-    case 'acceptor-status':
-    case 'learn':
-      return []; // We explain neither election timers nor the timers of a replicated log.
     default:
-      return unreachable(timer);
+      return []; // The timers of the election are not part of Paxos.
   }
 }
 

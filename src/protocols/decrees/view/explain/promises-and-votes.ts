@@ -130,7 +130,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
     tied.map((report) => report.reporter),
   );
   const who = several === '' ? step.label(reporter) : reporters;
-  const verb = who.includes(' and ') ? 'report' : 'reports';
+  const verb = several !== '' && tied.length > 1 ? 'report' : 'reports';
   const vote = `a vote for ${valueWords(proposal.value)} in ballot ${step.ballotText(proposal.ballot)}`;
   const rival = tied.find((report) => report.proposal.value !== proposal.value);
   if (rival !== undefined) {
