@@ -71,12 +71,18 @@ function simKind({ first = '', own }: Call): RunKind {
     const ignores = ['swarm', ...presetSearchOptions, ...sweepOptions.filter((name) => name !== 'report')];
     return { name: 'merging reports', uses: ['json'], ignores };
   }
+  if (isProtocolFile(first)) {
+    const run = own.seeds === undefined ? 'a simulation' : 'a sweep';
+    // A walk has no clock for the faults of --set.
+    const [name, ...set] = own.strokes === true ? ([`${run} with random steps`] as const) : ([run, 'set'] as const);
+    return {
+      name: `${name} of your own protocol`,
+      uses: ['json', 'seed', 'record', ...set],
+      ignores: ['small', 'quirk'],
+    };
+  }
   // --seeds draws random faults anyway.
   const swarm = own.seeds === undefined ? [] : ['swarm'];
-  if (isProtocolFile(first)) {
-    const name = `${own.seeds === undefined ? 'a simulation' : 'a sweep'} of your own protocol`;
-    return { name, uses: ['json', 'seed', 'record'], ignores: [...swarm, ...presetSearchOptions, ...sweepOptions] };
-  }
   const name = own.seeds === undefined ? 'a simulation without the dashboard' : 'a sweep over seeds';
   return { name, uses: ['json', 'set', 'app', 'seed', 'record'], ignores: swarm };
 }

@@ -38,6 +38,11 @@ export interface SimulateOptions<State = unknown, Node extends ProtocolNode = Pr
   readonly protocol?: Protocol<Node> | string;
   /** The seed of all random choices, from 0 to 4294967295. Default: 1 */
   readonly seed?: number;
+  /**
+   * Searches these seeds for a failure: a range such as `'1..1000'`, or a count. Without `faults`, each seed has random
+   * ones. The result is the first run that fails, or else one that passes. A violation of your own protocol is shrunk.
+   */
+  readonly seeds?: `${number}..${number}` | number;
   /** The faults to inject, in the format of a preset's `faults` list. `random` chooses random faults of all kinds. */
   readonly faults?: readonly Fault[] | 'random';
 }

@@ -71,8 +71,14 @@ function readPresetFile(nameOrPath: string, presetsFolder: string): UncheckedPre
  * Parses the planned faults for a simulation of the user's own protocol. A fault may name a node as 0, 1, 2, ... or as
  * n0, n1, n2, ...
  */
-export function readFaults(faults: unknown = []): readonly TimedEvent[] {
-  const read = v.safeParse(v.array(plannedFaultShape(numericNodeNaming('own'))), faults);
+export function readFaults(faults: unknown, nodeCount: number): readonly TimedEvent[] {
+  const naming = numericNodeNaming('own');
+  const nodeShape = (about: string) =>
+    v.pipe(
+      naming.nodeShape(about),
+      v.maxValue(nodeCount - 1, ({ input }) => `expected a node from 0 to ${nodeCount - 1}, found ${input}`),
+    );
+  const read = v.safeParse(v.array(plannedFaultShape({ ...naming, nodeShape })), faults ?? []);
   if (read.success) return read.output.map(timedEventOf);
   const [{ path = [], message }] = read.issues;
   throw new TypeError(`faults${formatPath(path.map(({ key }) => key as string | number))}: ${message}`);

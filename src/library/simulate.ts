@@ -16,10 +16,9 @@ import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { loadStateMachine, loadUserModule } from '../system/user-module.js';
 import { watchdog } from '../system/watchdog.js';
-import { drawProtocolFaults } from '../protocols/own/lab/protocol-faults.js';
-import { runProtocol } from '../protocols/own/lab/run-protocol.js';
-import { shrinkFaults } from '../protocols/own/lab/shrink.js';
-import { protocolProblem, type UserProtocol } from '../protocols/own/core/user-protocol.js';
+import { noFaults } from '../protocols/own/lab/protocol-faults.js';
+import { runOneSeed, searchModes, searchSeeds } from '../protocols/own/lab/search.js';
+import { protocolProblem, requestsOf, type UserProtocol } from '../protocols/own/core/user-protocol.js';
 import { seedRunners } from '../sim/seeds/run-seed.js';
 import type { Answer, Protocol, Run, SimulateOptions, StateMachine } from './paxos-tui.js';
 import { checkSeed, readFaults, readPreset } from './preset.js';
@@ -27,12 +26,39 @@ import { toVerdict } from './verdict.js';
 import { warn, warnOfUnusedFields } from './warnings.js';
 
 export function simulatePreset(options: SimulateOptions, presetsFolder: string): Run {
-  const { seed = 1, protocol, faults, app } = options;
-  if (protocol === undefined)
-    warnOfUnusedFields('simulate()', options, ['preset', 'app', 'protocol', 'seed', 'faults']);
-  else warnOfUnusedFields('simulate() of a protocol', options, ['protocol', 'seed', 'faults']);
-  checkSeed(seed);
-  if (protocol !== undefined) return simulateProtocol(protocol, seed, faults);
+  const { protocol } = options;
+  const common = ['protocol', 'seed', 'seeds', 'faults'];
+  if (protocol === undefined) warnOfUnusedFields('simulate()', options, ['preset', 'app', ...common]);
+  else warnOfUnusedFields('simulate() of a protocol', options, common);
+  const seeds = seedRangeOf(options);
+  if (protocol !== undefined) return simulateProtocol(protocol, seeds, options);
+  if (seeds === null) return simulateSeed(options, presetsFolder);
+  const runOf = (seed: number): Run =>
+    simulateSeed({ ...options, seed, faults: options.faults ?? 'random' }, presetsFolder);
+  let run = runOf(seeds.first);
+  while (run.seed < seeds.last && run.verdict.holds && run.expectation.holds) run = runOf(run.seed + 1);
+  return run;
+}
+
+type Seeds = { readonly first: number; readonly last: number };
+
+/** Returns null if there is only `seed`. */
+function seedRangeOf({ seed, seeds }: SimulateOptions): Seeds | null {
+  checkSeed(seed ?? 1);
+  if (seeds === undefined) return null;
+  const range = /^(\d+)\.\.(\d+)$/.exec(typeof seeds === 'number' ? `1..${seeds}` : String(seeds));
+  const [first, last] = [Number(range?.[1]), Number(range?.[2])];
+  if (!(first <= last)) {
+    warn(`"seeds" has no effect: expected a range such as '1..1000', or a count, found ${String(seeds)}`);
+    return null;
+  }
+  checkSeed(last);
+  if (seed !== undefined) warn('"seed" has no effect on simulate() with "seeds"');
+  return { first, last };
+}
+
+function simulateSeed(options: SimulateOptions, presetsFolder: string): Run {
+  const { seed = 1, app } = options;
   if (app === undefined) return runSimulation(options, presetsFolder, []);
   const before = customApp();
   try {
@@ -72,16 +98,22 @@ function runSimulation(
   return createRun(preset.configuration, seed, records, verdict, outcome);
 }
 
-function simulateProtocol(given: Protocol | string, seed: number, faults: SimulateOptions['faults']): Run {
+function simulateProtocol(given: Protocol | string, seeds: Seeds | null, { seed = 1, faults }: SimulateOptions): Run {
   const protocol = (typeof given === 'string' ? loadProtocol(given) : given) as UserProtocol;
   const problem = protocolProblem(protocol);
   if (problem !== null) throw new TypeError(`protocol: ${problem}`);
   const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog };
-  const wanted = faults === 'random' ? drawProtocolFaults(protocol, seed) : { rules: [], events: readFaults(faults) };
-  const first = runProtocol(setup, wanted);
-  const run = faults === 'random' && first.verdict.state === 'violated' ? shrinkFaults(setup, first) : first;
+  const isRandom = faults === 'random' || (faults === undefined && seeds !== null);
+  const planned = isRandom
+    ? noFaults
+    : { rules: [], events: readFaults(faults, protocol.nodes + (requestsOf(protocol) === null ? 0 : 1)) };
+  const found =
+    seeds === null
+      ? { seed, run: runOneSeed(setup, isRandom ? 'swarm' : 'plain', planned) }
+      : searchSeeds(setup, seeds, isRandom ? searchModes : ['plain'], planned, warn);
+  const { run } = found;
   for (const warning of run.warnings) warn(warning);
-  return { ...createRun(run.configuration, seed, run.records, run.verdict, run.outcome), states: run.states };
+  return { ...createRun(run.configuration, found.seed, run.records, run.verdict, run.outcome), states: run.states };
 }
 
 function loadProtocol(file: string): unknown {

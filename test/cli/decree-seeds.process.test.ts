@@ -7,7 +7,8 @@
  */
 import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { startSeedPool } from '../../src/cli/prove/seeds.js';
+import { presetTaskOf } from '../../src/cli/prove/preset-sweep.js';
+import { startSeedPool } from '../../src/cli/prove/seed-pool.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -56,7 +57,8 @@ describe('many seeds', () => {
     };
     const coreUrl = new URL('../../dist/seeds-core.cjs', import.meta.url);
     const cores = availableParallelism();
-    const options = { presetOf, first: 1, last: seeds, repeatEvery, keepGoing: false, cores, workerScriptUrl: coreUrl };
+    const taskOf = (seed: number) => presetTaskOf(presetOf(seed), seed, repeatEvery);
+    const options = { taskOf, first: 1, last: seeds, keepGoing: false, cores, workerScriptUrl: coreUrl };
     report = await startSeedPool({ ...options, onReport: () => {} }).done;
   });
 

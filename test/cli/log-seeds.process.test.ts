@@ -5,7 +5,8 @@
  */
 import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { startSeedPool } from '../../src/cli/prove/seeds.js';
+import { presetTaskOf } from '../../src/cli/prove/preset-sweep.js';
+import { startSeedPool } from '../../src/cli/prove/seed-pool.js';
 import { listPresets } from '../../src/preset/list.js';
 import { logCoverageGoals } from '../../src/protocols/log/lab/coverage.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -46,6 +47,9 @@ const failuresIn = ({ failures }: SeedsReport, presetOf: (seed: number) => Prese
     return { see, state, violations, unknown, outcome, stuck, hash, otherHash };
   });
 
+const tasksOf = (presetOf: (seed: number) => Preset, repeatEvery: number) => (seed: number) =>
+  presetTaskOf(presetOf(seed), seed, repeatEvery);
+
 const coreUrl = new URL('../../dist/seeds-core.cjs', import.meta.url);
 
 describe('presets of a log', () => {
@@ -53,7 +57,13 @@ describe('presets of a log', () => {
   let report: SeedsReport = emptyReport;
 
   beforeAll(async () => {
-    const options = { presetOf, first: 1, last: seeds, repeatEvery, keepGoing: false, workerScriptUrl: coreUrl };
+    const options = {
+      taskOf: tasksOf(presetOf, repeatEvery),
+      first: 1,
+      last: seeds,
+      keepGoing: false,
+      workerScriptUrl: coreUrl,
+    };
     report = await startSeedPool({ ...options, cores: availableParallelism(), onReport: () => {} }).done;
   });
 
@@ -74,7 +84,7 @@ describe('presets of a log', () => {
   // In this run, the change of a killed client is adopted by a new leader just as the random faults end.
   test('a permanent fault does not take away the quorum of a pending membership change', async () => {
     const pending = inTurn([smallPresetOf(await presetNamed('proposer-0-fails-before'))]);
-    const options = { presetOf: pending, first: 23_225, last: 23_225, repeatEvery: 0, keepGoing: true, cores: 1 };
+    const options = { taskOf: tasksOf(pending, 0), first: 23_225, last: 23_225, keepGoing: true, cores: 1 };
     const one = await startSeedPool({ ...options, workerScriptUrl: coreUrl, onReport: () => {} }).done;
     expect(failuresIn(one, pending, ' --small')).toEqual([]);
     expect(one.seeds).toBe(1);
@@ -94,7 +104,7 @@ describe('presets of a log', () => {
   test.runIf(isLong)('full-size presets also pass every check under random faults', async () => {
     const fullSize = inTurn(presets);
     const last = seedsOfFullSize * presets.length;
-    const options = { presetOf: fullSize, first: 1, last, repeatEvery: 0, keepGoing: true, workerScriptUrl: coreUrl };
+    const options = { taskOf: tasksOf(fullSize, 0), first: 1, last, keepGoing: true, workerScriptUrl: coreUrl };
     const whole = await startSeedPool({ ...options, cores: availableParallelism(), onReport: () => {} }).done;
     expect(failuresIn(whole, fullSize, '')).toEqual([]);
     expect(whole.seeds).toBe(last);

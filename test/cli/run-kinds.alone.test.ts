@@ -71,7 +71,13 @@ const kinds: readonly Kind[] = [
     reaching: `${sweepOptions} --repeat-every --cores --shard --report --merge`,
   },
   { words: 'sim in/protocol.cjs' },
-  { words: 'sim in/protocol.cjs --seeds 1..2' },
+  { words: 'sim in/protocol.cjs --strokes' },
+  {
+    words: 'sim in/protocol.cjs --seeds 1..2',
+    reaching:
+      '--json --set --seed --record --swarm --strokes --shrink --out --keep-going --repeat-every --cores --shard ' +
+      '--report --merge',
+  },
   { words: 'sim --merge in/report.json', reaching: '--json --report --seeds' },
   {
     words: 'explore',
@@ -274,11 +280,11 @@ test('an option that changes nothing and says nothing is found', async () => {
 });
 
 test('an ignored option gets one line, and the command runs as without it', async () => {
-  const plain = await observe(wordsOf('sim in/protocol.cjs --seeds 1..2'), false);
-  const given = await observe(wordsOf('sim in/protocol.cjs --seeds 1..2 --no-ascii --keep-going'), false);
+  const plain = await observe(wordsOf('sim in/protocol.cjs'), false);
+  const given = await observe(wordsOf('sim in/protocol.cjs --no-ascii --small'), false);
   expect(given.deeds).toBe(plain.deeds);
   expect(given.stderr).toBe(
-    'paxos-tui: --keep-going is ignored: it has no effect on a sweep of your own protocol\n' +
-      'paxos-tui: --no-ascii is ignored: it has no effect on a sweep of your own protocol\n',
+    'paxos-tui: --small is ignored: it has no effect on a simulation of your own protocol\n' +
+      'paxos-tui: --no-ascii is ignored: it has no effect on a simulation of your own protocol\n',
   );
 });

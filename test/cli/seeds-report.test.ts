@@ -1,7 +1,8 @@
 /** The output of a simulation with many seeds: the progress line, and the exit code for each kind of failure. */
 import { describe, expect, test } from 'vitest';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
-import { createSeedsProgress, exitCodeOfSeeds, seedsProgressText } from '../../src/cli/prove/seeds.js';
+import { exitCodeOfSeeds } from '../../src/cli/prove/preset-sweep.js';
+import { createSeedsProgress, seedsProgressText } from '../../src/cli/prove/seeds.js';
 import {
   mergeReports,
   reportExitCode,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
 import { createMachine } from '../../src/protocols/machines.js';
-import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
+import { addReports, emptyReport, runSeed, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 import { describeCoverageGoal, createCoverageCounter } from '../../src/sim/seeds/coverage-goals.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
@@ -11,7 +11,7 @@ const seedsMax = 200;
 
 test('random faults reach every coverage goal', async () => {
   const preset = await presetNamed('run2');
-  let report = emptyReport;
+  let report: SeedsReport = emptyReport;
   const unseen = (): readonly string[] =>
     singleDecreeCoverageGoals.filter((name) => report.sightings[name] === undefined);
   for (let seed = 1; seed <= seedsMax && unseen().length > 0; seed++) {

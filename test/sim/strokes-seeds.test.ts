@@ -49,7 +49,7 @@ const withQuirk = (quirk: LogBugName | BroadcastBugName): MachineFactory => {
 type Walks = readonly (readonly [preset: Preset, seeds: number])[];
 
 function walkAll(walks: Walks): SeedsReport {
-  let report = emptyReport;
+  let report: SeedsReport = emptyReport;
   for (const [preset, seeds] of walks) {
     for (let seed = 1; seed <= seeds * times; seed++) {
       report = addReports(report, runSeedWalk({ preset, seed, createMachine }, seed % repeatEvery === 0));

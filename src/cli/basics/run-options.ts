@@ -2,6 +2,7 @@
 import { customApp } from '../../protocols/log/core/apps/custom.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { appSettings } from '../../preset/app-settings.js';
+import type { RunMode } from '../../sim/seeds/run-seed.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 
 export type RunOptions = {
@@ -77,3 +78,8 @@ export type SeedRange = { readonly first: number; readonly last: number };
 
 /** One slice of the seed range: `--shard 2/4` is the second of four. `part` counts from 1. */
 export type Shard = { readonly part: number; readonly parts: number };
+
+export function runModeOf({ swarm, strokes }: SimOptions): RunMode {
+  if (strokes === true) return 'strokes';
+  return swarm === true ? 'swarm' : 'plain';
+}

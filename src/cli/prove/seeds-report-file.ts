@@ -10,6 +10,7 @@ import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { SeedRange } from '../basics/run-options.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { isNothingChecked, protocolSummary } from './protocol-counts.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 const textSchema = v.pipe(v.string(), v.maxLength(10_000));
@@ -23,6 +24,8 @@ const reportFileSchema = v.object({
   command: textSchema,
   /** The preset's name, as printed in the summary. */
   name: textSchema,
+  /** Only in the report on a user's protocol: a digest of the protocol's file. */
+  fileDigest: v.optional(textSchema),
   slotWord: v.picklist(['decrees', 'slots']),
   /** First seed of the whole range. The range may be split among several machines. */
   first: countSchema,
@@ -44,7 +47,7 @@ const reportFileSchema = v.object({
 });
 
 export type SeedsReportFile = Readonly<v.InferOutput<typeof reportFileSchema>>;
-type ReportedFailure = SeedsReportFile['failures'][number];
+export type ReportedFailure = SeedsReportFile['failures'][number];
 
 /** Number of failures that are shown. With --keep-going there may be thousands, most of them with the same cause. */
 export const failuresShownMax = 10;
@@ -77,7 +80,7 @@ export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): Seed
  * Selects the failures to show: those with the lowest seeds. The most serious failure determines the exit code, so it
  * is always included.
  */
-function selectShownFailures(failures: readonly ReportedFailure[]): ReportedFailure[] {
+export function selectShownFailures(failures: readonly ReportedFailure[]): ReportedFailure[] {
   const rising = failures.toSorted((a, b) => a.seed - b.seed);
   const worst = rising.find(({ code }) => code === worstExitCode(rising));
   const shown = rising.slice(0, failuresShownMax);
@@ -120,7 +123,8 @@ const exitCodesBySeverity = [
 const worstExitCode = (failures: readonly ReportedFailure[]): number =>
   exitCodesBySeverity.find((code) => failures.some((failure) => failure.code === code)) ?? exitCodes.success;
 
-export const reportExitCode = ({ failures }: SeedsReportFile): number => worstExitCode(failures);
+export const reportExitCode = (kept: SeedsReportFile): number =>
+  kept.failed === 0 && isNothingChecked(kept) ? exitCodes.verdictUnknown : worstExitCode(kept.failures);
 
 export type ReadReportResult =
   { readonly ok: true; readonly report: SeedsReportFile } | { readonly ok: false; readonly reason: string };
@@ -177,6 +181,7 @@ function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string |
 /** Returns why `one` cannot be merged with `other`, such as "written by another version of paxos-tui", or null. */
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   if (one.command !== other.command) return `written by "${one.command}", not "${other.command}"`;
+  if (one.fileDigest !== other.fileDigest) return `written for another version of ${one.name}`;
   return one.core === other.core ? null : 'written by another version of paxos-tui';
 }
 
@@ -201,6 +206,7 @@ const unreachableGoalHint = 'some edge cases may be impossible in this cluster; 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
   if (seeds === 0) return [`${name}, seeds ${first} to ${last}: stopped before any seed had finished`];
+  if (kept.fileDigest !== undefined) return [protocolSummary(kept, last - first + 1)];
   const total = last - first + 1;
   const of = seeds === total ? '' : ` of ${formatThousands(total)}`;
   const runs = `${formatThousands(seeds)}${of} ${total === 1 ? 'run' : 'runs'}`;

@@ -12,14 +12,21 @@ import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { withBugs } from '../../sim/gallery/broken-versions.js';
-import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
+import { seedRunners, type SeedResult } from '../../sim/seeds/run-seed.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import type { Installation } from '../basics/installation.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { exitCodeWithRecording, writeRecording } from '../output/record-file.js';
 import { whyNotWritable } from '../../system/writable.js';
-import { appArguments, defaultSeed, isProtocolFile, type RunOptions, type SimOptions } from '../basics/run-options.js';
+import {
+  appArguments,
+  defaultSeed,
+  isProtocolFile,
+  type RunOptions,
+  runModeOf,
+  type SimOptions,
+} from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { missingPartProblem } from './missing-part.js';
 import { simulateProtocolFile } from './protocol.js';
@@ -37,7 +44,7 @@ export async function runSimCommand(
   if (options.merge !== undefined) return mergeReportFiles(nameOrPath, options.merge, options);
   if (nameOrPath === undefined)
     return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
-  const problem = optionsProblem(options);
+  const problem = optionsProblem(options, isProtocolFile(nameOrPath));
   if (problem !== null) return exitWithUsageError(problem);
   if (isProtocolFile(nameOrPath)) return simulateProtocolFile(nameOrPath, options);
   const loaded = await loadSimulatedPreset(nameOrPath, options, installation);
@@ -50,8 +57,8 @@ export async function runSimCommand(
   const preset = withBugs(small ?? loaded.preset, quirks);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
   if (options.seeds === undefined) return simulateOneSeed(preset, options);
-  const { simulateMany } = await import('./seeds.js');
-  return simulateMany(preset, options.seeds, options);
+  const [{ simulateMany }, { presetSweep }] = await Promise.all([import('./seeds.js'), import('./preset-sweep.js')]);
+  return simulateMany(presetSweep(preset, options), options.seeds, options);
 }
 
 async function mergeReportFiles(
@@ -99,16 +106,18 @@ async function loadSimulatedPreset(
 
 type SimCommandOptions = RunOptions & SimOptions;
 
-function optionsProblem(options: SimCommandOptions): string | null {
+/** With `isOwnProtocol`, a sweep shrinks its first failure, and can save it. */
+function optionsProblem(options: SimCommandOptions, isOwnProtocol: boolean): string | null {
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
   if (swarm === true && strokes === true)
     return '--swarm and --strokes are two different kinds of random test; give only one (see "paxos-tui sim --help")';
   if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
-  if (out !== undefined && shrink === undefined) return '--out needs --shrink';
-  if (shrink === true && seeds !== undefined)
+  if (out !== undefined && shrink === undefined && (!isOwnProtocol || seeds === undefined))
+    return '--out needs --shrink';
+  if (shrink === true && seeds !== undefined && !isOwnProtocol)
     return '--shrink shortens a single run: give one seed, as in --seed 7, instead of --seeds';
-  if (shrink === true && record !== undefined) {
+  if (shrink === true && record !== undefined && !isOwnProtocol) {
     return 'give --record or --shrink, not both';
   }
   if (seeds === undefined) {
@@ -119,11 +128,11 @@ function optionsProblem(options: SimCommandOptions): string | null {
     return whyNotWritable('--record', record) ?? whyNotWritable('--out', out);
   }
   if (seed !== undefined) return 'give --seed or --seeds, not both';
-  if (record !== undefined) return '--record needs one seed: use --seed instead of --seeds';
+  if (record !== undefined && !isOwnProtocol) return '--record needs one seed: use --seed instead of --seeds';
   if (shard !== undefined && shard.parts > seeds.last - seeds.first + 1) {
     return `--shard ${shard.part}/${shard.parts}: there are more parts than seeds; use fewer parts or more seeds`;
   }
-  return whyNotWritable('--report', report);
+  return whyNotWritable('--report', report) ?? whyNotWritable('--record', record) ?? whyNotWritable('--out', out);
 }
 
 async function shrinkOneSeed(preset: Preset, options: SimCommandOptions): Promise<number> {
@@ -205,11 +214,6 @@ const countOperations = ({ clients }: Preset): number =>
     if (workload?.type === 'lanes') return sum + workload.lanes.flat().length;
     return sum + (workload?.operations ?? 0);
   }, 0);
-
-function runModeOf({ swarm, strokes }: SimOptions): RunMode {
-  if (strokes === true) return 'strokes';
-  return swarm === true ? 'swarm' : 'plain';
-}
 
 function printTraceSize(
   { events, records, decrees, hash }: SeedResult,

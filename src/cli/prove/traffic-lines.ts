@@ -43,8 +43,8 @@ const unprintedEffects: readonly Effect['type'][] = [
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
 
-/** Returns a text for each effect of a step, or null for an effect that is printed as usual. */
-type StepWords = (step: StepRecord) => readonly (string | null)[];
+/** `cause` gets a line before the effects. An effect whose text is null is printed as usual. */
+type StepWords = (step: StepRecord) => { readonly cause: string | null; readonly effects: readonly (string | null)[] };
 
 export function createTrafficFormatter(ownWords: StepWords | null = null): TrafficFormatter {
   return new TextTrafficFormatter(ownWords);
@@ -96,8 +96,9 @@ class TextTrafficFormatter implements TrafficFormatter {
     const lines = effects.flatMap((effect, place) =>
       unprintedEffects.includes(effect.type)
         ? []
-        : this.#line(record, this.#names.label(node), own?.[place] ?? this.#effectText(node, effect)),
+        : this.#line(record, this.#names.label(node), own?.effects[place] ?? this.#effectText(node, effect)),
     );
+    if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';

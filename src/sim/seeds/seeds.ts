@@ -11,7 +11,7 @@ export type SeedFailure = {
   readonly otherHash: string | null;
 };
 
-export type SeedsReport = {
+export type SeedsReport<Failure = SeedFailure> = {
   readonly seeds: number;
   readonly events: number;
   /** The fewest events that any seed produced; null if no seed has run yet. */
@@ -19,16 +19,18 @@ export type SeedsReport = {
   readonly decrees: number;
   readonly repeated: number;
   /** Failures in ascending order of the seeds. */
-  readonly failures: readonly SeedFailure[];
+  readonly failures: readonly Failure[];
   /**
    * Coverage counts, by name. The names depend on the kind of test:
    * - In `runSeed`, each name is a coverage goal.
    * - In a random walk, each name stands for a type of message that reached a kind of receiver.
    */
   readonly sightings: { readonly [name: string]: number };
+  /** Warnings about a user's code, by topic. Of each topic, the first is kept. */
+  readonly warnings?: { readonly [topic: string]: string };
 };
 
-export const emptyReport: SeedsReport = {
+export const emptyReport: SeedsReport<never> = {
   seeds: 0,
   events: 0,
   fewestEvents: null,
@@ -77,7 +79,10 @@ function reportOf(
   };
 }
 
-export function addReports(one: SeedsReport, other: SeedsReport): SeedsReport {
+export function addReports<Failure extends { readonly seed: number }>(
+  one: SeedsReport<Failure>,
+  other: SeedsReport<Failure>,
+): SeedsReport<Failure> {
   const sightings: { [name: string]: number } = { ...one.sightings };
   for (const [name, count] of Object.entries(other.sightings)) sightings[name] = (sightings[name] ?? 0) + count;
   return {
@@ -88,6 +93,7 @@ export function addReports(one: SeedsReport, other: SeedsReport): SeedsReport {
     repeated: one.repeated + other.repeated,
     failures: [...one.failures, ...other.failures].sort((a, b) => a.seed - b.seed),
     sightings,
+    ...((one.warnings ?? other.warnings) === undefined ? {} : { warnings: { ...other.warnings, ...one.warnings } }),
   };
 }
 

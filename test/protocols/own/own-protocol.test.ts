@@ -57,18 +57,6 @@ test.each([
   expect([verdict.holds, verdict.violations.length > 0]).toEqual([code === 0, code === 1]);
 });
 
-test('a sweep that checks nothing is unknown, and counts its undecided runs', async () => {
-  const { code, stdout } = await runHere('sim', fileOf('idle', starting('[]')), '--seeds', '1..3', '--json');
-  expect([code, JSON.parse(stdout)]).toMatchObject([4, { state: 'unknown', runs: 3, undecided: 3 }]);
-});
-
-test('a sweep reports a violation that does not repeat', async () => {
-  const once = fileOf('once', starting('[{ decide: (exports.n = (exports.n ?? 0) + 1) === 1 }]'));
-  const { code, stdout, stderr } = await runHere('sim', once, '--seeds', '1..3', '--json');
-  expect([code, JSON.parse(stdout)]).toMatchObject([1, { state: 'violated', failure: { seed: 1 } }]);
-  expect(stderr).toContain('did not happen again');
-});
-
 test('a function that never returns is interrupted, and named with its input', () => {
   const message = (): never => {
     for (;;);

@@ -44,6 +44,7 @@ export type JsonChange = { readonly text: string; readonly isLoss: boolean };
 
 /** Returns the value as JSON, and the worst change that this makes to it. */
 export function toJson(value: unknown): { readonly json: string; readonly change: JsonChange | null } {
+  if (isPlainData(value, 0)) return { json: JSON.stringify(value), change: null };
   let change: JsonChange | null = null;
   const json = JSON.stringify(value, function (this: { readonly [key: string]: unknown }, key, part: unknown) {
     const isItem = Array.isArray(this);
@@ -55,6 +56,21 @@ export function toJson(value: unknown): { readonly json: string; readonly change
     return part;
   });
   return { json: json ?? 'null', change };
+}
+
+/** Deeper data may be a cycle. */
+const plainDepthMax = 20;
+
+/** Tells quickly that JSON keeps a value as it is, which it nearly always does. */
+function isPlainData(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object')
+    return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  if (value === null) return true;
+  if (depth > plainDepthMax || !(Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype))
+    return false;
+  for (const part of Array.isArray(value) ? value : Object.values(value))
+    if (!isPlainData(part, depth + 1)) return false;
+  return true;
 }
 
 function jsonChangeOf(part: unknown, isItem: boolean): JsonChange | null {

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { Datagram } from '../../../sim/world/process.js';
+import { TimerNames } from '../view/timer-names.js';
 import type { ManualStage } from './manual-stage.js';
 
 /** A move keeps its `id` when others are left out. It happens no earlier than `atMs`. */
@@ -18,9 +19,12 @@ const firstStart = -1;
 
 export function movesOf(records: readonly TraceRecord[]): readonly Move[] {
   const idsByStep = new Map<string, number>();
+  const timers = new TimerNames();
   const moves: Move[] = [];
   for (const record of records) {
     if (record.kind !== 'step') continue;
+    // A cancelled timer takes no move.
+    if (timers.fold(record) === null && record.input.type === 'timer' && record.effects.length === 0) continue;
     const move = moveOf(record, moves.length, idsByStep);
     idsByStep.set(`${record.node} ${record.incarnation} ${record.sequence}`, move?.id ?? firstStart);
     if (move !== null) moves.push(move);
@@ -31,11 +35,8 @@ export function movesOf(records: readonly TraceRecord[]): readonly Move[] {
 function moveOf(record: StepRecord, id: number, idsByStep: ReadonlyMap<string, number>): Move | null {
   const { node, atMs, input, effects, cause } = record;
   if (input.type === 'boot') return record.incarnation === 1 ? null : { id, node, atMs, type: 'restart' };
-  if (input.type !== 'message' || cause === null) {
-    // A timer without any effect may have been cancelled, and then the move would fire another one.
-    if (effects.length === 0) return null;
+  if (input.type !== 'message' || cause === null)
     return { id, node, atMs, type: 'timer', didSend: effects.some(({ type }) => type === 'send') };
-  }
   const sentBy = idsByStep.get(`${cause.from} ${cause.incarnation} ${cause.step}`) ?? firstStart;
   return { id, node, atMs, type: 'message', from: input.from, body: bodyOf(input.message), sentBy };
 }

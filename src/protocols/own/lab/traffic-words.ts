@@ -4,10 +4,16 @@ import type { Effect } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { decisionWords } from '../../../views/words/words.js';
 import { stateWords } from '../view/own-protocol-words.js';
+import { TimerNames } from '../view/timer-names.js';
 
-/** Returns a function that gives a text for each effect of a step, or null for one that is printed as usual. */
-export function createOwnTrafficWords(): (step: StepRecord) => readonly (string | null)[] {
-  /** The latest state of each node. We print only the fields that change. */
+type StepTexts = { readonly cause: string | null; readonly effects: readonly (string | null)[] };
+
+/**
+ * Returns a function that names the timer of a step, and gives a text for each effect, or null for one that is printed
+ * as usual. Of a state, only what changes is printed, unless all of it has at most `wholeStateLengthMax` characters.
+ */
+export function createOwnTrafficWords(wholeStateLengthMax: number): (step: StepRecord) => StepTexts {
+  const timerNames = new TimerNames();
   const states = new Map<NodeId, string>();
   const effectText = (node: NodeId, effect: Effect): string | null => {
     if (effect.type === 'decide') return decisionWords(effect);
@@ -15,12 +21,16 @@ export function createOwnTrafficWords(): (step: StepRecord) => readonly (string 
     if (effect.type === 'respond') return `gets the answer ${effect.result}`;
     if (effect.type === 'print') return effect.text;
     if (effect.type !== 'state') return null;
-    const changes = stateWords(effect.text, states.get(node));
+    const whole = stateWords(effect.text);
+    const changes = whole.length <= wholeStateLengthMax ? whole : stateWords(effect.text, states.get(node));
     states.set(node, effect.text);
     return `state: ${changes}`;
   };
-  return ({ node, input, effects }) => {
+  return (step) => {
+    const { node, input, effects } = step;
     if (input.type === 'boot') states.delete(node);
-    return effects.map((effect) => effectText(node, effect));
+    const timer = timerNames.fold(step);
+    const cause = timer === null || effects.length === 0 ? null : `timer "${timer}"`;
+    return { cause, effects: effects.map((effect) => effectText(node, effect)) };
   };
 }

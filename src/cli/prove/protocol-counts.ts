@@ -1,0 +1,37 @@
+/** What a sweep of a user's protocol counts, and its summary. The counts are the `sightings` of the sweep's report. */
+import { formatQuantity, formatThousands } from '../../views/words/words.js';
+
+/** Runs with random faults, walks, runs in which no node decided, and runs that checked nothing at all. */
+export type RunCounts = Record<'swarm' | 'strokes' | 'undecided' | 'unchecked', number>;
+
+type Counted = { readonly sightings: Partial<RunCounts> };
+
+export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs: number } {
+  const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0 } = sightings;
+  return { runs: swarm + strokes, swarm, strokes, undecided, unchecked };
+}
+
+export function isNothingChecked(report: Counted): boolean {
+  const { runs, unchecked } = runCountsOf(report);
+  return runs > 0 && unchecked === runs;
+}
+
+export function protocolSummary(
+  report: Counted & { readonly name: string; readonly seeds: number; readonly failed: number },
+  seedsAsked: number,
+): string {
+  const { name, seeds, failed } = report;
+  const { swarm, strokes, undecided, unchecked } = runCountsOf(report);
+  const kinds = [
+    ...(swarm > 0 ? [`${formatQuantity(swarm, 'run')} with random faults`] : []),
+    ...(strokes > 0 ? [`${formatQuantity(strokes, 'run')} with random steps`] : []),
+  ];
+  const part = seeds < seedsAsked ? ` (${formatThousands(seeds)} of ${formatThousands(seedsAsked)} seeds)` : '';
+  const all = `${kinds.join(' and ')}${part}`;
+  if (failed > 0) return `${name}: ${formatQuantity(failed, 'seed')} FAILED in ${all}`;
+  if (isNothingChecked(report))
+    return `${name}: safety is unknown: no node decided anything in ${all}, and the protocol exports no invariants`;
+  const idle = `. In ${formatThousands(undecided)} of them no node decided anything`;
+  const meaning = unchecked === 0 ? '' : ', so these checked nothing';
+  return `${name}: no property was violated in ${all}${undecided === 0 ? '' : `${idle}${meaning}`}`;
+}

@@ -1,0 +1,178 @@
+/** Prints and saves one run of a user's protocol. */
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, parse } from 'node:path';
+import { formatRatio } from '../../faults/grammar/fault-grammar.js';
+import { type FaultRule, noFault } from '../../faults/settings.js';
+import { nodeId } from '../../paxos/ballot.js';
+import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
+import type { UserProtocol } from '../../protocols/own/core/user-protocol.js';
+import { noFaults, type ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
+import type { ProtocolRun, ProtocolSetup } from '../../protocols/own/lab/run-protocol.js';
+import type { Obstacle } from '../../protocols/own/lab/stage.js';
+import { createOwnTrafficWords } from '../../protocols/own/lab/traffic-words.js';
+import { stateWords } from '../../protocols/own/view/own-protocol-words.js';
+import { recordingLine } from '../../schema/released-names.js';
+import type { RunMode } from '../../sim/seeds/run-seed.js';
+import { errorReason } from '../../system/system-reason.js';
+import { watchdog } from '../../system/watchdog.js';
+import { formatList, formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import type { RunOptions, SimOptions } from '../basics/run-options.js';
+import { printNotice } from '../basics/say.js';
+import { writeRecording } from '../output/record-file.js';
+import { printLines, printResult } from '../output/verdict-lines.js';
+import type { RunResult } from '../output/watch.js';
+import { createTrafficFormatter } from './traffic-lines.js';
+
+/** What the command line asks for. `given` are the faults of `--set`. */
+export type ProtocolJob = {
+  readonly file: string;
+  readonly protocol: UserProtocol;
+  readonly given: ProtocolFaults;
+  readonly options: RunOptions & SimOptions;
+};
+
+export type ShownRun = {
+  readonly seed: number;
+  readonly mode: RunMode;
+  readonly run: ProtocolRun;
+  readonly shrunk: { readonly isByHand: boolean; readonly eventsBefore: number } | null;
+};
+
+export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): ProtocolSetup => ({
+  protocol,
+  name: file,
+  seed,
+  watchdog,
+});
+
+export function commandOf({ file, given, options }: ProtocolJob, seed: number | null, mode: RunMode): string {
+  return `paxos-tui ${shellQuoted([
+    ...['sim', file],
+    ...(seed === null ? [] : ['--seed', String(seed)]),
+    ...(mode === 'plain' ? [] : [`--${mode}`]),
+    ...(given === noFaults ? [] : options.set.flatMap((each) => ['--set', each])),
+  ])}`;
+}
+
+export function printWarnings(file: string, warnings: Iterable<string>): void {
+  for (const warning of warnings) printNotice(`${file}: ${warning}`);
+}
+
+export function resultOf(run: Pick<ProtocolRun, 'verdict' | 'outcome' | 'obstacles'>): RunResult {
+  const { verdict, outcome, obstacles } = run;
+  const isHindered = verdict.state !== 'violated' && outcome.state === 'failed' && obstacles.length > 0;
+  return {
+    expectation: outcome.state === 'open' ? { ...outcome, state: 'unknown' } : outcome,
+    stuck: isHindered ? `${formatList(obstacles.map(obstacleText))}, and the protocol could not get around that` : null,
+  };
+}
+
+function obstacleText(obstacle: Obstacle): string {
+  switch (obstacle.kind) {
+    case 'down':
+    case 'paused':
+      return `n${obstacle.node} stayed ${obstacle.kind}`;
+    case 'faulty-links':
+      return 'messages kept being lost or delayed';
+    case 'partition':
+      return 'the network stayed split';
+    case 'long-timeouts':
+      return 'some timeouts took seconds';
+  }
+}
+
+/**
+ * Writes the run to the files of `--record` and `--out`. Without these, a run that was shrunk goes to a temporary
+ * folder, so that one command opens it.
+ */
+export function saveRun(
+  { file, options }: ProtocolJob,
+  { seed, run, shrunk }: ShownRun,
+): { readonly file: string | null; readonly problem: string | null } {
+  const files = [options.record, options.out].filter((each) => each !== undefined);
+  if (files.length === 0 && shrunk !== null && options.json !== true) {
+    try {
+      files.push(join(mkdtempSync(join(tmpdir(), 'paxos-tui-run-')), `${parse(file).name}-${seed}.ndjson`));
+    } catch (error) {
+      printNotice(`the run cannot be saved in ${tmpdir()} (${errorReason(error)}); name a file with --record`);
+    }
+  }
+  const problem = files.map((each) => writeRecording(each, run.records)).find((each) => each !== null) ?? null;
+  return { file: problem === null ? (files[0] ?? null) : null, problem };
+}
+
+/** Prints the steps, the verdict, and the command that opens `recording` in the dashboard. */
+export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | null): void {
+  const { options } = job;
+  const { seed, mode, run, shrunk } = shown;
+  const { records, verdict, faults } = run;
+  const command = `${commandOf(job, seed, mode)}${shrunk === null ? '' : ' --shrink'}`;
+  if (shrunk !== null) printLines([shrunkText(shrunk, run)], options);
+  const lines = options.json === true ? records.map(recordingLine) : stepLines(shown, options.seeds === undefined);
+  if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
+  if (options.json !== true && verdict.state !== 'violated' && run.outcome.state === 'failed')
+    printLines(stateLines(run), options);
+  printResult(verdict, resultOf(run), `${seed} (repeat with: ${command})`, options);
+  if (options.json === true) return;
+  const needed = faultLines(faults).map((line) => `  ${line}`);
+  const replay = (file: string): string =>
+    `paxos-tui ${shellQuoted(['replay', file, ...(verdict.state === 'violated' ? ['--evidence'] : [])])}`;
+  const watch = recording === null ? `${command} --record run.ndjson; ${replay('run.ndjson')}` : replay(recording);
+  printLines([...(needed.length > 0 ? ['with these faults:', ...needed] : []), `to watch this run: ${watch}`], options);
+}
+
+function shrunkText({ isByHand, eventsBefore }: NonNullable<ShownRun['shrunk']>, run: ProtocolRun): string {
+  if (!isByHand) return 'the run is shrunk to the fewest faults that break it:';
+  if (run.verdict.violations[0]?.property === 'progress')
+    return `the run is shrunk. Until ${(run.lastFaultMs / 1000).toFixed(3)} s, a message that is not shown is lost:`;
+  const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(run.events, 'step')}`;
+  return `the run is shrunk ${sizes}. A message that is not shown is lost or late:`;
+}
+
+/** Of a long run that a sweep found, or that was shrunk or cut off, only the beginning and the end are printed. */
+const linesAtEachEndMax = 40;
+const wholeStateLengthMax = 90;
+
+function stepLines({ run, shrunk }: ShownRun, isAskedFor: boolean): readonly string[] {
+  const traffic = createTrafficFormatter(createOwnTrafficWords(shrunk === null ? 0 : wholeStateLengthMax));
+  const lines = run.records.flatMap((record) => traffic.formatRecord(record));
+  const isWhole =
+    (isAskedFor && shrunk === null && !run.isCutOff) ||
+    (shrunk?.isByHand === true && run.verdict.violations[0]?.property !== 'progress');
+  const leftOut = lines.length - 2 * linesAtEachEndMax;
+  if (isWhole || leftOut <= 1) return lines;
+  return lines.toSpliced(linesAtEachEndMax, leftOut, `(${formatThousands(leftOut)} lines are left out)`);
+}
+
+const statesShownMax = 9;
+
+function stateLines({ states, records }: ProtocolRun): readonly string[] {
+  const latest = new Map<number, string>();
+  for (const record of records.filter((each) => each.kind === 'step'))
+    for (const effect of record.effects) if (effect.type === 'state') latest.set(record.node, effect.text);
+  const words = states
+    .slice(0, statesShownMax)
+    .map((state, node) => (state === null ? 'down' : stateWords(latest.get(node) ?? '{}')));
+  if (words.every((each) => each === '')) return [];
+  const more = states.length > words.length ? [`  and ${states.length - words.length} more`] : [];
+  return ['the nodes at the end:', ...words.map((each, node) => `  n${node}: ${each}`), ...more];
+}
+
+export const faultLines = ({ rules, events }: ProtocolFaults): readonly string[] => [
+  ...rules.flatMap(ruleWords),
+  ...events.map(({ atMs, action }) => {
+    const fault = presetFaultOf(action, (node) => `n${nodeId(node)}`) ?? {};
+    return `at ${atMs}ms: ${Object.entries(fault)
+      .map(([name, value]) => `${name} ${value}`)
+      .join(', ')}`;
+  }),
+];
+
+const ruleWords = (rule: FaultRule): readonly string[] => [
+  ...(rule.lossRatio > 0 ? [`${formatRatio(rule.lossRatio)} of the messages are lost`] : []),
+  ...(rule.duplicateRatio > 0 ? [`${formatRatio(rule.duplicateRatio)} of the messages arrive twice`] : []),
+  ...(rule.delayMaxMs > 0 ? [`messages are delayed by up to ${rule.delayMaxMs} ms`] : []),
+  ...(rule.reorderRatio > 0 ? [`${formatRatio(rule.reorderRatio)} of the messages are overtaken by later ones`] : []),
+  ...(rule.burst === noFault.burst ? [] : ['messages may be lost in bursts, several in a row']),
+];

@@ -1,0 +1,138 @@
+/** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
+import { isFailure, runInMode, searchModes, shrinkViolation } from '../../protocols/own/lab/search.js';
+import { notRepeatedWarning } from '../../protocols/own/lab/shrink.js';
+import type { RunMode } from '../../sim/seeds/run-seed.js';
+import type { SeedsReport } from '../../sim/seeds/seeds.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { runModeOf, type SeedRange } from '../basics/run-options.js';
+import { printNotice } from '../basics/say.js';
+import { exitCodeOf, printLines } from '../output/verdict-lines.js';
+import { isNothingChecked, runCountsOf } from './protocol-counts.js';
+import {
+  commandOf,
+  faultLines,
+  printRun,
+  printWarnings,
+  type ProtocolJob,
+  resultOf,
+  saveRun,
+  setupOf,
+  type ShownRun,
+} from './protocol-report.js';
+import type { ProtocolFailure, ProtocolTask } from './protocol-seed.js';
+import type { Sweep } from './seeds.js';
+import type { SeedsReportFile } from './seeds-report-file.js';
+
+/** Unless the user asks for more, a few seeds suffice to notice `Math.random()`, and the search keeps its speed. */
+const defaultRepeatEvery = 50;
+
+export function protocolSweep(job: ProtocolJob, { first }: SeedRange): Sweep<ProtocolFailure> {
+  const { file, given, options } = job;
+  const { repeatEvery } = options;
+  const chosen = runModeOf(options);
+  const modes: readonly RunMode[] = chosen !== 'plain' ? [chosen] : given === noFaults ? searchModes : ['swarm'];
+  const repetitionOf = (seed: number): ProtocolTask['repetition'] => {
+    if (repeatEvery === undefined) return (seed - first) % defaultRepeatEvery === 0 ? 'warns' : 'none';
+    return repeatEvery > 0 && seed % repeatEvery === 0 ? 'fails' : 'none';
+  };
+  const fileDigest = createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16);
+  return {
+    subject: { command: commandOf(job, null, chosen), name: file, slotWord: 'slots', sights: [], fileDigest },
+    taskOf: (seed) => ({ file, seed, modes, given, repetition: repetitionOf(seed) }),
+    reportedFailureOf: (failure) => ({ seed: failure.seed, code: codeOf(failure), lines: failureLines(job, failure) }),
+    print: (report, printReport, kept) => printSweep(job, report, printReport, kept),
+  };
+}
+
+const codeOf = ({ verdict, outcome, difference }: ProtocolFailure): number =>
+  difference === null ? exitCodeOf(verdict, resultOf({ verdict, outcome, obstacles: [] })) : exitCodes.verdictUnknown;
+
+/** A report file holds lines of limited length. */
+const lineLengthMax = 2_000;
+
+function failureLines(job: ProtocolJob, { seed, mode, verdict, outcome, difference }: ProtocolFailure): string[] {
+  const [violation] = verdict.violations;
+  const unknown = verdict.state === 'unknown' ? `safety is unknown: ${verdict.unknown[0]}` : null;
+  const reason = violation === undefined ? unknown : `${violation.property} is VIOLATED: ${violation.text}`;
+  return [
+    `seed ${seed} FAILED`,
+    `  ${(difference ?? reason ?? outcome.text).slice(0, lineLengthMax)}`,
+    `  see it: ${commandOf(job, seed, mode)}${violation === undefined ? '' : ' --shrink'}`,
+  ];
+}
+
+function printSweep(
+  job: ProtocolJob,
+  report: SeedsReport<ProtocolFailure>,
+  printReport: () => void,
+  kept: SeedsReportFile,
+): string | null {
+  const { options } = job;
+  const [failure] = report.failures;
+  const warnings = new Set(Object.values(report.warnings ?? {}));
+  const shown = failure === undefined || failure.difference !== null ? null : runAgain(job, failure, warnings);
+  printWarnings(job.file, warnings);
+  if (shown === null && (options.record ?? options.out) !== undefined)
+    printNotice(`there is no failing run to save in ${options.record ?? options.out}`);
+  const saved = shown === null ? null : saveRun(job, shown);
+  if (options.json === true) printJson(job, kept, failure, shown, saved?.file ?? null);
+  else {
+    if (shown === null || options.keepGoing === true) printReport();
+    if (shown !== null) printLines([headlineOf(shown)], options);
+    if (shown !== null) printRun(job, shown, saved?.file ?? null);
+  }
+  return saved?.problem ?? null;
+}
+
+/** Returns the failing run, shrunk if it violates a property. Returns null if the seed does not fail again. */
+function runAgain(job: ProtocolJob, { seed, mode }: ProtocolFailure, warnings: Set<string>): ShownRun | null {
+  const setup = setupOf(job, seed);
+  const run = runInMode(setup, mode, job.given);
+  if (!isFailure(setup, mode, run)) {
+    warnings.add(notRepeatedWarning);
+    return null;
+  }
+  if (run.verdict.state !== 'violated') return { seed, mode, run, shrunk: null };
+  const { run: shrunk, isByHand } = shrinkViolation(setup, mode, run);
+  for (const warning of shrunk.warnings) warnings.add(warning);
+  return { seed, mode, run: shrunk, shrunk: { isByHand, eventsBefore: run.events } };
+}
+
+const headlineOf = ({ seed, mode }: ShownRun): string =>
+  `seed ${seed} FAILED, in a run with random ${mode === 'strokes' ? 'steps' : 'faults'}`;
+
+function printJson(
+  job: ProtocolJob,
+  kept: SeedsReportFile,
+  failure: ProtocolFailure | undefined,
+  shown: ShownRun | null,
+  recording: string | null,
+): void {
+  const { first, last, seeds, failed, failures } = kept;
+  const { runs, undecided, unchecked } = runCountsOf(kept);
+  const counts = { seeds, runs, undecided, unchecked, failed, failedSeeds: failures.map(({ seed }) => seed) };
+  const state = failed === 0 ? (isNothingChecked(kept) ? 'unknown' : 'holds') : stateOfCode(failures[0]?.code);
+  const result = { file: job.file, first, last, state, ...counts };
+  const told = failure === undefined ? {} : { failure: failureJson(job, failure, shown, recording) };
+  process.stdout.write(`${JSON.stringify({ ...result, ...told })}\n`);
+}
+
+const stateOfCode = (code: number | undefined): string =>
+  code === exitCodes.propertyViolated ? 'violated' : code === exitCodes.notInTime ? 'failed' : 'unknown';
+
+function failureJson(job: ProtocolJob, failure: ProtocolFailure, shown: ShownRun | null, recording: string | null) {
+  const { seed, mode, difference } = failure;
+  const { verdict, outcome } = shown?.run ?? failure;
+  return {
+    seed,
+    command: `${commandOf(job, seed, mode)}${verdict.state === 'violated' ? ' --shrink' : ''}`,
+    violations: verdict.violations,
+    unknown: difference === null ? verdict.unknown : [difference],
+    outcome,
+    faults: shown === null ? [] : faultLines(shown.run.faults),
+    recording,
+  };
+}

@@ -1,0 +1,163 @@
+/** The search for bugs in a user's protocol finds and shrinks real ones, and invents none. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import paxos from '../../../examples/paxos.mjs';
+import raft from '../../../examples/raft.mjs';
+import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
+import { simulate } from '../../../src/library.js';
+import type { Protocol } from '../../../src/library/paxos-tui.js';
+import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
+import { drawProtocolFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
+import { runProtocol, walkProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
+import { firstDifference, isFailure, shrinkViolation } from '../../../src/protocols/own/lab/search.js';
+import { loadUserModule } from '../../../src/system/user-module.js';
+import { watchdog } from '../../../src/system/watchdog.js';
+import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
+
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const setupOf = (protocol: unknown, seed: number) => ({
+  protocol: protocol as UserProtocol,
+  name: 't',
+  seed,
+  watchdog,
+});
+const upTo = (last: number): number[] => Array.from({ length: last }, (_, index) => index + 1);
+
+const [oneLeader, leaderHasAll] = Object.keys(raft.invariants ?? {});
+const bugs: readonly { bug: RaftBug; seed: number; invariant: string | undefined; stepsMax: number }[] = [
+  { bug: 'unsaved-vote', seed: 48, invariant: oneLeader, stepsMax: 7 },
+  { bug: 'forgotten-vote', seed: 48, invariant: oneLeader, stepsMax: 7 },
+  { bug: 'vote-for-any-log', seed: 2, invariant: leaderHasAll, stepsMax: 8 },
+  { bug: 'vote-of-old-term', seed: 33, invariant: oneLeader, stepsMax: 8 },
+  { bug: 'figure-8', seed: 4, invariant: leaderHasAll, stepsMax: 19 },
+];
+
+test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ bug, seed, invariant, stepsMax }) => {
+  const setup = setupOf(loadUserModule(writeBrokenRaft(folder, bug)), seed);
+  const { run, isByHand } = shrinkViolation(setup, 'strokes', walkProtocol(setup));
+  expect([isByHand, run.verdict.violations]).toMatchObject([true, [{ property: 'invariants', text: invariant }]]);
+  expect(run.events).toBeLessThanOrEqual(stepsMax);
+  expect(walkProtocol(setupOf(raft, seed)).verdict.state).toBe('holds');
+});
+
+test.runIf(isLong).each(bugs)('$bug is found among any thousand seeds', { timeout: 600_000 }, ({ bug }) => {
+  const protocol = writeBrokenRaft(folder, bug);
+  for (const first of [1, 10_001, 20_001])
+    expect(simulate({ protocol, seeds: `${first}..${first + 999}` }).verdict.violations).toHaveLength(1);
+});
+
+test.each<[string, Protocol]>([
+  ['Paxos', paxos],
+  ['Raft', raft],
+  ['two-phase commit', twoPhaseCommit],
+])('the search finds nothing in %s', { timeout: 600_000 }, (_name, protocol) => {
+  const { verdict, expectation } = simulate({ protocol, seeds: isLong ? 2_000 : 5 });
+  expect([verdict.text, expectation.holds]).toEqual(['no property was violated', true]);
+});
+
+test('simulate returns the first failing seed, shrunk, with the states that break the invariant', () => {
+  const { seed, states } = simulate<unknown, ReturnType<typeof raft.create>>({
+    protocol: writeBrokenRaft(folder, 'unsaved-vote'),
+    seeds: '46..60',
+  });
+  expect(seed).toBe(48);
+  expect(states.filter((state) => state?.role === 'leader').map((state) => state?.term)).toEqual([1, 1]);
+});
+
+test('simulate searches the seeds of a preset, too, and says what it cannot use', () => {
+  const preset = { nodes: { proposers: 2, acceptors: 3, learners: 1 }, clients: [{ value: 'a' }, { value: 'b' }] };
+  expect(simulate({ preset, seeds: '3..4' })).toMatchObject({ seed: 4, verdict: { holds: true } });
+  const broken = { ...preset, title: 'skips-prepare', quirks: ['skips-prepare'] };
+  expect(simulate({ preset: broken, seeds: 50 }).verdict.violations).not.toEqual([]);
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  expect(simulate({ protocol: paxos, seeds: '9..2' }).seed).toBe(1);
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringMatching(/^"seeds" has no effect/)]);
+  warn.mockRestore();
+  expect(() => simulate({ protocol: paxos, faults: [{ at: '1s', kill: 3 }] })).toThrow('faults[0].kill: expected');
+});
+
+test('in a walk, timers fire late, but never early or out of order', () => {
+  let lateMs = 0;
+  const clocks: Protocol<{ start(): []; isWrong: boolean }> = {
+    nodes: 3,
+    create(_id, nodes, _disk, host) {
+      let lastDueAtMs = 0;
+      const set = (afterMs: number) => ({ timer: String(host.now() + afterMs), afterMs });
+      return {
+        isWrong: false,
+        start: () => [set(70), set(20)] as never,
+        timer(name: string) {
+          this.isWrong ||= host.now() < Number(name) || Number(name) < lastDueAtMs;
+          [lastDueAtMs, lateMs] = [Number(name), Math.max(lateMs, host.now() - Number(name))];
+          return [{ send: 'tick', to: nodes }, set(500 + Math.floor(500 * host.random()))];
+        },
+      };
+    },
+    invariants: { 'timers are honest': (nodes) => nodes.every(({ isWrong }) => !isWrong) },
+  };
+  for (const seed of upTo(10)) expect(walkProtocol(setupOf(clocks, seed)).verdict.state).toBe('holds');
+  expect(lateMs).toBeGreaterThan(500);
+});
+
+/** Node 0 greets node 1, which is its goal. With `retryMs`, it does so again and again. */
+const greeting = (retryMs: number | null, hasGoal: boolean) => ({
+  nodes: 2,
+  create(id: number) {
+    const greet = () => [{ send: 'hello', to: 1 }, ...(retryMs === null ? [] : [{ timer: 'again', afterMs: retryMs }])];
+    return {
+      isDone: id === 0,
+      start: () => (id === 0 ? [{ decide: 1 }, ...greet()] : []),
+      timer: greet,
+      message() {
+        this.isDone = true;
+        return [{ decide: 1 }];
+      },
+    };
+  },
+  ...(hasGoal ? { goal: (nodes: readonly { isDone: boolean }[]) => nodes.every(({ isDone }) => isDone) } : {}),
+});
+
+test.each([
+  ['a goal that needs a lost message is missed', null, true, true],
+  ['a goal is reached by trying again', 50, true, false],
+  ['a long timeout excuses a missed goal', 20_000, true, false],
+  ['without a goal, only safety counts', null, false, false],
+])('after a walk, %s', (_name, retryMs, hasGoal, fails) => {
+  const setups = upTo(20).map((seed) => setupOf(greeting(retryMs, hasGoal), seed));
+  const failed = setups.filter((setup) => isFailure(setup, 'strokes', walkProtocol(setup)));
+  expect(failed.length > 0).toBe(fails);
+  for (const setup of failed.slice(0, 1)) {
+    const { run } = shrinkViolation(setup, 'strokes', walkProtocol(setup));
+    expect([run.verdict.violations[0]?.property, run.events]).toEqual(['progress', 0]);
+  }
+});
+
+test('a run with a clock is shrunk to its steps, and keeps the times that the violation needs', () => {
+  const impatient = {
+    nodes: 2,
+    create: (id: number, _nodes: unknown, _disk: unknown, host: { now(): number }) => ({
+      start: () => [{ send: 'ping', to: 1 - id }],
+      message: (from: number) => [{ send: 'ping', to: from }, ...(host.now() > 100 ? [{ decide: id }] : [])],
+    }),
+  };
+  const setup = setupOf(impatient, 1);
+  const whole = runProtocol(setup, { rules: [], events: [] });
+  const { run, isByHand } = shrinkViolation(setup, 'plain', whole);
+  expect([whole.events > 50, isByHand, run.events, run.verdict.state]).toEqual([true, true, 2, 'violated']);
+});
+
+test('two runs of a seed differ only if the protocol draws chance of its own', () => {
+  const twice = (protocol: unknown) => {
+    const run = () => runProtocol(setupOf(protocol, 1), drawProtocolFaults(protocol as UserProtocol, 1));
+    return firstDifference(run(), run());
+  };
+  let count = 0;
+  const counting = { nodes: 2, create: (id: number) => ({ start: () => (id === 1 ? [{ log: `${count++}` }] : []) }) };
+  expect(twice(paxos)).toBeNull();
+  expect(twice(counting)).toMatchObject({ kind: 'step', node: 1, input: { type: 'boot' } });
+});

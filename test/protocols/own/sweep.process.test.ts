@@ -1,0 +1,77 @@
+/** `sim FILE --seeds` in the built program, whose threads load the user's file. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { removeTemporaryFolders, start } from '../../cli/program.js';
+import { writeBrokenRaft } from './broken-raft.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+  removeTemporaryFolders();
+});
+
+async function run(words: string) {
+  const program = start(words.split(' '), { cwd: folder });
+  const { code } = await program.exit;
+  return { code, stdout: program.stdout(), stderr: program.stderr() };
+}
+
+const writeProtocol = (name: string, effects: string): void =>
+  writeFileSync(join(folder, name), `module.exports = { nodes: 2, create: (id) => ({ start: () => ${effects} }) };`);
+
+test('a failure is shrunk, and the printed commands repeat it and open it', async () => {
+  writeBrokenRaft(folder, 'unsaved-vote');
+  const { code, stdout } = await run('sim unsaved-vote.mjs --seeds 47..50');
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringMatching(/^seed 48 FAILED.*\nthe run is shrunk from \d+ to 7 steps/),
+  ]);
+  expect(stdout).toMatch(/n\d {2}timer "election"\n.*state: role="candidate" term=1 votedFor=\d log=\[\] commit=0\n/);
+  const [, recording = ''] = /to watch this run: paxos-tui replay (\S+) --evidence\n$/.exec(stdout) ?? [];
+  const [, command] = /repeat with: paxos-tui (.*)\)/.exec(stdout) ?? [];
+  expect((await run(`check ${recording}`)).code).toBe(1);
+  expect((await run(`${command} --out again.ndjson`)).code).toBe(1);
+  expect(readFileSync(join(folder, 'again.ndjson'), 'utf8')).toBe(readFileSync(recording, 'utf8'));
+});
+
+test('shards that keep going are merged, unless the file has changed between them', async () => {
+  writeProtocol('split.cjs', '[{ decide: id }]');
+  const shard = (part: number, report: string) =>
+    run(`sim split.cjs --seeds 1..6 --strokes --keep-going --shard ${part}/2 --report ${report} --json`);
+  const [, second] = await Promise.all([shard(1, 'a.json'), shard(2, 'b.json')]);
+  expect(JSON.parse(second.stdout)).toMatchObject({ state: 'violated', failedSeeds: [4, 5, 6], failure: { seed: 4 } });
+  const merged = await run('sim --merge a.json b.json');
+  expect([merged.code, merged.stdout]).toEqual([
+    1,
+    expect.stringContaining('6 seeds FAILED in 6 runs with random steps'),
+  ]);
+  writeProtocol('split.cjs', '[{ decide: 1 }]');
+  expect(await shard(1, 'a.json')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('another version of split'),
+  });
+});
+
+test('a sweep that checks nothing is unknown, and counts its undecided runs', async () => {
+  writeProtocol('idle.cjs', '[]');
+  const { code, stdout } = await run('sim idle.cjs --seeds 1..3 --json');
+  expect([code, JSON.parse(stdout)]).toMatchObject([4, { state: 'unknown', seeds: 3, runs: 6, undecided: 6 }]);
+});
+
+test('a sweep reports a violation that does not repeat', async () => {
+  writeProtocol('once.cjs', "[{ decide: require('node:worker_threads').isMainThread || id }]");
+  const { code, stdout, stderr } = await run('sim once.cjs --seeds 1..3 --json');
+  expect([code, JSON.parse(stdout)]).toMatchObject([1, { state: 'violated', failure: { seed: 1 } }]);
+  expect(stderr).toContain('did not happen again');
+});
+
+test('a protocol that is not deterministic gets a warning, and fails --repeat-every', async () => {
+  writeProtocol('chance.cjs', '[{ decide: 1 }, { log: id === 1 && (exports.count = (exports.count ?? 0) + 1) }]');
+  const sweep = 'sim chance.cjs --seeds 1..2 --cores 1';
+  const [warned, failed] = await Promise.all([run(sweep), run(`${sweep} --repeat-every 2`)]);
+  expect([warned.code, failed.code]).toEqual([0, 4]);
+  expect(warned.stderr).toContain('two runs of seed 1 first differ at 0.000 s, when n1 starts');
+  expect(failed.stdout).toContain('two runs of seed 2 first differ');
+});
