@@ -20,7 +20,6 @@
  */
 
 const fruits = ['apple', 'banana', 'cherry'];
-const quorum = Math.floor(fruits.length / 2) + 1;
 
 class Paxos {
   /** @type {Map<number, Proposal | null> | null} In phase 1: who has promised, and what each had accepted by then. */
@@ -36,6 +35,8 @@ class Paxos {
   constructor(id, nodes, disk, host) {
     this.id = id;
     this.nodes = nodes;
+    this.quorum = Math.floor(nodes.length / 2) + 1;
+    this.fruit = fruits[id % fruits.length];
     this.host = host;
     // Only these three survive a crash.
     this.ballot = disk?.ballot ?? 0;
@@ -101,11 +102,11 @@ class Paxos {
   /** Phase 2a, once for each ballot. @param {number} from @param {Promised} promise */
   onPromise(from, { ballot, accepted }) {
     if (ballot !== this.ballot || this.promises === null) return [];
-    if (this.promises.set(from, accepted).size < quorum) return [];
+    if (this.promises.set(from, accepted).size < this.quorum) return [];
     // The value with the highest ballot may have been chosen already, so it goes before our own.
     const [highest] = [...this.promises.values()].filter((each) => each !== null).sort((a, b) => b.ballot - a.ballot);
     this.promises = null;
-    return [{ send: { type: 'accept', ballot, value: highest?.value ?? fruits[this.id] }, to: this.nodes }];
+    return [{ send: { type: 'accept', ballot, value: highest?.value ?? this.fruit }, to: this.nodes }];
   }
 
   /** Phase 2b: accept, and tell all learners. @param {Vote} accept */
@@ -119,7 +120,7 @@ class Paxos {
   onAccepted(from, { ballot, value }) {
     const voters = (this.votes.get(ballot) ?? new Set()).add(from);
     this.votes.set(ballot, voters);
-    if (voters.size < quorum || this.chosen !== null) return [];
+    if (voters.size < this.quorum || this.chosen !== null) return [];
     this.chosen = { ballot, value };
     return [{ decide: value }];
   }
@@ -127,7 +128,7 @@ class Paxos {
 
 /** @type {Protocol<Paxos, Disk>} */
 export default {
-  nodes: fruits.length,
+  nodes: 3,
   create: (id, nodes, disk, host) => new Paxos(id, nodes, disk, host),
   // That all nodes decide the same value is checked without being asked for.
   invariants: {

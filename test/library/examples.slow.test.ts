@@ -13,7 +13,9 @@ import { mainPath, type Program, start } from '../cli/program.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
-const manual = readFileSync(path.join(root, 'docs/library.md'), 'utf8');
+const manual = ['library', 'own-protocol']
+  .map((page) => readFileSync(path.join(root, `docs/${page}.md`), 'utf8'))
+  .join('');
 const examples = [...manual.matchAll(/```js\n\/\/ (\S+\.mjs)\n([\s\S]*?)```/g)].map(([, name = '', text = '']) => ({
   name,
   text,
@@ -53,7 +55,7 @@ function exampleOf(name: string): string {
   return example.text;
 }
 
-test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs'])('%s', (name) => {
+test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs', 'search.mjs'])('%s', (name) => {
   expectCommentedOutput(folder, name, exampleOf(name));
 });
 
@@ -118,14 +120,26 @@ test('set-value.mjs', async () => {
   expect(await cluster.exit).toEqual({ code: 0, signal: null });
 });
 
-test('paxos.mjs holds under all faults, and is caught if it counts refusals as votes', () => {
+test.each(['paxos', 'raft', 'two-phase-commit'])(
+  'examples/%s.mjs is in the package, runs, and passes a search',
+  (name) => {
+    const sim = ['node_modules/paxos-tui/dist/main.js', 'sim', `node_modules/paxos-tui/examples/${name}.mjs`];
+    expect(runIn(folder, process.execPath, ...sim)).toContain('the outcome is as expected: the goal was reached');
+    expect(runIn(folder, process.execPath, ...sim, '--seeds', '1..20')).toContain(
+      'no property was violated in 20 runs',
+    );
+  },
+);
+
+test('the first Paxos of the manual holds under all faults, and is caught if it counts refusals as votes', () => {
+  const text = readFileSync(path.join(import.meta.dirname, 'fixtures/first-paxos.mjs'), 'utf8');
+  writeFileSync(path.join(folder, 'paxos.mjs'), text);
   const paxosTui = path.join('node_modules', 'paxos-tui', 'dist', 'main.js');
   for (const [release, node] of nodes) {
     const output = runIn(folder, node, paxosTui, 'sim', './paxos.mjs', '--seeds', '1..300');
     expect({ release, output }).toMatchObject({ output: expect.stringContaining('no property was violated') });
   }
   const right = "type === 'accepted' && ballot";
-  const text = exampleOf('paxos.mjs');
   expect(text).toContain(right);
   const wrong = text.replace(right, "(type === 'accepted' || type === 'refused') && ballot");
   writeFileSync(path.join(folder, 'wrong.mjs'), wrong);
@@ -149,14 +163,15 @@ test('the examples pass strict type checking, and a TypeScript example runs', ()
   cpSync(path.join(import.meta.dirname, 'fixtures'), typed, { recursive: true });
   for (const name of ['simulate', 'client']) writeFileSync(path.join(typed, `${name}.mts`), exampleOf(`${name}.mjs`));
   writeFileSync(path.join(typed, 'cluster.mts'), typedClusterExample());
+  cpSync(path.join(folder, 'node_modules/paxos-tui/examples'), path.join(typed, 'examples'), { recursive: true });
   const compilerOptions = {
     ...{ strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true, skipLibCheck: false },
     ...{ module: 'nodenext', target: 'es2023', types: ['node'], typeRoots: [path.join(root, 'node_modules/@types')] },
-    outDir: 'out',
+    ...{ allowJs: true, outDir: 'out' },
   };
-  writeFileSync(path.join(typed, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
+  writeFileSync(path.join(typed, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts', 'examples'] }));
   runIn(typed, path.join(root, 'node_modules/.bin/tsc'), '-p', '.');
-  expect(readdirSync(path.join(typed, 'out'))).toHaveLength(
+  expect(readdirSync(path.join(typed, 'out')).filter((name) => name !== 'examples')).toHaveLength(
     readdirSync(typed).filter((name) => name.endsWith('.mts')).length,
   );
   for (const node of nodes.values())

@@ -41,8 +41,8 @@ Examples:
                                        test five replicas with random steps
                                        (see "Testing with random steps")
   paxos-tui sim ./my-protocol.js --seeds 1..1000
-                                       a protocol of your own, with random
-                                       faults: see docs/library.md
+                                       search your own protocol for a bug, and
+                                       shrink it: see docs/own-protocol.md
   paxos-tui sim duel --seed 3 --json | head
                                        print the events as JSON
 

@@ -128,7 +128,7 @@ const effectKinds = ['send', 'timer', 'save', 'decide', 'log', 'cancel', 'answer
 
 const expectedEffect =
   'An action needs one of the keys "send", "timer", "cancel", "save", "decide", "answer" or "log" ' +
-  '(see "effects" in docs/library.md)';
+  '(see docs/own-protocol.md)';
 
 const isWholeNumberUpTo = (value: unknown, max: number): value is number =>
   Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
