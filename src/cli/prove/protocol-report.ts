@@ -9,6 +9,7 @@ import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
 import type { UserProtocol } from '../../protocols/own/core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../../protocols/own/lab/run-protocol.js';
+import { shrinkFailure } from '../../protocols/own/lab/search.js';
 import type { Obstacle } from '../../protocols/own/lab/stage.js';
 import { createOwnTrafficWords } from '../../protocols/own/lab/traffic-words.js';
 import { stateWords } from '../../protocols/own/view/own-protocol-words.js';
@@ -45,6 +46,13 @@ export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): Protocol
   seed,
   watchdog,
 });
+
+/** Shrinks the run, if it fails in a way that can be shrunk. */
+export function shrunkRunOf(job: ProtocolJob, seed: number, mode: RunMode, run: ProtocolRun): ShownRun {
+  const smaller = shrinkFailure(setupOf(job, seed), mode, run);
+  const shrunk = smaller === null ? null : { isByHand: smaller.isByHand, eventsBefore: run.events };
+  return { seed, mode, run: smaller?.run ?? run, shrunk };
+}
 
 export function commandOf({ file, given, options }: ProtocolJob, seed: number | null, mode: RunMode): string {
   return `paxos-tui ${shellQuoted([

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
-import { isFailure, runInMode, searchModes, shrinkViolation } from '../../protocols/own/lab/search.js';
+import { isFailure, runInMode, searchModes } from '../../protocols/own/lab/search.js';
 import { notRepeatedWarning } from '../../protocols/own/lab/shrink.js';
 import type { RunMode } from '../../sim/seeds/run-seed.js';
 import type { SeedsReport } from '../../sim/seeds/seeds.js';
@@ -21,6 +21,7 @@ import {
   saveRun,
   setupOf,
   type ShownRun,
+  shrunkRunOf,
 } from './protocol-report.js';
 import type { ProtocolFailure, ProtocolTask } from './protocol-seed.js';
 import type { Sweep } from './seeds.js';
@@ -73,10 +74,12 @@ function printSweep(
   const { options } = job;
   const [failure] = report.failures;
   const warnings = new Set(Object.values(report.warnings ?? {}));
-  const shown = failure === undefined || failure.difference !== null ? null : runAgain(job, failure, warnings);
+  const file = options.record ?? options.out;
+  // A run that was cut off took long, and its steps tell no more than its reason.
+  const isWorthRepeating = failure?.difference === null && (failure.verdict.state !== 'unknown' || file !== undefined);
+  const shown = isWorthRepeating ? runAgain(job, failure, warnings) : null;
   printWarnings(job.file, warnings);
-  if (shown === null && (options.record ?? options.out) !== undefined)
-    printNotice(`there is no failing run to save in ${options.record ?? options.out}`);
+  if (shown === null && file !== undefined) printNotice(`there is no failing run to save in ${file}`);
   const saved = shown === null ? null : saveRun(job, shown);
   if (options.json === true) printJson(job, kept, failure, shown, saved?.file ?? null);
   else {
@@ -87,7 +90,7 @@ function printSweep(
   return saved?.problem ?? null;
 }
 
-/** Returns the failing run, shrunk if it violates a property. Returns null if the seed does not fail again. */
+/** Returns the failing run, shrunk. Returns null if the seed does not fail again. */
 function runAgain(job: ProtocolJob, { seed, mode }: ProtocolFailure, warnings: Set<string>): ShownRun | null {
   const setup = setupOf(job, seed);
   const run = runInMode(setup, mode, job.given);
@@ -95,10 +98,9 @@ function runAgain(job: ProtocolJob, { seed, mode }: ProtocolFailure, warnings: S
     warnings.add(notRepeatedWarning);
     return null;
   }
-  if (run.verdict.state !== 'violated') return { seed, mode, run, shrunk: null };
-  const { run: shrunk, isByHand } = shrinkViolation(setup, mode, run);
-  for (const warning of shrunk.warnings) warnings.add(warning);
-  return { seed, mode, run: shrunk, shrunk: { isByHand, eventsBefore: run.events } };
+  const shown = shrunkRunOf(job, seed, mode, run);
+  for (const warning of shown.run.warnings) warnings.add(warning);
+  return shown;
 }
 
 const headlineOf = ({ seed, mode }: ShownRun): string =>

@@ -1,7 +1,7 @@
 /** paxos-tui sim ./my-protocol.js: simulates a user's protocol with one seed, or searches many for a bug. */
 import { protocolProblem, type UserProtocol } from '../../protocols/own/core/user-protocol.js';
 import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
-import { runInMode, runOneSeed, shrinkViolation } from '../../protocols/own/lab/search.js';
+import { runInMode, runOneSeed } from '../../protocols/own/lab/search.js';
 import { loadUserModule } from '../../system/user-module.js';
 import { defaultSeed, runModeOf } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
@@ -15,6 +15,7 @@ import {
   saveRun,
   setupOf,
   type ShownRun,
+  shrunkRunOf,
 } from './protocol-report.js';
 
 /** Simulates the protocol. Resolves to the exit code. */
@@ -47,9 +48,6 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
 function runJob(job: ProtocolJob): ShownRun {
   const [seed, mode] = [Number(job.options.seed ?? defaultSeed), runModeOf(job.options)];
   const setup = setupOf(job, seed);
-  if (job.options.shrink !== true) return { seed, mode, run: runOneSeed(setup, mode, job.given), shrunk: null };
-  const run = runInMode(setup, mode, job.given);
-  if (run.verdict.state !== 'violated') return { seed, mode, run, shrunk: null };
-  const { run: shrunk, isByHand } = shrinkViolation(setup, mode, run);
-  return { seed, mode, run: shrunk, shrunk: { isByHand, eventsBefore: run.events } };
+  if (job.options.shrink === true) return shrunkRunOf(job, seed, mode, runInMode(setup, mode, job.given));
+  return { seed, mode, run: runOneSeed(setup, mode, job.given), shrunk: null };
 }

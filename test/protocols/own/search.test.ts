@@ -11,7 +11,7 @@ import type { Protocol } from '../../../src/library/paxos-tui.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { drawProtocolFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { runProtocol, walkProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
-import { firstDifference, isFailure, shrinkViolation } from '../../../src/protocols/own/lab/search.js';
+import { firstDifference, isFailure, runInMode, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
 import { loadUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
@@ -26,6 +26,11 @@ const setupOf = (protocol: unknown, seed: number) => ({
   seed,
   watchdog,
 });
+function shrunk(...given: Parameters<typeof shrinkFailure>) {
+  const smaller = shrinkFailure(...given);
+  if (smaller === null) throw new Error(`seed ${given[0].seed} does not fail`);
+  return smaller;
+}
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, index) => index + 1);
 
 const [oneLeader, leaderHasAll] = Object.keys(raft.invariants ?? {});
@@ -39,7 +44,7 @@ const bugs: readonly { bug: RaftBug; seed: number; invariant: string | undefined
 
 test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ bug, seed, invariant, stepsMax }) => {
   const setup = setupOf(loadUserModule(writeBrokenRaft(folder, bug)), seed);
-  const { run, isByHand } = shrinkViolation(setup, 'strokes', walkProtocol(setup));
+  const { run, isByHand } = shrunk(setup, 'strokes', walkProtocol(setup));
   expect([isByHand, run.verdict.violations]).toMatchObject([true, [{ property: 'invariants', text: invariant }]]);
   expect(run.events).toBeLessThanOrEqual(stepsMax);
   expect(walkProtocol(setupOf(raft, seed)).verdict.state).toBe('holds');
@@ -132,9 +137,19 @@ test.each([
   const failed = setups.filter((setup) => isFailure(setup, 'strokes', walkProtocol(setup)));
   expect(failed.length > 0).toBe(fails);
   for (const setup of failed.slice(0, 1)) {
-    const { run } = shrinkViolation(setup, 'strokes', walkProtocol(setup));
+    const { run } = shrunk(setup, 'strokes', walkProtocol(setup));
     expect([run.verdict.violations[0]?.property, run.events]).toEqual(['progress', 0]);
   }
+});
+
+test('work that is left undone keeps only the faults that it needs, and all of them end', () => {
+  const failures = upTo(20).flatMap((seed) => {
+    const setup = setupOf(greeting(null, false), seed);
+    const run = runInMode(setup, 'swarm', { rules: [], events: [] });
+    return isFailure(setup, 'swarm', run) ? [{ before: run, after: shrunk(setup, 'swarm', run).run }] : [];
+  });
+  expect(failures.some(({ before, after }) => after.faults.events.length < before.faults.events.length)).toBe(true);
+  for (const { after } of failures) expect([after.outcome.state, after.obstacles]).toEqual(['failed', []]);
 });
 
 test('a run with a clock is shrunk to its steps, and keeps the times that the violation needs', () => {
@@ -147,7 +162,7 @@ test('a run with a clock is shrunk to its steps, and keeps the times that the vi
   };
   const setup = setupOf(impatient, 1);
   const whole = runProtocol(setup, { rules: [], events: [] });
-  const { run, isByHand } = shrinkViolation(setup, 'plain', whole);
+  const { run, isByHand } = shrunk(setup, 'plain', whole);
   expect([whole.events > 50, isByHand, run.events, run.verdict.state]).toEqual([true, true, 2, 'violated']);
 });
 

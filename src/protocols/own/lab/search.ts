@@ -34,10 +34,13 @@ export function isFailure({ protocol }: ProtocolSetup, mode: RunMode, run: Proto
 /** `isByHand` means that `run` has only the steps that the violation needs, and that all other messages were lost. */
 export type ShrunkRun = { readonly run: ProtocolRun; readonly isByHand: boolean };
 
-export function shrinkViolation(setup: ProtocolSetup, mode: RunMode, violating: ProtocolRun): ShrunkRun {
-  const fewerFaults = mode === 'strokes' ? violating : shrinkFaults(setup, violating);
+/** Returns null unless the run violates a property, or leaves work undone under random faults. */
+export function shrinkFailure(setup: ProtocolSetup, mode: RunMode, run: ProtocolRun): ShrunkRun | null {
+  const [violation] = run.verdict.violations;
+  if (violation === undefined && (mode !== 'swarm' || run.outcome.state !== 'failed')) return null;
+  const fewerFaults = mode === 'strokes' ? run : shrinkFaults(setup, run);
   // The faults that stall a cluster tell more than the messages that arrived in spite of them.
-  const isStallUnderFaults = mode !== 'strokes' && violating.verdict.violations[0]?.property === 'progress';
+  const isStallUnderFaults = mode !== 'strokes' && (violation === undefined || violation.property === 'progress');
   const fewerSteps = isStallUnderFaults ? null : shrinkSteps(setup, fewerFaults);
   return { run: fewerSteps ?? fewerFaults, isByHand: fewerSteps !== null };
 }
@@ -58,8 +61,7 @@ export function searchSeeds(
     for (const mode of modes) {
       const run = runInMode(setup, mode, given);
       for (const warning of run.warnings) warn(warning);
-      if (run.verdict.state === 'violated') return { seed, run: shrinkViolation(setup, mode, run).run };
-      if (isFailure(setup, mode, run)) return { seed, run };
+      if (isFailure(setup, mode, run)) return { seed, run: shrinkFailure(setup, mode, run)?.run ?? run };
       if (sample === null || (!isSuccess(sample.run) && isSuccess(run))) sample = { seed, run };
     }
   }

@@ -1,4 +1,4 @@
-/** Makes a run that violates a property small enough to follow: by fewer faults, or by fewer steps. */
+/** Makes a failing run small enough to follow: by fewer faults, or by fewer steps. */
 import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
 import { ManualStage } from './manual-stage.js';
 import { type Move, movesOf, playMoves } from './moves.js';
@@ -6,29 +6,34 @@ import { withOneFaultLess } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runOnStage, runProtocol } from './run-protocol.js';
 
 export const notRepeatedWarning =
-  'the violation did not happen again with the same seed, so the protocol is not deterministic. ' +
+  'the failure did not happen again with the same seed, so the protocol is not deterministic. ' +
   'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
 
-/** Whether both runs violate the same property, and if that is one of the user's invariants, the same invariant. */
+/**
+ * Whether both runs violate the same property, and if that is one of the user's invariants, the same invariant. Runs
+ * without a violation are alike if both leave work undone, and no more stands in the way of the other.
+ */
 function isAlike({ protocol }: ProtocolSetup, one: ProtocolRun, other: ProtocolRun): boolean {
   const [a, b] = [one, other].map(({ verdict }) => verdict.violations[0]);
-  if (a === undefined || a.property !== b?.property) return false;
+  if (a === undefined)
+    return b === undefined && other.outcome.state === 'failed' && other.obstacles.length <= one.obstacles.length;
+  if (a.property !== b?.property) return false;
   return a.text === b.text || [a, b].every(({ text }) => !Object.hasOwn(protocol.invariants ?? {}, text));
 }
 
 /**
- * Removes one fault after the other while the violation stays. If the violation does not even repeat, returns the
+ * Removes one fault after the other while the failure stays. If the failure does not even repeat, returns the
  * given run with a warning.
  */
-export function shrinkFaults(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun {
-  if (!isAlike(setup, violating, runProtocol(setup, violating.faults)))
-    return { ...violating, warnings: [...violating.warnings, notRepeatedWarning] };
-  let run = violating;
+export function shrinkFaults(setup: ProtocolSetup, failing: ProtocolRun): ProtocolRun {
+  if (!isAlike(setup, failing, runProtocol(setup, failing.faults)))
+    return { ...failing, warnings: [...failing.warnings, notRepeatedWarning] };
+  let run = failing;
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
     for (const fewer of withOneFaultLess(run.faults)) {
       const tried = runProtocol(setup, fewer);
-      if (!isAlike(setup, violating, tried)) continue;
+      if (!isAlike(setup, failing, tried)) continue;
       [run, isSmaller] = [tried, true];
       break;
     }
