@@ -28,7 +28,7 @@ if (!loaded.ok) throw new Error(loaded.reason);
 const { preset } = loaded;
 
 function runExample(change: Partial<UserProtocol>, mode: RunMode, seed: number): ProtocolRun {
-  const protocol = { ...(paxos as UserProtocol), ...change };
+  const protocol = { ...(paxos as unknown as UserProtocol), ...change };
   const run = runInMode({ protocol, name: 'paxos', seed, watchdog }, mode, noFaults);
   if (run.verdict.state !== 'holds') throw new Error(`seed ${seed} with ${protocol.nodes} nodes: ${run.verdict.state}`);
   return run;

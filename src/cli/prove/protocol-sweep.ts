@@ -1,11 +1,10 @@
 /** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
 import { isFailure, runInMode, searchModes } from '../../protocols/own/lab/search.js';
 import { notRepeatedWarning } from '../../protocols/own/lab/shrink.js';
 import type { RunMode } from '../../sim/seeds/run-seed.js';
 import type { SeedsReport } from '../../sim/seeds/seeds.js';
+import { userFileDigest } from '../../system/user-module.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { runModeOf, type SeedRange } from '../basics/run-options.js';
 import { printNotice } from '../basics/say.js';
@@ -39,7 +38,7 @@ export function protocolSweep(job: ProtocolJob, { first }: SeedRange): Sweep<Pro
     if (repeatEvery === undefined) return (seed - first) % defaultRepeatEvery === 0 ? 'warns' : 'none';
     return repeatEvery > 0 && seed % repeatEvery === 0 ? 'fails' : 'none';
   };
-  const fileDigest = createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16);
+  const fileDigest = userFileDigest(file);
   return {
     subject: { command: commandOf(job, null, chosen), name: file, slotWord: 'slots', sights: [], fileDigest },
     taskOf: (seed) => ({ file, seed, modes, given, repetition: repetitionOf(seed) }),

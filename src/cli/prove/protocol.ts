@@ -1,7 +1,10 @@
 /** paxos-tui sim ./my-protocol.js: simulates a user's protocol with one seed, or searches many for a bug. */
+import { clientOf } from '../../protocols/own/core/protocol-machine.js';
 import { protocolProblem, type UserProtocol } from '../../protocols/own/core/user-protocol.js';
-import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
+import { noFaults, type ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
 import { runInMode, runOneSeed } from '../../protocols/own/lab/search.js';
+import { ownLayoutOf } from '../../protocols/own/layout.js';
+import { ownPresetOf } from '../../protocols/own/preset/preset.js';
 import { loadUserModule } from '../../system/user-module.js';
 import { defaultSeed, runModeOf } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
@@ -28,7 +31,9 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   }
   const problem = protocolProblem(protocol);
   if (problem !== null) return exitWithUsageError(`${file}: ${problem}`);
-  const job = { file, protocol, given: noFaults, options };
+  const given = givenFaultsOf(file, protocol, options);
+  if (typeof given === 'string') return exitWithUsageError(given);
+  const job = { file, protocol, given, options };
   if (options.seeds !== undefined) {
     const [{ simulateMany }, { protocolSweep }] = await Promise.all([
       import('./seeds.js'),
@@ -43,6 +48,18 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   if (options.shrink === true && shown.shrunk === null)
     printNotice('no property was violated, so --shrink has no failing run to shorten');
   return exitCodeWithRecording(saved.problem, exitCodeOf(shown.run.verdict, resultOf(shown.run)));
+}
+
+/** Returns the faults of --set, or why they cannot be read. A walk has no clock for them. */
+function givenFaultsOf(file: string, protocol: UserProtocol, options: ProtocolJob['options']): ProtocolFaults | string {
+  const { set, strokes } = options;
+  if (set.length === 0 || strokes === true) return noFaults;
+  const made = ownPresetOf(file, ownLayoutOf(protocol.nodes, clientOf(protocol)), set, defaultSeed);
+  if (!made.ok) return made.reason;
+  for (const setting of set.filter((each) => /^\s*(?:pace|headless|transport)\b/.test(each)))
+    printNotice(`--set ${setting} is ignored: it has no effect on a simulation`);
+  const { events, rules, groups, storage } = made.preset;
+  return { rules: [], events, lasting: { rules, groups, storage } };
 }
 
 function runJob(job: ProtocolJob): ShownRun {

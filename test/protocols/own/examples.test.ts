@@ -1,10 +1,13 @@
 /** The protocols in examples/ do what their opening comments say. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import paxos from '../../../examples/paxos.mjs';
 import raft from '../../../examples/raft.mjs';
 import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
+import { runHere } from '../../cli/run-here.js';
 
 test.each<[string, Protocol]>([
   ['Paxos', paxos],
@@ -35,4 +38,19 @@ test('two-phase commit blocks while its coordinator is dead, and goes on once it
   expect(blocked.states.slice(1).map((state) => state?.blocked !== undefined)).toEqual([true, true, true]);
   const freed = simulate({ protocol: twoPhaseCommit, faults: [kill, { at: '5s', restart: 0 }] });
   expect([freed.expectation.holds, freed.answers.length]).toEqual([true, 2]);
+});
+
+test('the command in the comment of two-phase commit shows who is blocked, and why', async () => {
+  const file = fileURLToPath(new URL('../../../examples/two-phase-commit.mjs', import.meta.url));
+  const [, setting = ''] = /--set '(.*)'/.exec(readFileSync(file, 'utf8')) ?? [];
+  const { code, stdout } = await runHere('sim', file, '--set', setting);
+  expect([code, stdout]).toEqual([3, expect.stringContaining('why: n0 stayed down')]);
+  expect(stdout).toMatch(/n0: down\n {2}n1: .*blocked="voted yes/);
+});
+
+test('faults of --set outlast the random ones, and a wrong one is refused', async () => {
+  const file = fileURLToPath(new URL('../../../examples/paxos.mjs', import.meta.url));
+  const split = await runHere('sim', file, '--swarm', '--set', 'loss=100%');
+  expect([split.code, split.stdout]).toEqual([3, expect.stringContaining('why: messages kept being lost')]);
+  expect((await runHere('sim', file, '--set', 'faults=[{at: 1s, kill: n7}]')).code).toBe(2);
 });

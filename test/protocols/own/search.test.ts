@@ -143,7 +143,7 @@ test.each([
 });
 
 test('work that is left undone keeps only the faults that it needs, and all of them end', () => {
-  const failures = upTo(20).flatMap((seed) => {
+  const failures = upTo(80).flatMap((seed) => {
     const setup = setupOf(greeting(null, false), seed);
     const run = runInMode(setup, 'swarm', { rules: [], events: [] });
     return isFailure(setup, 'swarm', run) ? [{ before: run, after: shrunk(setup, 'swarm', run).run }] : [];

@@ -1,8 +1,8 @@
 /** The faults under which a user's protocol runs. */
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
-import { type FaultRule, type FaultSettings, noFault } from '../../../faults/settings.js';
+import { type FaultRule, noFault } from '../../../faults/settings.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
-import type { NodeAction, TimedEvent } from '../../../schema/preset.js';
+import type { NodeAction, Preset, TimedEvent } from '../../../schema/preset.js';
 import { drawFaultRules, pick } from '../../../sim/schedules/faults.js';
 import { defaultProfile } from '../../../sim/schedules/profile.js';
 import type { UserProtocol } from '../core/user-protocol.js';
@@ -11,8 +11,8 @@ export type ProtocolFaults = {
   /** Network faults that apply from the start until the last change to the faults. */
   readonly rules: readonly FaultRule[];
   readonly events: readonly TimedEvent[];
-  /** Network faults that never end. */
-  readonly lasting?: Pick<FaultSettings, 'rules' | 'groups'>;
+  /** Faults that never end. */
+  readonly lasting?: Pick<Preset, 'rules' | 'groups' | 'storage'>;
 };
 
 export const noFaults: ProtocolFaults = { rules: [], events: [] };

@@ -295,7 +295,8 @@ function presetOf(
       events,
     },
     configuration: ownLayoutOf(protocol.nodes, clientOf(protocol)),
-    ...{ clients: [], ports: [], storage: 'disk', pace: 'normal', groups: lasting?.groups ?? [], crashes: [] },
+    ...{ clients: [], ports: [], pace: 'normal', crashes: [] },
+    ...{ storage: lasting?.storage ?? 'disk', groups: lasting?.groups ?? [] },
     expect: { outcome: 'answered', withinMs: goalWithinMs },
   };
 }

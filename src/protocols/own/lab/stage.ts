@@ -34,8 +34,9 @@ export type StageOptions = WorldOptions & {
 export function createTimedStage(options: StageOptions, faults: ProtocolFaults): Stage {
   const world = createWorld({ ...options, pace: loopbackPace });
   const lastFaultMs = lastFaultMsOf(faults);
-  if (faults.rules.length > 0)
-    world.schedule(lastFaultMs, () => world.setFaults(faults.lasting?.rules ?? [], faults.lasting?.groups ?? []));
+  const withoutRandomRules = (): void =>
+    world.setRules(world.faults().rules.filter((rule) => !faults.rules.includes(rule)));
+  if (faults.rules.length > 0) world.schedule(lastFaultMs, withoutRandomRules);
   return {
     nodes: world.nodes,
     watchesAfterWork: true,
