@@ -1,8 +1,8 @@
 /** Exported pages in a headless Chromium. The tests are skipped if there is none. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import axe from 'axe-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start } from '../cli/program.js';
 import { type Browser, chromiumPath, startChromium } from './chromium.js';
@@ -99,7 +99,7 @@ describe.skipIf(chromiumPath === null)(
     });
 
     const findings = async (): Promise<unknown> => {
-      await browser.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
+      await browser.evaluate(axe.source);
       const rules = "{ 'label-content-name-mismatch': { enabled: true }, 'target-size': { enabled: true } }";
       return browser.evaluate(`axe.run({ rules: ${rules} }).then(({ violations }) =>
         violations.map(({ id, nodes }) => id + ' ' + nodes[0].target))`);

@@ -24,7 +24,6 @@ import {
   type Transition,
   transitionTo,
   withFocusedListSettings,
-  withFooterNotice,
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
 import { chosenEntry, withHomeFilter, moveChosenEntry } from '../state/menu.js';
@@ -113,8 +112,9 @@ export function typeText(state: State, text: string): State {
     isCut = [...line.text, ...printableText(text)].length > inputLengthMax;
     return insertText(line, text);
   });
-  const notice = `This line is full: it takes ${inputLengthMax} characters. The rest was left out.`;
-  return isCut ? withFooterNotice(typed, notice, 'warning') : typed;
+  if (!isCut || typed.overlay?.type !== 'input') return typed;
+  const problem = `This line is full: it takes ${inputLengthMax} characters. The rest was left out.`;
+  return { ...typed, overlay: { ...typed.overlay, problem } };
 }
 
 const inputHistoryMax = 100;
