@@ -85,7 +85,7 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const summary = textRow('learned', count);
   const last = textRow('last', span(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), 'good'));
   return {
-    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('missing', span(formatThousands(lag), 'warn')))])],
+    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatThousands(lag), 'warn')))])],
     summary,
     brief: count,
   };

@@ -48,12 +48,19 @@ export function logPicture(facts: RunFacts): Picture {
       cellWidth: 8,
       cellAt: (node, slot) => slotCell(node, slot, facts),
     },
-    captions: loadCaptions(facts),
+    captions: withCellLegend(loadCaptions(facts)),
     cornerText: decidedSlotsText(facts),
     lacksLeader: lacksLeader(facts),
     labelOf: (message) => slotMessageLabel(message, facts),
   };
 }
+
+const cellLegend = [span('      cells ', 'dim'), span(' decided ', 'goodChip'), span(' (only voted)', 'voted')];
+
+const withCellLegend = (captions: Picture['captions']): Picture['captions'] => [
+  [...(captions[0] ?? []), ...cellLegend],
+  ...captions,
+];
 
 function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
   const replica = facts.cluster.nodes.get(node)?.replica;
