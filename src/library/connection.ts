@@ -70,8 +70,10 @@ export async function openConnection(
       listener,
     );
   const described = describeCluster(config, presetsFolder);
+  // A dashboard that only watches nodes started by hand has no client to lend.
   const matching = running.filter(
-    ({ preset, file }) => preset.name === config || file === realPathOf(config) || hasSameAddresses(preset, described),
+    ({ preset, file, isWatcher }) =>
+      !isWatcher && (preset.name === config || file === realPathOf(config) || hasSameAddresses(preset, described)),
   );
   if (matching.length > 0) return attachToOnly(matching, '', listener);
   if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
@@ -91,16 +93,23 @@ function describeCluster(config: string, presetsFolder: string): Preset {
 // as a dashboard does, and send it our requests.
 
 /** `file` is the file from which the cluster was started, if there is one. */
-type RunningCluster = { readonly url: string; readonly preset: Preset; readonly file: string };
+type RunningCluster = {
+  readonly url: string;
+  readonly preset: Preset;
+  readonly file: string;
+  readonly isWatcher: boolean;
+};
 
 const realPathOf = (file: string): string => (existsSync(file) ? realpathSync(file) : resolve(file));
 
 async function listRunningClusters(): Promise<readonly RunningCluster[]> {
   const found = await findRunningClusters();
   const runs = await Promise.all(found.map(async (each) => ({ ...each, run: await readRunRecord(each.tracePath) })));
-  return runs.flatMap(({ url, workingFolder, run }) =>
-    run === null ? [] : [{ url, preset: run.preset, file: realPathOf(resolve(workingFolder, run.preset.name)) }],
-  );
+  return runs.flatMap(({ url, workingFolder, run }) => {
+    if (run === null) return [];
+    const file = realPathOf(resolve(workingFolder, run.preset.name));
+    return [{ url, preset: run.preset, file, isWatcher: run.byHand === true }];
+  });
 }
 
 /**

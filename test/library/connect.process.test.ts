@@ -69,6 +69,20 @@ test('replicas started by hand answer commands, including those sent before they
   expect(results.sort()).toEqual(['ok, 1 characters', 'ok, 2 characters']);
 });
 
+test('replicas started by hand are reached while a dashboard watches them', async () => {
+  const config = await writeConfigFile();
+  const words = ['--config', config, '--app', 'kv'];
+  const watcher = start([], {
+    shell: `TMPDIR=${folder} exec ${process.execPath} ${mainPath} attach ${words.join(' ')} --json`,
+    cwd: folder,
+  });
+  programs.push(watcher, ...[0, 1, 2].map((id) => start(['replica', ...words, '--id', `${id}`], { cwd: folder })));
+  await watcher.waitFor(/"kind":"step"/);
+  const client = await open({ config });
+  await client.put('a', '1');
+  expect(await client.get('a')).toBe('1');
+});
+
 test('a cluster is found by its file, however the path is written', async () => {
   const file = path.join(folder, 'open.yaml');
   writeFileSync(
