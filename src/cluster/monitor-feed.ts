@@ -7,6 +7,8 @@ import type { TraceRecord } from '../schema/trace.js';
 import type { RecordedRun } from './recorded-run.js';
 
 const intervalMs = 50;
+/** In a flood, reading keeps this process so busy that no timer fires. The monitor has to see the flood all the same. */
+const waitingMax = 500;
 
 export class MonitorFeed {
   readonly #monitor: RunMonitor;
@@ -29,6 +31,7 @@ export class MonitorFeed {
     run.subscribe((records) => {
       for (const record of records) this.#waiting.push(record);
       if (records[0]?.kind === 'run') this.#feed(records[0].atMs);
+      else if (this.#waiting.length > waitingMax) this.#feed(this.#settledMs, run.nowMs());
     });
     this.#timer = setInterval(() => {
       const untilMs = this.#settledMs;
@@ -45,9 +48,9 @@ export class MonitorFeed {
     this.#monitor.finish();
   }
 
-  #feed(untilMs: number): void {
+  #feed(settledMs: number, untilMs = settledMs): void {
     const due = this.#waiting.filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs);
     this.#waiting = this.#waiting.filter(({ atMs }) => atMs > untilMs);
-    this.#monitor.advance(due, untilMs);
+    this.#monitor.advance(due, settledMs);
   }
 }

@@ -166,7 +166,11 @@ test('a flood cuts the run off', () => {
     nodes: 60,
     create: (_, to) => ({ start: () => [{ send: 1, to }], message: () => [{ send: 1, to }] }),
   };
-  expect(run(flooding).cutOffs).toEqual([expect.stringContaining('100,000 messages and timers within 5 s')]);
+  expect(run(flooding).cutOffs).toEqual([expect.stringContaining('20,000 messages were on their way at once')]);
+  const timers = Array.from({ length: 30_000 }, () => ({ timer: 'late', afterMs: 60_000 }));
+  expect(run({ nodes: 4, create: () => ({ start: () => timers }) }).cutOffs).toEqual([
+    expect.stringContaining('100,000 messages and timers within 5 s'),
+  ]);
 });
 
 test('a fault rule can name the type of a message of the protocol', () => {

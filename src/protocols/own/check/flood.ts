@@ -1,33 +1,56 @@
 /** Notices a protocol that floods the network, before the flood has filled the memory or the disk. */
-import type { StepRecord } from '../../../schema/trace.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { formatThousands } from '../../../views/words/words.js';
 
-/** A step that floods sets off many more, so the limit is reached soon even on a slow computer or in slow motion. */
+/** The rate tells a flood on a fast computer, where the nodes keep up with it. */
 const scheduledMax = 100_000;
 const windowSeconds = 5;
+/** The backlog tells a flood on a slow computer and in slow motion. It has room for 64 nodes that all talk to all. */
+const backlogMax = 20_000;
 
-export const floodText =
-  `the nodes sent or set over ${formatThousands(scheduledMax)} messages and timers within ${windowSeconds} s. ` +
-  'Use fewer nodes, or let them send less';
+const advice = 'Use fewer nodes, or let them send less';
 
 export class FloodGauge {
   /** The messages and timers of each recent second of the trace. */
   readonly #counts = new Map<number, number>();
+  /** The messages on their way to each node. Those to a node that is down or paused are nobody's fault. */
+  readonly #backlogs = new Map<NodeId, number>();
+  readonly #absent = new Set<NodeId>();
 
-  /** Returns whether the limit is passed. */
-  add({ effects, atMs }: StepRecord): boolean {
+  /** Returns a sentence if a limit is passed, else null. */
+  fold(record: TraceRecord): string | null {
+    if (record.kind === 'step') return this.#foldStep(record);
+    if (record.kind === 'fate' && (record.fate === 'lost' || record.fate === 'held')) this.#change(record.node, -1);
+    if (record.kind !== 'process') return null;
+    const { subject, event } = record;
+    if (event.type === 'exited' || event.type === 'paused') this.#absent.add(subject);
+    if (event.type === 'ready' || event.type === 'resumed') this.#absent.delete(subject);
+    if (event.type === 'exited') this.#backlogs.delete(subject);
+    return null;
+  }
+
+  #foldStep({ node, input, effects, atMs }: StepRecord): string | null {
+    if (input.type === 'message') this.#change(node, -1);
     const second = Math.floor(atMs / 1000);
     let count = this.#counts.get(second) ?? 0;
     for (const effect of effects) {
-      if (effect.type === 'send') count += effect.to.length;
       if (effect.type === 'set-timer') count++;
+      if (effect.type !== 'send') continue;
+      count += effect.to.length;
+      for (const to of effect.to) if (!this.#absent.has(to)) this.#change(to, 1);
     }
     this.#counts.set(second, count);
-    let total = 0;
-    for (const [each, counted] of this.#counts) {
-      if (each <= second - windowSeconds) this.#counts.delete(each);
-      else if (each <= second) total += counted;
-    }
-    return total > scheduledMax;
+    for (const each of this.#counts.keys()) if (each <= second - windowSeconds) this.#counts.delete(each);
+    if (sum(this.#backlogs.values()) > backlogMax)
+      return `over ${formatThousands(backlogMax)} messages were on their way at once. ${advice}`;
+    if (sum(this.#counts.values()) <= scheduledMax) return null;
+    return `there were over ${formatThousands(scheduledMax)} messages and timers within ${windowSeconds} s. ${advice}`;
+  }
+
+  #change(node: NodeId, by: number): void {
+    this.#backlogs.set(node, (this.#backlogs.get(node) ?? 0) + by);
   }
 }
+
+const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);

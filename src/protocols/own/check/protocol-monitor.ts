@@ -16,7 +16,7 @@ import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } f
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 import { recordableText } from '../core/user-values.js';
-import { FloodGauge, floodText } from './flood.js';
+import { FloodGauge } from './flood.js';
 import { GoalWatch } from './goal-watch.js';
 import { NodeCopy, placeOf } from './node-copy.js';
 
@@ -63,8 +63,9 @@ export class ProtocolMonitor implements RunMonitor {
   advance(records: readonly TraceRecord[], nowMs: number): void {
     for (const record of records) {
       if (this.#isCutOff) break;
-      if (record.kind === 'run') this.#begin();
-      else if (record.kind === 'step' && this.#flood.add(record)) this.#cutOff(floodText);
+      const flood = this.#flood.fold(record);
+      if (flood !== null) this.#cutOff(flood);
+      else if (record.kind === 'run') this.#begin();
       else if (record.kind === 'process' && record.event.type === 'exited' && record.event.code === userCodeExitCode)
         this.#cutOff(record.event.stderrTail.split('\n').at(-1) ?? '');
       if (!this.#hasCopies) continue;
