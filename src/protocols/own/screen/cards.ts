@@ -26,16 +26,18 @@ import { formatThousands } from '../../../views/words/words.js';
 import { isLeadingState, none, type StateField, standingField } from '../view/state-fields.js';
 import { bodyFields, decidedEnd, decidesSlots, ownView } from '../view/view.js';
 
-const textWidth = 24;
+/** The room for a row of a card. A card that stands alone, without client and cells, is wider. */
+const textWidths = { usual: 24, alone: 38 };
 const fieldRowsMax = 6;
 
 export function ownPicture(facts: RunFacts): Picture {
   const nodes = nodesWithRole(facts, 'guest');
   const hasCells = decidesSlots(facts.cluster);
   const clients = nodesWithRole(facts, 'client').map((node) => cardOf(node, facts, clientContent(node, facts)));
-  const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells)));
+  const textWidth = clients.length === 0 && !hasCells ? textWidths.alone : textWidths.usual;
+  const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells, textWidth)));
   // Most rows hold two fields. Room is kept for a timer and a decision, so that cards stay put while these come and go.
-  const rowCounts = nodes.map(bodyFields).map((fields) => Math.max(fields.length / 2, packedRows(fields, []).length));
+  const rowCounts = nodes.map(bodyFields).map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
   const bodyRows = Math.min(fieldRowsMax, Math.ceil(Math.max(1, ...rowCounts))) + (hasCells ? 1 : 2);
   return {
     groups: [
@@ -62,9 +64,9 @@ const decisionCells = (nodes: readonly NodeView[], { cluster }: RunFacts): CellL
   },
 });
 
-function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean): CardContent {
+function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, textWidth: number): CardContent {
   const { fields = [], changedNames = [], decisions = [] } = node.userNode ?? {};
-  const packed = packedRows(bodyFields(node), changedNames);
+  const packed = packedRows(bodyFields(node), changedNames, textWidth);
   const rows = packed.length <= fieldRowsMax ? packed : [...packed.slice(0, fieldRowsMax - 1), moreRow];
   const value = hasCells ? undefined : decisions.at(-1)?.value;
   const decided = value === undefined ? [] : [textRow('', span('decided ', 'dim'), span(value, 'good'))];
@@ -95,26 +97,34 @@ function standingSpan(word: string, isLeader: boolean, claimsToLead: boolean): S
   return span(word, claimsToLead || word === 'candidate' ? 'warn' : 'dim');
 }
 
-/** Puts as many fields on a row as fit. The fields that changed last are bold. */
-function packedRows(fields: readonly StateField[], changedNames: readonly string[]): readonly CardRow[] {
+/** Puts as many fields on a row as fit. A long value stands below its name. The fields that changed last are bold. */
+function packedRows(fields: readonly StateField[], changedNames: readonly string[], textWidth: number): CardRow[] {
   const rows: Span[][] = [];
   let room = 0;
   for (const { name, text } of fields) {
     const label = name === '' ? '' : `${name} `;
-    const value = withNewestEnd(text, textWidth - widthOf(label));
-    const width = widthOf(label + value);
+    const look = text === none ? 'dim' : changedNames.includes(name) ? 'bold' : 'plain';
+    const width = widthOf(label + text);
+    if (width > textWidth && label.length > textWidth / 3) {
+      rows.push([span(label, 'dim')], [span(withNewestEnd(text, textWidth), look)]);
+      room = 0;
+      continue;
+    }
     const isBeside = width + 2 <= room;
     if (!isBeside) rows.push([]);
-    room = isBeside ? room - width - 2 : textWidth - width;
-    const look = text === none ? 'dim' : changedNames.includes(name) ? 'bold' : 'plain';
-    rows.at(-1)?.push(span(`${isBeside ? '  ' : ''}${label}`, 'dim'), span(text === none ? '–' : value, look));
+    room = (isBeside ? room - 2 : textWidth) - width;
+    const value = text === none ? '–' : withNewestEnd(text, textWidth - widthOf(label));
+    rows.at(-1)?.push(span(`${isBeside ? '  ' : ''}${label}`, 'dim'), span(value, look));
   }
   return rows.map((spans) => textRow('', ...spans));
 }
 
-/** A list or a map grows at its end, so that is the part to show. */
-const withNewestEnd = (text: string, room: number): string =>
-  text.length <= room || room < 4 || !/^[[{]/.test(text) ? text : `${text.charAt(0)}…${text.slice(2 - room)}`;
+/** A list or a map grows at its end, so that is the part to show. It begins with a whole word, if there is one. */
+function withNewestEnd(text: string, room: number): string {
+  if (text.length <= room || !/^[[{]/.test(text)) return text;
+  const end = text.slice(2 - room);
+  return `${text.charAt(0)}…${end.slice(Math.max(0, end.indexOf(' ')))}`;
+}
 
 function clientContent({ client, userNode, processState }: NodeView, { elapsedMs }: RunFacts): CardContent {
   const { invokedOperations = 0, lastOperation = '', lastResult = '' } = client ?? {};

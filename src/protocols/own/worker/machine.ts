@@ -1,4 +1,5 @@
 /** A node of a user's protocol in a worker process, which loads the user's file itself. */
+import { constants, getPriority, setPriority } from 'node:os';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
 import { workerExitCodes, WorkerFailure } from '../../../node/process/exit-codes.js';
 import type { Effect } from '../../../paxos/effect.js';
@@ -18,6 +19,9 @@ type Process = {
   stop(reason: string): never;
 };
 
+/** So many nodes give way to the supervisor. If they flood, it would otherwise get too little time to stop them. */
+const crowdNodesMin = 16;
+
 export function createUserMachine(
   file: UserFile,
   { node, incarnation, seed }: WorkerOptions,
@@ -25,7 +29,9 @@ export function createUserMachine(
 ): Machine {
   const random = seededRandom(hashNumbers(seed, 0x5eed, node, incarnation));
   const host = { now: process.nowMs, random: () => random.next() / 2 ** 32 };
-  const machine = createGuardedMachine(loadProtocol(file), node, { host, runUserCode, stop: process.stop });
+  const protocol = loadProtocol(file);
+  if (protocol.nodes >= crowdNodesMin) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop: process.stop });
   return {
     step(input) {
       const effects = machine.step(input);
