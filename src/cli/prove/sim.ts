@@ -1,4 +1,5 @@
 /** paxos-tui sim PRESET: simulates one seed and prints the run, or simulates many seeds on all cores. */
+import { protocolPathOf } from '../basics/load-run.js';
 import { once } from 'node:events';
 import { undecidedReason } from '../../checker/expectation.js';
 import { type DecisionUnit, decisionUnitOf } from '../../paxos/configuration.js';
@@ -46,7 +47,7 @@ export async function runSimCommand(
     return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
   const problem = optionsProblem(options, isProtocolFile(nameOrPath));
   if (problem !== null) return exitWithUsageError(problem);
-  if (isProtocolFile(nameOrPath)) return simulateProtocolFile(nameOrPath, options);
+  if (isProtocolFile(nameOrPath)) return simulateProtocolFile(protocolPathOf(nameOrPath, installation), options);
   const loaded = await loadSimulatedPreset(nameOrPath, options, installation);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const quirks = parseBugNames(options.quirk ?? []);

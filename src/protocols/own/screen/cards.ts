@@ -37,7 +37,9 @@ export function ownPicture(facts: RunFacts): Picture {
   const textWidth = clients.length === 0 && !hasCells ? textWidths.alone : textWidths.usual;
   const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells, textWidth)));
   // Most rows hold two fields. Room is kept for a timer and a decision, so that cards stay put while these come and go.
-  const rowCounts = nodes.map(bodyFields).map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
+  const rowCounts = nodes
+    .map(bodyFields)
+    .map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
   const bodyRows = Math.min(fieldRowsMax, Math.ceil(Math.max(1, ...rowCounts))) + (hasCells ? 1 : 2);
   return {
     groups: [

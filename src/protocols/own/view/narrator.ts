@@ -39,7 +39,7 @@ export class OwnNarrator implements Narrator {
     if (state === undefined) return cause === null ? [] : [debug(cause)];
     const changed = changedFields(stateFields(state.text), stateFields(this.states.get(node) ?? '{}'));
     this.states.set(node, state.text);
-    return [info(`${cause ?? 'a timer fires'}: ${fieldsText(changed)}`)];
+    return [info(`${cause ?? 'wakes on a timer'}: ${fieldsText(changed)}`)];
   }
 
   /** Returns null for a timer that is cancelled, or whose name the recording lacks. */
@@ -52,7 +52,7 @@ export class OwnNarrator implements Narrator {
     }
     if (input.type !== 'timer' || input.timer.type !== 'lane-due') return null;
     const name = this.timerNames.get(node)?.get(input.timer.lane);
-    return name === undefined ? null : `its timer "${name}" fires`;
+    return name === undefined ? null : `wakes on timer "${name}"`;
   }
 
   #foldTimers({ node, input, effects }: StepRecord): void {
