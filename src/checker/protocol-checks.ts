@@ -6,10 +6,11 @@ import type { NodeRecord, RunStartRecord, TraceRecord } from '../schema/trace.js
 import type { ClusterView } from '../views/trace/node-view.js';
 import type { BatchedCall, LatestDecrees, VoterSet } from './certificate/decree-events.js';
 import type { Obstacle, Stall } from './verdict/obstacle.js';
-import type { ExpectationState, PropertyName } from './verdict/verdict.js';
+import type { ExpectationState, PropertyName, PropertySentences } from './verdict/verdict.js';
 import type { Violations } from './verdict/violations.js';
 
 export type ProtocolChecks = {
+  readonly properties: PropertySentences;
   createChecker(violations: Violations, run: RunStartRecord): RunChecker;
   /** Absent if we cannot tell what blocks the nodes. Their stalls are then not judged. */
   createObstacleFinder?(): ObstacleFinder;

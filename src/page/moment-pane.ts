@@ -3,7 +3,8 @@
  * value was decided.
  */
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
-import { propertySentencesOf, sortAgreementFirst, type Verdict } from '../checker/verdict/verdict.js';
+import { sortAgreementFirst } from '../checker/verdict/verdict.js';
+import { propertySentenceOf } from '../protocols/checkers.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { protocolViews } from '../protocols/views.js';
 import { branchMilestones } from '../timeline/branch.js';
@@ -102,9 +103,10 @@ function problemText({ processState, mustAbstain, lossRatio }: NodeView): string
 
 /**
  * Shows the verdict on the whole run, and the violations that have happened by `row`. With `hidesFuture`, or without a
- * row, the verdict covers only the run up to the selected event, whose verdict is `at`.
+ * row, the verdict covers only the run up to the selected event, `moment`.
  */
-export function showVerdict(at: Verdict, story: RunStory, row: number | null, hidesFuture: boolean): void {
+export function showVerdict(moment: PastMoment, story: RunStory, row: number | null, hidesFuture: boolean): void {
+  const { verdict: at, cluster } = moment;
   // Some checks run late, so the violations come from the verdict on the whole run.
   const whole = sortAgreementFirst(row === null ? at : story.verdict);
   const happened = whole.violations.filter((violation) => row === null || story.rowOfViolation(violation) <= row);
@@ -131,13 +133,12 @@ export function showVerdict(at: Verdict, story: RunStory, row: number | null, hi
       ...(at.stuck === null ? [] : [`Not decided yet: ${at.stuck}.`]),
     ].join(' '),
   );
-  const sentences = propertySentencesOf(verdict.checked);
   const violated = new Set(verdict.violations.map(({ property }) => property));
   const mark = verdict.unknown.length > 0 ? '? ' : '✓ ';
   fill(
     'properties',
     ...verdict.checked.map((name) =>
-      create('li', {}, `${violated.has(name) ? '✕ violated: ' : mark}${sentences[name]}`),
+      create('li', {}, `${violated.has(name) ? '✕ violated: ' : mark}${propertySentenceOf(cluster.protocol, name)}`),
     ),
   );
   fill(

@@ -182,7 +182,7 @@ export class PlayPage {
       ...(canRedo ? [button('redo', { key: 'U' }, 'U')] : []),
     );
     const moment = this.#story.feed.timeline.momentAt(this.#story.feed.timeline.total);
-    showVerdict(moment.verdict, this.#story, null, true);
+    showVerdict(moment, this.#story, null, true);
     showCertificate(this.#story, moment.event);
     this.#showMessages();
     this.#showFriends();

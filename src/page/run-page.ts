@@ -194,7 +194,7 @@ export class RunPage {
     fill('lesson', explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' '));
     const moment = this.#momentAt(event);
     showNodes(moment, this.#momentAt(this.#row === 0 ? event : (rowEvents[this.#row - 1] ?? event)), this.#chosenNode);
-    showVerdict(moment.verdict, this.#story, this.#row, this.#diagram.hidesFuture);
+    showVerdict(moment, this.#story, this.#row, this.#diagram.hidesFuture);
     if (elementById<HTMLDetailsElement>('why').open) showCertificate(this.#story, event);
     this.#showActions(moment);
     const { story = this.#recorded, changes = [] } = this.#diagram.hidesFuture ? {} : (this.#branch ?? {});

@@ -26,9 +26,9 @@ export const decisionUnitOf = (configuration: ClusterLayout): DecisionUnit => pr
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean =>
   protocolLayoutOf(configuration).messagesCarryDiskIds === true;
 
-/** False only for a single-decree cluster that has no acceptors. */
+/** False if the protocol needs acceptors, and the cluster has none. */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
-  decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
+  protocolLayoutOf(configuration).needsAcceptors !== true || configuration.acceptors.length > 0;
 
 export const rolesOf = (configuration: ClusterLayout, node: NodeId): readonly Role[] =>
   protocolLayoutOf(configuration).rolesOf(configuration, node);

@@ -80,6 +80,8 @@ export type ProtocolLayout = {
   /** Whether a cluster runs this protocol. Recorded layouts have no tag, so a protocol is known by its settings. */
   matches(layout: ClusterLayout): boolean;
   readonly unit: DecisionUnit;
+  /** A recording of such a cluster without acceptors is refused. */
+  readonly needsAcceptors?: true;
   /** The nodes are other people's programs, whose steps cannot be seen. */
   readonly isHosted?: true;
   /** Messages carry the sender's disk id, which receivers need to recognise a member. */

@@ -7,6 +7,7 @@ import { decreesChecks } from './decrees/check/checks.js';
 import { type Protocol, protocolOf } from './layouts.js';
 import { logChecks } from './log/check/checks.js';
 import { ownChecks } from './own/check/checks.js';
+import type { PropertyName } from '../checker/verdict/verdict.js';
 
 const protocolChecks: { readonly [Name in Protocol]: ProtocolChecks } = {
   decrees: decreesChecks,
@@ -18,3 +19,11 @@ const protocolChecks: { readonly [Name in Protocol]: ProtocolChecks } = {
 };
 
 export const protocolChecksOf = (layout: ClusterLayout): ProtocolChecks => protocolChecks[protocolOf(layout)];
+
+export const propertySentenceOf = (protocol: Protocol, property: PropertyName): string =>
+  protocolChecks[protocol].properties[property] ?? property;
+
+/** Help text: one line for each property of Paxos. These names can appear after "VIOLATED" on the screen. */
+export const propertyHelp = Object.entries({ ...logChecks.properties, ...decreesChecks.properties }).map(
+  ([keys, text]) => ({ keys, text }),
+);

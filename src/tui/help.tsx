@@ -5,7 +5,7 @@ import { Line, Row } from './parts/rows.js';
 import { type Glyphs, looks } from './terminal/look.js';
 import { widthOf, wrapText } from './terminal/width.js';
 import { ScrollingRows } from './parts/page-view.js';
-import { propertyHelp } from '../checker/verdict/verdict.js';
+import { propertyHelp } from '../protocols/checkers.js';
 import { faultUsageNote } from '../faults/grammar/parse-fault.js';
 import { glossary, type GlossaryTerm } from '../views/words/glossary.js';
 import {

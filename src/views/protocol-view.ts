@@ -2,7 +2,13 @@
  * What a protocol supplies so that its runs can be shown: in the dashboard, on a web page, and as text. A protocol
  * spreads `plainView` and replaces what it can say better. The registry is src/protocols/views.ts.
  */
-import { type DecidingRun, type Outcome, answeredRequestsOutcome, type TypedOutcome } from './cluster/outcome.js';
+import {
+  type DecidingRun,
+  type Outcome,
+  answeredRequestsOutcome,
+  decreeOutcome,
+  type TypedOutcome,
+} from './cluster/outcome.js';
 import { type DiagramWords, plainDiagramWords } from './diagram/diagram-words.js';
 import type { Effect, Timer } from '../paxos/effect.js';
 import type { EventLogLine, Narrator } from './sentences/sentence.js';
@@ -14,6 +20,7 @@ import type { TraceRecord } from '../schema/trace.js';
 import { plainNodeTable } from './cluster/plain-cells.js';
 import { plainTracker } from './cluster/plain-tracker.js';
 import { valueBytesMax } from '../schema/wire/messages.js';
+import { protocolLayouts } from '../protocols/layouts.js';
 
 export type ProtocolView = {
   /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
@@ -67,7 +74,10 @@ type Explanations = {
 export const plainView: ProtocolView = {
   createTracker: () => plainTracker,
   nodeTable: plainNodeTable,
-  outcome: (run) => [answeredRequestsOutcome(run)],
+  outcome: (run, isShort) =>
+    protocolLayouts[run.cluster.protocol].unit === 'decree'
+      ? decreeOutcome(run, isShort)
+      : [answeredRequestsOutcome(run)],
   clientRequests: {
     findProblem: problemOfValue,
     toInput: (typed) => typed,

@@ -6,8 +6,13 @@
  * money, and `progress` needs a client that waits (log/judge.test.ts).
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict/verdict.js';
-import { broadcastPropertyNames, isChecked, logPropertyNames } from '../../src/checker/verdict/log-property-names.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
+import { decreePropertyNames } from '../../src/protocols/decrees/check/property-sentences.js';
+import {
+  broadcastPropertyNames,
+  isChecked,
+  logPropertyNames,
+} from '../../src/protocols/slots/check/property-sentences.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { createMachine } from '../../src/protocols/machines.js';

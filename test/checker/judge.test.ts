@@ -1,7 +1,8 @@
 /** The checker of single-decree Paxos on handwritten traces: correct runs, and a violation of each property. */
 import { describe, expect, test } from 'vitest';
 import { type Effect, send } from '../../src/paxos/effect.js';
-import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict/verdict.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
+import { decreePropertyNames } from '../../src/protocols/decrees/check/property-sentences.js';
 import {
   a2,
   a3,

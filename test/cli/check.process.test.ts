@@ -65,7 +65,7 @@ describe('a recording', () => {
     for (let round = 60; round > 0; round--) script.acts(a4, writesPromise(`${round}.0`));
     const verdict = verdictOf(script.records);
     expect(verdict.violationCount).toBeGreaterThan(verdict.violations.length);
-    const states = new Map(propertyFindings(verdict).map(({ property, state }) => [property, state]));
+    const states = new Map(propertyFindings(verdict, 'decrees').map(({ property, state }) => [property, state]));
     expect(states.get('promise-monotone')).toBe('violated');
     states.delete('promise-monotone');
     expect(new Set(states.values())).toEqual(new Set(['holds']));

@@ -48,11 +48,11 @@ const lectures = [
   { file: 'disk', title: 'A disk that forgets' },
 ] as const;
 
-const presetFolders = {
+/** The folders of presets, in their order. A family that is not listed gets a folder after these. */
+const presetFolders: { readonly [Family in PresetEntry['family']]?: string } = {
   decrees: 'More single decisions',
   log: 'More replica scenarios',
-  multicast: 'More multicast runs',
-} as const;
+};
 
 const playByHandText =
   'Five friends use Paxos to choose a film. You deliver, drop or duplicate each message, and can undo any step.';
@@ -77,8 +77,8 @@ export function builtInEntries(
     ...main.map((preset) => entryOf(preset, 'Run', '')),
     ...presets
       .filter((preset) => !main.includes(preset))
-      .toSorted((a, b) => familyIndex(a) - familyIndex(b))
-      .map((preset) => entryOf(preset, 'Run', presetFolders[preset.family])),
+      .toSorted((a, b) => familyIndex(a) - familyIndex(b) || Number(a.family > b.family) - Number(a.family < b.family))
+      .map((preset) => entryOf(preset, 'Run', presetFolders[preset.family] ?? `More ${preset.family} runs`)),
     ...exampleProtocols.map(exampleEntry),
     {
       section: 'Learn',
@@ -151,7 +151,7 @@ function exampleEntry({ name, title, teaches, nodeCount, hasClient, thingsToTry 
   };
 }
 
-const familyIndex = ({ family }: PresetEntry): number => Object.keys(presetFolders).indexOf(family);
+const familyIndex = ({ family }: PresetEntry): number => [...Object.keys(presetFolders), family].indexOf(family);
 
 /** Returns all entries of the home screen, including the user's files and the running clusters. */
 export async function loadAllEntries(

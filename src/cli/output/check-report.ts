@@ -1,5 +1,6 @@
 /** Formats the per-property results of `check` as JSON, as text or as a JUnit report. */
-import { type PropertyName, type Verdict, type Violation, propertySentencesOf } from '../../checker/verdict/verdict.js';
+import type { PropertyName, Verdict, Violation } from '../../checker/verdict/verdict.js';
+import { propertySentenceOf } from '../../protocols/checkers.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import type { TraceLevel } from '../../schema/preset.js';
 import type { RunCost } from '../../schema/run-cost.js';
@@ -7,6 +8,7 @@ import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/
 import { quotedBatchWords } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
 import { notCheckedReason, violatedText } from './verdict-lines.js';
+import type { Protocol } from '../../protocols/layouts.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
@@ -75,19 +77,19 @@ const decreesShownMax = 8;
 export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
   core?.isSame === true && core.difference !== null;
 
-export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
+export function propertyFindings(verdict: Verdict, protocol: Protocol): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
   // The state of each property that has no entry in `verdict.violations`. That list is capped, but it always keeps the
   // first violation of every property. So no violated property is overlooked.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
-  const words = propertySentencesOf([...checked, ...notChecked]);
+  const sentenceOf = (property: PropertyName): string => propertySentenceOf(protocol, property);
   const judged = checked.map((property): PropertyFinding => {
     const violations = verdict.violations.filter((violation) => violation.property === property);
     const state = violations.length > 0 ? 'violated' : stateOfOthers;
-    return { property, state, text: words[property], violations };
+    return { property, state, text: sentenceOf(property), violations };
   });
   const others = notChecked.map(
-    (property): PropertyFinding => ({ property, state: 'not checked', text: words[property], violations: [] }),
+    (property): PropertyFinding => ({ property, state: 'not checked', text: sentenceOf(property), violations: [] }),
   );
   return [...judged, ...others];
 }

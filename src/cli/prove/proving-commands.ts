@@ -5,8 +5,7 @@ import type { Installation } from '../basics/installation.js';
 import { wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions, SeedRange, Shard, SimOptions } from '../basics/run-options.js';
 import type { ScenarioOptions } from './scenario.js';
-import { decreePropertyNames } from '../../checker/verdict/verdict.js';
-import { singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
+import { checkedDecreeProperties, singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
 import { logBoundsMax, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
 
 const simHelpText = `
@@ -387,7 +386,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .addOption(
       new Option('--only <property>', 'check only this property').choices([
-        ...new Set([...decreePropertyNames, ...checkedLogProperties]),
+        ...new Set([...checkedDecreeProperties, ...checkedLogProperties]),
       ]),
     )
     .option('--quirk <name>', 'explore a broken version of Paxos (see "paxos-tui gallery")')

@@ -24,6 +24,7 @@ import { readWithProgress } from '../output/read-with-progress.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { hasCodeOf } from '../../protocols/log/core/apps/custom.js';
+import { protocolOf } from '../../protocols/layouts.js';
 
 /** Checks a recording. Resolves to the exit code. */
 export async function checkRecording(file: string, options: RunOptions & { readonly junit?: true }): Promise<number> {
@@ -88,7 +89,7 @@ class RecordingCheck {
       decided: [...this.#decided].sort(([one], [other]) => one - other).map(([decree, values]) => ({ decree, values })),
       violationCount: verdict.violationCount,
       unknown: verdict.unknown,
-      properties: propertyFindings(verdict),
+      properties: propertyFindings(verdict, protocolOf(run.preset.configuration)),
       cost: this.#cost.cost(),
       core: this.#retracer === null ? null : replayFindingOf(run, this.#retracer.result),
     };

@@ -18,7 +18,7 @@ import {
 import { ConsensusChecker, EchoChecker, UniqueIdChecker } from './single-answers.js';
 import { CounterChecker, ElementSetChecker } from './collections.js';
 import { KafkaChecker } from './kafka.js';
-import { type HostedPropertyName, checkedProperties } from '../../checker/verdict/verdict.js';
+import { type HostedPropertyName, checkedProperties } from './property-sentences.js';
 import { SecondAnswers } from './refusals.js';
 import { RegisterChecker } from './register-checker.js';
 import { TransactionChecker } from './transactions.js';

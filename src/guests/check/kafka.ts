@@ -8,7 +8,7 @@ import { shortenedText, evidence, type Violations } from '../../checker/verdict/
 import { formatQuantity } from '../../views/words/words.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { reportRefusedEffect, RequestedValues } from './refusals.js';
-import type { HostedPropertyName } from '../../checker/verdict/verdict.js';
+import type { HostedPropertyName } from './property-sentences.js';
 import { getOrAdd } from '../../collections/update.js';
 import { firstPlace } from '../../collections/binary-search.js';
 

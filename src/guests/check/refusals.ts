@@ -2,7 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { StepRecord } from '../../schema/trace.js';
-import type { HostedPropertyName } from '../../checker/verdict/verdict.js';
+import type { HostedPropertyName } from './property-sentences.js';
 import { evidence, shortenedText, type Violations } from '../../checker/verdict/violations.js';
 import { canonicalJson, errorCodeOf, type HostedOperation, parseBody } from './operation.js';
 

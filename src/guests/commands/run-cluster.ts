@@ -4,7 +4,6 @@
  */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { RunCost } from '../../schema/run-cost.js';
 import { isFault, RunCostFold, runCostLines } from '../../views/trace/run-cost.js';
 import type { HostedCluster } from '../hosted.js';
@@ -22,6 +21,7 @@ import { exitCodeOf, liveSeedText, printLines, printResult } from '../../cli/out
 import { type SessionWatch, watchSession } from '../../cli/output/watch.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import type { SeenFaults } from './harder-test.js';
+import { protocolOf } from '../../protocols/layouts.js';
 
 /** We stop waiting for the checker once it has received no new record for this long. */
 const judgeIdleTimeoutMs = 2_000;
@@ -110,11 +110,11 @@ async function judgeCluster(
   watch.flush();
   const signal = interruption.receivedSignal();
   if (signal !== null) {
-    writeJunitReport(report, watch.verdict(), `the run was ended by ${signal}`);
+    writeJunitReport(report, watch, `the run was ended by ${signal}`);
     return reportInterruption(signal);
   }
   if (typeof start !== 'string' && !start.ok) {
-    writeJunitReport(report, watch.verdict(), start.reason.replaceAll('\n', '; '));
+    writeJunitReport(report, watch, start.reason.replaceAll('\n', '; '));
     printNotice(start.reason);
     return start.problem === 'no such program' ? exitCodes.badInput : exitCodes.notInTime;
   }
@@ -126,7 +126,7 @@ async function judgeCluster(
   const harder = verdict.state === 'holds' ? (report.harderTestLines?.(faults) ?? []) : [];
   if (harder.length > 0) printLines(harder, options);
   if (keptPath !== null) printNotice(violationNotice(keptPath));
-  writeJunitReport(report, verdict, null, cost);
+  writeJunitReport(report, watch, null, cost);
   if (watch.isOver() || verdict.state === 'violated') return exitCodeOf(verdict, result);
   printNotice(
     'the result is unknown: the programs sent too many messages to record, so the last ones were not checked',
@@ -140,12 +140,13 @@ async function judgeCluster(
  */
 function writeJunitReport(
   { junitFile, name }: JunitTarget,
-  verdict: Verdict,
+  watch: SessionWatch,
   problem: string | null,
   cost: RunCost | null = null,
 ): void {
   if (junitFile === undefined) return;
-  const findings = propertyFindings(verdict);
+  const [verdict, preset] = [watch.verdict(), watch.preset()];
+  const findings = preset === null ? [] : propertyFindings(verdict, protocolOf(preset.configuration));
   const isOpen = problem !== null && verdict.state !== 'violated';
   const report = {
     file: name,

@@ -33,7 +33,6 @@ const parseValueAsBytes = (text: string, state: State, facts: RunFacts): ParsedC
 
 export const courseScreen: ProtocolScreen = {
   ...plainScreen,
-  isHosted: true,
   columns,
   clientColumns: columns,
   picture: coursePicture,

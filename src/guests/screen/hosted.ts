@@ -25,7 +25,6 @@ export const noHostedDecisionsReason =
 
 export const hostedScreen: ProtocolScreen = {
   ...plainScreen,
-  isHosted: true,
   picture: (facts) => ({
     ...plainPicture(facts),
     cornerText: facts.cluster.preset?.configuration.guests?.workload ?? '',

@@ -4,6 +4,7 @@ import { nodesWithRoles, type ProtocolLayout, type Role } from '../../paxos/layo
 export const decreesLayout: ProtocolLayout = {
   matches: () => true,
   unit: 'decree',
+  needsAcceptors: true,
   rolesOf({ proposers, acceptors, learners, clients }, node) {
     const roles: Role[] = [];
     if (proposers.includes(node)) roles.push('proposer');

@@ -143,7 +143,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
   const clusterId = hexId(seed, 0, 0);
   const sharedSettings: SharedSettings = {
     clusterId,
-    configurationDigest: configuration.guests === undefined ? layoutDigest(configuration) : 0,
+    configurationDigest: layoutDigest(configuration),
     configuration,
     peers: new Map(),
     trace,

@@ -2,7 +2,7 @@
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
-import { decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
+import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
 import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -96,7 +96,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   }
   const violation = violationToExplain(state, facts);
   if (violation !== undefined) {
-    const unit = protocolScreenOf(facts).decisionUnit;
+    const unit = decisionUnitIn(facts);
     return decreeOfViolation(violation, facts) === null
       ? `This violation is not about a single ${unit}, so there is no decision to explain.`
       : null;

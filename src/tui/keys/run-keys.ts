@@ -2,7 +2,7 @@
 import { type PaceName, paceNames } from '../../faults/pace.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
-import { nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
+import { isHostedRun, nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
 import type { Direction } from '../state/list-window.js';
 import { toggleLoad } from '../parts/load-pane.js';
@@ -219,7 +219,7 @@ function askToKillAll(state: State, facts: RunFacts): Transition {
  * services are left out, since they run inside paxos-tui itself.
  */
 function nodesToKill(facts: RunFacts): readonly NodeView[] {
-  return nodesOf(facts).filter((node) => isAlive(node) && (node.pid !== null || !protocolScreenOf(facts).isHosted));
+  return nodesOf(facts).filter((node) => isAlive(node) && (node.pid !== null || !isHostedRun(facts)));
 }
 
 // Functions that leave a run. If leaving would end processes or discard unsaved playground moves, the user must confirm

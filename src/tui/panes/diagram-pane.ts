@@ -1,6 +1,5 @@
 /** Paints the space-time diagram: the names of its columns, its rows, and the details of the row at the cursor. */
 import type { Role, ClusterLayout } from '../../paxos/configuration.js';
-import { protocolScreenOf } from '../../protocols/screens.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { diagramCharacters } from '../../views/diagram/drawing.js';
@@ -20,7 +19,7 @@ import {
   type DiagramView,
   waitingLines,
 } from './diagram-view.js';
-import { nodesOf, type RunFacts } from '../state/facts.js';
+import { decisionUnitIn, isHostedRun, nodesOf, type RunFacts } from '../state/facts.js';
 import { accent, bad, bold, dim, good, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import {
   emptyListReason,
@@ -281,9 +280,8 @@ export const messageStateText = ({ state, stateDetail }: MessageView): string =>
 export function filterExample(facts: RunFacts): string {
   const labelWith = (...roles: readonly Role[]): string =>
     nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';
-  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or a word in a message`;
+  if (isHostedRun(facts)) return `${nodesOf(facts)[0]?.label ?? 'a node'} or a word in a message`;
   return (
-    `${labelWith('acceptor', 'replica')}, 1.${labelWith('proposer', 'replica')} ` +
-    `or ${protocolScreenOf(facts).decisionUnit} 0`
+    `${labelWith('acceptor', 'replica')}, 1.${labelWith('proposer', 'replica')} ` + `or ${decisionUnitIn(facts)} 0`
   );
 }

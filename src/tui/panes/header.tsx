@@ -3,7 +3,7 @@ import { isObstacle, lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { typedOutcome } from '../../views/cluster/typed-outcome.js';
 import { Box } from 'ink';
-import { type RunFacts, nodesOf } from '../state/facts.js';
+import { decisionUnitIn, type RunFacts, nodesOf } from '../state/facts.js';
 import type { State } from '../state/state.js';
 import { type Glyphs, type Look, looks, outcomeSegment } from '../terminal/look.js';
 import { Backdrop, Paragraph, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
@@ -381,9 +381,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
     const activity =
-      protocolScreenOf(facts).decisionUnit === 'decree'
-        ? 'Starting up: assigning the Paxos roles'
-        : 'Electing a leader';
+      decisionUnitIn(facts) === 'decree' ? 'Starting up: assigning the Paxos roles' : 'Electing a leader';
     return { text: `${viewedEventText(facts)}${activity} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.

@@ -41,8 +41,6 @@ const columns = hostedColumns(hostedProgramCells);
 const isReplica = ({ replica }: NodeView): boolean => replica !== null;
 
 export const plainScreen: ProtocolScreen = {
-  decisionUnit: 'slot',
-  isHosted: false,
   openDecree: () => null,
   picture: plainPicture,
   columns,

@@ -1,7 +1,6 @@
 /** The tables, texts and inputs that a protocol supplies to the dashboard. plain-screen.ts has a default for each. */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
-import type { DecisionUnit } from '../../paxos/configuration.js';
 import { typedRequestId, requestRejected } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
@@ -14,12 +13,6 @@ import type { Glyphs } from '../terminal/look.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 
 export type ProtocolScreen = {
-  /** What this protocol calls one instance of consensus: "decree" or "slot". */
-  readonly decisionUnit: DecisionUnit;
-  /**
-   * Whether the nodes are hosted programs: external programs whose internal steps and sockets paxos-tui cannot observe.
-   */
-  readonly isHosted: boolean;
   /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
   openDecree(facts: RunFacts): Decree | null;
 

@@ -58,7 +58,7 @@ export function programContent(node: NodeView, facts: RunFacts): CardContent {
   const counts = textRow('', span('in ', 'dim'), span(`${received}`), span(' out ', 'dim'), span(`${sent}`));
   const answered = hostedProgramCells[0][1](node, facts);
   const printed = node.hostedNode?.lastPrintedLine ?? '';
-  const answers = answered === '' ? [] : [textRow('answered', span(answered))];
+  const answers = [...decidedRows(node), ...(answered === '' ? [] : [textRow('answered', span(answered))])];
   return {
     rows: [...answers, counts, ...(printed === '' ? [] : [minor(textRow('', span(printed, 'dim')))])],
     summary: answers[0] ?? counts,
@@ -66,9 +66,13 @@ export function programContent(node: NodeView, facts: RunFacts): CardContent {
   };
 }
 
-function clientContent({ client }: NodeView): CardContent {
-  const { invokedOperations = 0, answeredOperations = 0, lastOperation = '' } = client ?? {};
-  const summary = textRow('', invokedOperations === 0 ? span('no request', 'dim') : span(lastOperation));
+const decidedRows = ({ decidedProposal }: NodeView) =>
+  decidedProposal === null ? [] : [textRow('decided', span(decidedProposal.value, 'good'))];
+
+function clientContent(node: NodeView): CardContent {
+  const { invokedOperations = 0, answeredOperations = 0, lastOperation = '' } = node.client ?? {};
+  const request = textRow('', invokedOperations === 0 ? span('no request', 'dim') : span(lastOperation));
+  const [summary = request] = decidedRows(node);
   return { rows: [summary], summary, brief: span(formatThousands(answeredOperations)) };
 }
 

@@ -7,7 +7,7 @@ import { type Fault, canonicalJson } from '../../faults/grammar/fault.js';
 import { faultSentence, countMessagesHeldBy, faultsInForce, type FaultExample } from '../state/faults-in-force.js';
 import { nodeFaultPanelLines } from '../../faults/grammar/node-fault-kinds.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
-import { nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
+import { isHostedRun, nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
 import { Rows } from '../parts/rows.js';
@@ -184,7 +184,7 @@ const hostedFaultKinds = faultKinds
   );
 
 const availableFaultKinds = (facts: RunFacts): readonly FaultKindRow[] =>
-  protocolScreenOf(facts).isHosted ? hostedFaultKinds : faultKinds;
+  isHostedRun(facts) ? hostedFaultKinds : faultKinds;
 
 /** Returns a currently valid example of this kind of fault. */
 export function faultCommandExample(

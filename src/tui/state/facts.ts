@@ -18,6 +18,8 @@ import type { RecordFeed } from '../../timeline/feed.js';
 import type { Timeline } from '../../timeline/timeline.js';
 import type { DecisionReasons } from '../../timeline/why-decided.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
+import { protocolLayouts } from '../../protocols/layouts.js';
+import type { DecisionUnit } from '../../paxos/layout.js';
 
 /** The past event that the screen shows. */
 export type ViewedEvent = {
@@ -145,3 +147,9 @@ export const decreeOfViolation = (violation: Violation, { events }: RunFacts): D
 export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
   return findNamedNode(nodesOf(facts), name) ?? null;
 }
+
+/** What the protocol of the run calls one instance of consensus. */
+export const decisionUnitIn = ({ cluster }: RunFacts): DecisionUnit => protocolLayouts[cluster.protocol].unit;
+
+/** Whether the nodes are other people's programs, whose steps and sockets cannot be observed. */
+export const isHostedRun = ({ cluster }: RunFacts): boolean => protocolLayouts[cluster.protocol].isHosted === true;

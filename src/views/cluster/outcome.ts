@@ -1,7 +1,7 @@
 /** The results of a run so far, for the header of the dashboard and of the web page. */
 import type { Proposal, NodeId } from '../../paxos/ballot.js';
 import type { TurningPoint } from '../trace/turning-points.js';
-import type { ShownRun } from './node-cells.js';
+import { ballotText, type ShownRun } from './node-cells.js';
 import type { ClusterView } from '../trace/node-view.js';
 import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { shortOperation } from '../words/log-words.js';
@@ -33,6 +33,57 @@ export type DecidingRun = ShownRun & {
 export function chosenProposalIn(turns: readonly TurningPoint[], { decree }: ClusterView): Proposal | null {
   const turn = turns.findLast(({ change }) => change.type === 'chosen' && change.decree === decree);
   return turn?.change.type === 'chosen' ? turn.change.proposal : null;
+}
+
+/** Returns the outcome of the decree as text, such as "decided 55, known to 2 of 3". */
+export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
+  const { cluster, chosenProposal: unlearned } = run;
+  const { chosenProposal } = cluster;
+  if (chosenProposal === null && unlearned !== null) {
+    const ballot = ballotText(unlearned.ballot, run);
+    const text = `${quotedUnlessNumber(unlearned.value)} chosen (ballot ${ballot}), not yet learned`;
+    return [{ text, tone: 'good' }];
+  }
+  if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
+  const nodes = [...cluster.nodes.values()];
+  const rival = nodes.find(
+    ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
+  );
+  if (rival !== undefined) {
+    // Two nodes have decided different values. Name both. A restart may have erased the first node's decision. Then its
+    // name is unknown, and the text says "a node".
+    const first =
+      nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
+    const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
+    return [{ text, tone: 'bad' }];
+  }
+  const { decidedCount, totalCount } = countDecidedNodes(cluster);
+  const share = `${decidedCount} of ${totalCount}`;
+  const known = isShort
+    ? `known to ${share}`
+    : `known to ${decidedCount === totalCount ? 'all' : share} learners and clients`;
+  return [
+    {
+      text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,
+      tone: 'good',
+    },
+  ];
+}
+
+/**
+ * Counts the live learners and clients, and how many of them know the decision. If none is alive, as at the end of a
+ * recording, counts the dead ones instead.
+ */
+function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
+  if (cluster.decisionReceiversCount > 0)
+    return { decidedCount: cluster.decidedNodesCount, totalCount: cluster.decisionReceiversCount };
+  const waiting = [...cluster.nodes.values()].filter(
+    ({ roles }) => roles.includes('learner') || roles.includes('client'),
+  );
+  return {
+    decidedCount: waiting.filter(({ decidedProposal }) => decidedProposal !== null).length,
+    totalCount: waiting.length,
+  };
 }
 
 export function answeredRequestsOutcome({ traffic: { answeredOperations, invokedOperations } }: DecidingRun): Outcome {

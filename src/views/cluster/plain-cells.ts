@@ -5,10 +5,15 @@ import { formatThousands } from '../words/words.js';
 
 export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
   ['answered', answeredCountText],
-  ['latest', ({ hostedNode, client }) => client?.lastOperation ?? hostedNode?.lastPrintedLine ?? ''],
+  ['latest', latestText],
 ];
 
 export const plainNodeTable = sameForClients(hostedProgramCells, hostedCellText);
+
+function latestText({ hostedNode, client, decidedProposal }: NodeView): string {
+  if (decidedProposal !== null) return `decided ${decidedProposal.value}`;
+  return client?.lastOperation ?? hostedNode?.lastPrintedLine ?? '';
+}
 
 /** Returns how many of the requests were answered, such as "310 of 312". */
 function answeredCountText({ hostedNode, client }: NodeView): string {

@@ -1,4 +1,4 @@
-/** Updates the rows of nodes from their input and output alone: messages, printed lines, requests and answers. */
+/** Updates the rows of nodes from their input and output alone: messages, lines, requests, answers and decisions. */
 import { type HostedNodeView, type MutableNode, emptyClientView } from '../trace/node-view.js';
 import { type NodeTracker, type TrackedCluster, sentCopiesCount } from './node-steps.js';
 import type { StepRecord } from '../../schema/trace.js';
@@ -17,11 +17,20 @@ export const plainTracker: NodeTracker = {
     if (node.roles.includes('client')) node.client = emptyClientView;
     else if (!node.roles.includes('service')) node.hostedNode = emptyHostedNode;
   },
-  foldStep,
+  foldStep(node, record, cluster) {
+    foldTraffic(node, record, cluster);
+    if (record.input.type === 'boot') node.decidedProposal = null;
+    for (const effect of record.effects) {
+      if (effect.type !== 'decide' || effect.decree !== cluster.decree) continue;
+      node.decidedProposal = effect.proposal;
+      cluster.chosenProposal ??= effect.proposal;
+    }
+  },
   fork: () => plainTracker,
 };
 
-function foldStep(node: MutableNode, record: StepRecord, { nodes }: TrackedCluster): void {
+/** Counts what a step sent, printed, asked and answered. */
+export function foldTraffic(node: MutableNode, record: StepRecord, { nodes }: TrackedCluster): void {
   const { input, effects } = record;
   for (const effect of effects) {
     if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);

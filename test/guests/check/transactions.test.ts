@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { Violations } from '../../../src/checker/verdict/violations.js';
 import type { HostedOperation } from '../../../src/guests/check/operation.js';
-import { checkedProperties } from '../../../src/checker/verdict/verdict.js';
+import { checkedProperties } from '../../../src/guests/check/property-sentences.js';
 import { TransactionChecker } from '../../../src/guests/check/transactions.js';
 import { type Random, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';

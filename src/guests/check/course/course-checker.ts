@@ -16,7 +16,7 @@ import {
 } from '../../../checker/verdict/violations.js';
 import { timesText } from './checks.js';
 import { outputMistakeAdvice } from './misprints.js';
-import { coursePropertyNames } from '../../../checker/verdict/verdict.js';
+import { coursePropertyNames } from '../property-sentences.js';
 import { getOrAdd } from '../../../collections/update.js';
 
 type SubmittedValue = {

@@ -11,7 +11,7 @@ import type { Violations } from '../../../checker/verdict/violations.js';
 import type { LogProperties } from '../../slots/check/log-properties.js';
 import { type FaultFreeTime, SlotRunChecker } from '../../slots/check/slot-run-checker.js';
 import { readProtocolEvents, readStep } from '../../slots/check/step-reader.js';
-import { broadcastPropertyNames } from '../../../checker/verdict/log-property-names.js';
+import { broadcastPropertyNames } from '../../slots/check/property-sentences.js';
 import { DeliveredLog } from './delivered.js';
 import { LearnerChecker } from './learners.js';
 import { OfferedSlots } from './offered-slots.js';

@@ -9,8 +9,10 @@ import { SlotEventsFold } from '../../slots/check/slot-events.js';
 import { allowingForWalks } from '../../slots/check/walk-checker.js';
 import { createBroadcastChecker } from './broadcast-checker.js';
 import { BroadcastObstacles } from './obstacles.js';
+import { broadcastPropertySentences } from '../../slots/check/property-sentences.js';
 
 export const broadcastChecks: ProtocolChecks = {
+  properties: broadcastPropertySentences,
   createChecker(violations, run) {
     const { preset } = run;
     const [log, multicast] = [logSettingsOf(preset.configuration), multicastSettingsOf(preset.configuration)];

@@ -5,8 +5,10 @@ import type { ProtocolChecks } from '../../../checker/protocol-checks.js';
 import { DecreeRunChecker } from './decree-checker.js';
 import { DecreeBlockedReason } from './decree-blocked-reason.js';
 import { DecreeEventsFold } from './decree-events-fold.js';
+import { decreePropertySentences } from './property-sentences.js';
 
 export const decreesChecks: ProtocolChecks = {
+  properties: decreePropertySentences,
   createChecker: (violations) => new DecreeRunChecker(violations),
   createObstacleFinder: () => new DecreeBlockedReason(),
   certificates: {

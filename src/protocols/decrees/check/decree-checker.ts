@@ -6,7 +6,8 @@ import type { TraceRecord } from '../../../schema/trace.js';
 import { CausalOrder } from '../../../checker/verdict/causal.js';
 import { type Violations, missingReportsText, unreportedNodeText } from '../../../checker/verdict/violations.js';
 import { DecreeStepReader } from './step-reader.js';
-import { decreePropertyNames, type PropertyName } from '../../../checker/verdict/verdict.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
+import { decreePropertyNames } from './property-sentences.js';
 
 export class DecreeRunChecker {
   readonly checked = decreePropertyNames;

@@ -45,7 +45,7 @@ import {
   stepAnnouncement,
   stepRing,
 } from './ring.js';
-import type { SingleDecreeMessage, Message, SlotMessage } from '../../../paxos/message.js';
+import type { SingleDecreeMessage, Message, ElectionMessage, HostedMessage } from '../../../paxos/message.js';
 import { noBugs } from '../../../paxos/bugs.js';
 import { quorumsWithBugs } from '../../../paxos/quorum.js';
 import { activeDecreesMax } from './timing.js';
@@ -179,11 +179,12 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
  * in the `default` branch of a `switch`. Their parameter types exclude single-decree inputs, so a forgotten `case` is a
  * compile error.
  */
-const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
+const ignoreForeignMessage = (from: NodeId, { type }: ForeignMessage): Effect[] => [
   ignored(from, { kind: 'slot-message', type }),
 ];
 const ignoreForeignTimer = (_timer: SlotTimer): Effect[] => [];
 
+type ForeignMessage = Exclude<Message, ElectionMessage | SingleDecreeMessage | HostedMessage>;
 type SingleDecreeTimer = Exclude<Extract<Timer, { readonly decree: Decree }>, SlotTimer>;
 
 /** Passes a message about a decree to each role of this node. */

@@ -66,7 +66,6 @@ const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn(...client
 
 export const decreesScreen: ProtocolScreen = {
   ...plainScreen,
-  decisionUnit: 'decree',
   openDecree: ({ cluster }) => cluster.decree,
   columns,
   clientColumns,

@@ -1,66 +1,8 @@
-/** What the current decree has decided, and what has become of a typed value. */
-import { type ClusterView, isAlive } from '../../../views/trace/node-view.js';
-import {
-  type DecidingRun,
-  type Outcome,
-  labelIn,
-  quotedValue,
-  type TypedOutcome,
-} from '../../../views/cluster/outcome.js';
+/** What has become of a typed value. */
+import { isAlive } from '../../../views/trace/node-view.js';
+import { labelIn, quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
 import type { LostReason, TypedValue } from '../../../views/trace/typed-request.js';
-import { type ShownRun, ballotText, formatBallotIn } from '../../../views/cluster/node-cells.js';
-import { quotedUnlessNumber } from '../../../views/words/words.js';
-
-/** Returns the outcome of the decree as text, such as "decided 55, known to 2 of 3". */
-export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
-  const { cluster, chosenProposal: unlearned } = run;
-  const { chosenProposal } = cluster;
-  if (chosenProposal === null && unlearned !== null) {
-    const ballot = ballotText(unlearned.ballot, run);
-    const text = `${quotedUnlessNumber(unlearned.value)} chosen (ballot ${ballot}), not yet learned`;
-    return [{ text, tone: 'good' }];
-  }
-  if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
-  const nodes = [...cluster.nodes.values()];
-  const rival = nodes.find(
-    ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
-  );
-  if (rival !== undefined) {
-    // Two nodes have decided different values. Name both. A restart may have erased the first node's decision. Then its
-    // name is unknown, and the text says "a node".
-    const first =
-      nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
-    const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
-    return [{ text, tone: 'bad' }];
-  }
-  const { decidedCount, totalCount } = countDecidedNodes(cluster);
-  const share = `${decidedCount} of ${totalCount}`;
-  const known = isShort
-    ? `known to ${share}`
-    : `known to ${decidedCount === totalCount ? 'all' : share} learners and clients`;
-  return [
-    {
-      text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,
-      tone: 'good',
-    },
-  ];
-}
-
-/**
- * Counts the live learners and clients, and how many of them know the decision. If none is alive, as at the end of a
- * recording, counts the dead ones instead.
- */
-function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
-  if (cluster.decisionReceiversCount > 0)
-    return { decidedCount: cluster.decidedNodesCount, totalCount: cluster.decisionReceiversCount };
-  const waiting = [...cluster.nodes.values()].filter(
-    ({ roles }) => roles.includes('learner') || roles.includes('client'),
-  );
-  return {
-    decidedCount: waiting.filter(({ decidedProposal }) => decidedProposal !== null).length,
-    totalCount: waiting.length,
-  };
-}
+import { type ShownRun, formatBallotIn } from '../../../views/cluster/node-cells.js';
 
 export function valueOutcome(typed: TypedValue, run: ShownRun): TypedOutcome {
   const { decree, outcome } = typed;

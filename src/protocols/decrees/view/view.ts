@@ -5,7 +5,8 @@ import { type DiagramNames, voterNames } from '../../../views/diagram/diagram-wo
 import { type ProtocolView, plainView } from '../../../views/protocol-view.js';
 import { createDecreeTracker } from './node-steps.js';
 import { decreeNodeTable } from './cells.js';
-import { decreeOutcome, valueOutcome } from './outcome.js';
+import { valueOutcome } from './outcome.js';
+import { decreeOutcome } from '../../../views/cluster/outcome.js';
 import { decreeSilence } from './timers.js';
 import { explainEachOf, explainLastOf } from './explain/explain.js';
 import { valueWords } from '../../../views/words/words.js';

@@ -9,8 +9,10 @@ import { allowingForWalks } from '../../slots/check/walk-checker.js';
 import { LogAnswerTracker } from './answers.js';
 import { createLogChecker } from './log-checker.js';
 import { LogObstacles } from './obstacles.js';
+import { logPropertySentences } from '../../slots/check/property-sentences.js';
 
 export const logChecks: ProtocolChecks = {
+  properties: logPropertySentences,
   createChecker(violations, run) {
     const checker = createLogChecker(violations, run.preset, logSettingsOf(run.preset.configuration));
     return allowingForWalks(checker, run, false);

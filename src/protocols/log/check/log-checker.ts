@@ -9,7 +9,7 @@ import type { LogProperties } from '../../slots/check/log-properties.js';
 import { ClientChecker } from './clients.js';
 import { readProtocolEvents, readStep } from '../../slots/check/step-reader.js';
 import { KeyHistories } from './key-histories.js';
-import { logPropertyNames } from '../../../checker/verdict/log-property-names.js';
+import { logPropertyNames } from '../../slots/check/property-sentences.js';
 import { LogReplay } from './replay.js';
 import { SlotRunChecker } from '../../slots/check/slot-run-checker.js';
 import { type AppliedState, readSnapshot, takeSnapshot } from '../core/snapshots/snapshot-transfer.js';

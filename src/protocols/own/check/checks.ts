@@ -4,6 +4,11 @@ import { OwnProtocolChecker } from './own-protocol-checker.js';
 import { OwnProtocolOutcome } from './own-protocol-outcome.js';
 
 export const ownChecks: ProtocolChecks = {
+  properties: {
+    agreement: 'no two nodes decided different values',
+    invariants: "each of the protocol's own rules (its invariants) held after every step",
+    progress: 'the protocol reached its goal after the faults had ended',
+  },
   createChecker: (violations) => new OwnProtocolChecker(violations),
   createAnswerTracker,
 };

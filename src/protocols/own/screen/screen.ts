@@ -43,7 +43,6 @@ const columns = columnsByScreen(
 
 export const ownScreen: ProtocolScreen = {
   ...plainScreen,
-  isHosted: true,
   picture: ownPicture,
   columns,
   clientColumns: columns,

@@ -2,7 +2,7 @@
 import type { Effect } from '../../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { NodeTracker, TrackedCluster } from '../../../views/cluster/node-steps.js';
-import { plainTracker } from '../../../views/cluster/plain-tracker.js';
+import { foldTraffic, plainTracker } from '../../../views/cluster/plain-tracker.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { isAlive, type MutableNode, type UserNodeView, type Wait } from '../../../views/trace/node-view.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
@@ -31,7 +31,7 @@ export class OwnTracker implements NodeTracker {
 
   foldStep(node: MutableNode, record: StepRecord, cluster: TrackedCluster): void {
     const { input, effects, atMs } = record;
-    plainTracker.foldStep(node, record, cluster);
+    foldTraffic(node, record, cluster);
     let view = node.userNode ?? emptyUserNode;
     // A decision stands even if the node forgets it, unless the node has become a new one by losing its disk.
     if (input.type === 'boot') view = { ...emptyUserNode, decisions: input.recovered.length > 0 ? view.decisions : [] };

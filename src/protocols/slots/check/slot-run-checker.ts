@@ -17,7 +17,7 @@ import {
   type EvidenceRecord,
 } from '../../../checker/verdict/violations.js';
 import { LogProperties } from './log-properties.js';
-import { isChecked, type LogPropertyName } from '../../../checker/verdict/log-property-names.js';
+import { isChecked, type LogPropertyName } from './property-sentences.js';
 import type { SlotHistory } from './slots.js';
 import { paces } from '../../../faults/pace.js';
 import { longestDelayMs, type NetworkFaults } from '../../../checker/blocked/network-excuse.js';

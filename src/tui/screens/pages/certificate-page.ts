@@ -1,5 +1,5 @@
 /** The page that explains why a value was decided. If two values were decided, the explanations stand side by side. */
-import type { RunFacts } from '../../state/facts.js';
+import { decisionUnitIn, type RunFacts } from '../../state/facts.js';
 import type { State } from '../../state/state.js';
 import { certificateLines, decidedText } from '../../../checker/certificate/certificate-sentences.js';
 import { formatList } from '../../../views/words/words.js';
@@ -26,8 +26,7 @@ export function certificatePage({ columns, overlay }: State, facts: RunFacts, of
   const certificates = decisionReasons?.certificates ?? [];
   const { preset } = facts.cluster;
   if (decisionReasons === null || preset === null || certificates.length === 0) {
-    const decree =
-      decisionReasons === null ? '' : ` of ${protocolScreenOf(facts).decisionUnit} ${decisionReasons.decree}`;
+    const decree = decisionReasons === null ? '' : ` of ${decisionUnitIn(facts)} ${decisionReasons.decree}`;
     return { title: 'Why', rows: [], lines: [`No decision${decree} was found.`], offset };
   }
   const [, commandsNoun] = protocolScreenOf(facts).slotPane.commandNouns;
@@ -49,7 +48,7 @@ export function certificatePage({ columns, overlay }: State, facts: RunFacts, of
       ? []
       : [missingRecordsTexts[decisionReasons.missingRecordsReason], ''];
   const lines = [...gap, ...sideBySide(blocks, columns - 2)].map(printable);
-  const place = `${protocolScreenOf(facts).decisionUnit} ${decisionReasons.decree}`;
+  const place = `${decisionUnitIn(facts)} ${decisionReasons.decree}`;
   return {
     title: `Why ${values} ${verb} ${isChosen ? 'chosen' : 'decided'} in ${place}${then}`,
     rows: [],

@@ -2,13 +2,13 @@
 import type { Fault } from '../../../faults/grammar/fault.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import { type Page, type PageRow, pageRow } from '../../state/state.js';
-import { type RunFacts, nodesOf } from '../../state/facts.js';
+import { isHostedRun, type RunFacts, nodesOf } from '../../state/facts.js';
 import { affectsNode, faultSentence, faultsInForce } from '../../state/faults-in-force.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 
 export function nodePage(node: NodeView, facts: RunFacts): Page {
-  const { isHosted, nodeRows } = protocolScreenOf(facts);
+  const { nodeRows } = protocolScreenOf(facts);
   const { roleRows, stateRows, messageCountNote = '' } = nodeRows(node, facts);
   return {
     title: `Node ${node.label}`,
@@ -26,7 +26,7 @@ export function nodePage(node: NodeView, facts: RunFacts): Page {
           `out${messageCountNote}`,
       ),
       pageRow('lost', `${formatCount(node.lostMessages, 'message')} lost on the way to this node`),
-      ...(isHosted
+      ...(isHostedRun(facts)
         ? []
         : [pageRow('refused', `${formatThousands(node.refusedDatagrams)} invalid or misaddressed messages`)]),
       ...faultRows(

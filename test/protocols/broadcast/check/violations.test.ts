@@ -1,6 +1,6 @@
 /** For each property of an atomic broadcast, the checker detects traces that violate it. */
 import { describe, expect, test } from 'vitest';
-import { broadcastPropertyNames } from '../../../../src/checker/verdict/log-property-names.js';
+import { broadcastPropertyNames } from '../../../../src/protocols/slots/check/property-sentences.js';
 import { verdictOf } from '../../../checker/verdict-of.js';
 import { BroadcastScript } from './broadcast-script.js';
 import { learnedViolations } from './learned-violations.js';

@@ -153,7 +153,7 @@ test('a chat client whose timestamps are a minute late is reported as a violatio
   const late = preset.configuration.clients[0];
   const told = records.map((each) => (each.node === late ? { ...each, atMs: each.atMs + 60_000 } : each));
   const verdict = verdictOf(told);
-  const violated = propertyFindings(verdict).filter(({ state }) => state === 'violated');
+  const violated = propertyFindings(verdict, 'log').filter(({ state }) => state === 'violated');
   expect(violated.map(({ property }) => property)).toEqual(['linearizability']);
   expect(violated.flatMap(({ violations }) => violations)).toEqual(verdict.violations);
 });

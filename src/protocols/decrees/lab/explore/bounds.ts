@@ -5,6 +5,7 @@
 import { nodeId, type NodeId } from '../../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../../paxos/configuration.js';
 import { formatList, formatQuantity } from '../../../../views/words/words.js';
+import { decreePropertyNames } from '../../check/property-sentences.js';
 
 export type SingleDecreeBounds = {
   readonly proposers: number;
@@ -121,3 +122,6 @@ export const spendCrash = (budget: number): number => budget - crashBudgetUnit;
 export const hasCrashLeft = (budget: number): boolean => budget >= crashBudgetUnit;
 
 export const hasDuplicateLeft = (budget: number): boolean => budget % crashBudgetUnit > 0;
+
+/** The properties that `explore --only` accepts. */
+export const checkedDecreeProperties = decreePropertyNames;

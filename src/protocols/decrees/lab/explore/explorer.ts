@@ -1,5 +1,5 @@
 /** Sets up the model checker for single-decree Paxos. */
-import { decreePropertyNames } from '../../../../checker/verdict/verdict.js';
+import { decreePropertyNames } from '../../check/property-sentences.js';
 import { type BugName, bugsOf, isLogBug } from '../../../../paxos/bugs.js';
 import {
   type ExploreOptions,

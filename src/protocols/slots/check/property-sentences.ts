@@ -2,8 +2,9 @@
  * The properties of a replicated log, each with a one-sentence statement. `isChecked` tells whether a trace level
  * suffices for a property. docs/checker.md maps them to the invariants of "Paxos Made Moderately Complex".
  */
-import type { AppName } from '../../paxos/settings/app.js';
-import type { TraceLevel } from '../../schema/preset.js';
+import type { AppName } from '../../../paxos/settings/app.js';
+import type { TraceLevel } from '../../../schema/preset.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
 
 type PropertyDescription = {
   readonly sentence: string;
@@ -123,7 +124,7 @@ const properties = {
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
   },
-} as const satisfies { readonly [name: string]: PropertyDescription };
+} as const satisfies { readonly [Name in PropertyName]?: PropertyDescription };
 
 export type LogPropertyName = keyof typeof properties;
 
