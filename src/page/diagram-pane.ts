@@ -99,7 +99,7 @@ export class DiagramPane {
     const roleOf = (index: number): string => {
       const [node] = columns.columns[index]?.nodes ?? [];
       const roles = node === undefined ? [] : rolesOf(configuration, node);
-      return roles.length === 1 ? `${roles[0]}s` : 'friends';
+      return roles.length === 1 ? `${roles[0] === 'guest' ? 'node' : roles[0]}s` : 'friends';
     };
     this.#heads.replaceChildren(
       ...columns.columns.flatMap(({ nodes, label }, index) => {

@@ -1,9 +1,12 @@
-/** The examples on the home screen, and which files may be loaded at all. */
+/** The examples as the dashboard opens them, and which files may be loaded at all. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { exampleProtocols } from '../../../src/cli/basics/example-protocols.js';
 import { installationAt } from '../../../src/cli/basics/installation.js';
 import { loadRun } from '../../../src/cli/basics/load-run.js';
+import { createMachine } from '../../../src/protocols/machines.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { createSimulatedSession } from '../../../src/sim/simulated-session.js';
 
 const installation = installationAt(new URL('../../../src/main.tsx', import.meta.url).href);
 const fromHome = { overrides: [], isNamed: false };
@@ -22,4 +25,24 @@ test('any other file is loaded only if the command line names it', async () => {
   const file = `${installation.examplesFolder}/raft.mjs`;
   expect(await loadRun(file, fromHome, installation)).toMatchObject({ ok: false });
   expect(await loadRun(file, { ...fromHome, isNamed: true }, installation)).toMatchObject({ ok: true });
+});
+
+test('a simulation that goes back in time takes the same steps again, and finds the same', async () => {
+  const loaded = await loadRun('examples/raft.mjs', { ...fromHome, seed: 1 }, installation);
+  if (!loaded.ok) throw new Error(loaded.reason);
+  const session = createSimulatedSession({
+    ...{ preset: loaded.preset, seed: 1, createMachine, createUserCode: loaded.userProtocol?.createUserCode },
+    ...{ wallClock: { nowMs: () => 0, after: () => () => {} }, isRunning: false },
+  });
+  const recordsUpTo = (count: number): readonly TraceRecord[] => {
+    const all: TraceRecord[] = [];
+    const unsubscribe = session.subscribe((records) => all.push(...records));
+    while (all.length < count && session.clock.step());
+    unsubscribe();
+    return all;
+  };
+  const first = recordsUpTo(250);
+  expect(first).toContainEqual(expect.objectContaining({ finding: { type: 'goal-reached' } }));
+  session.clock.branchAt(20);
+  expect(recordsUpTo(250)).toEqual(first);
 });

@@ -77,7 +77,8 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, textWid
   const [first = counts, ...others] = rows;
   const word = standingField(fields)?.text;
   const standing = word === undefined ? null : standingSpan(word, node.isLeader, isLeadingState(fields));
-  const brief = ownView.nodeTable.shortText(node, facts);
+  // A leader's word is shown in any case.
+  const brief = node.isLeader ? (bodyFields(node)[0]?.text ?? '') : ownView.nodeTable.shortText(node, facts);
   return {
     standing,
     isLeader: node.isLeader,
@@ -87,10 +88,13 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, textWid
       ...others.map((row, index) => (index === 0 && value === undefined ? row : minor(row))),
       ...decided,
     ].concat(timer === null ? [] : [minor(timer)]),
-    summary: decided[0] ?? first,
+    summary: decided[0] ?? rows.find(hasValue) ?? counts,
     brief: brief === '' ? nothing : span(brief, brief === value ? 'good' : 'plain'),
   };
 }
+
+/** The name of a long field has a row to itself. */
+const hasValue = (row: CardRow): boolean => row.type === 'text' && row.spans.some(({ look }) => look !== 'dim');
 
 const moreRow = textRow('', span('more on its page', 'dim'));
 
