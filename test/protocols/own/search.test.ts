@@ -50,7 +50,7 @@ test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ 
   expect(walkProtocol(setupOf(raft, seed)).verdict.state).toBe('holds');
 });
 
-test.runIf(isLong).each(bugs)('$bug is found among any thousand seeds', { timeout: 600_000 }, ({ bug }) => {
+test.runIf(isLong).each(bugs)('$bug is found in each of three ranges of seeds', { timeout: 600_000 }, ({ bug }) => {
   const protocol = writeBrokenRaft(folder, bug);
   for (const first of [1, 10_001, 20_001])
     expect(simulate({ protocol, seeds: `${first}..${first + 999}` }).verdict.violations).toHaveLength(1);
