@@ -161,9 +161,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
     const decrees = decreeRangeOf(message);
     if (decrees !== null) return decreeNumber(decrees.first);
   }
-  // If no message of the row names a slot, look for "slot N" in the row's text.
-  const [, told] = /\bslots? (\d+)/.exec(selectedRow?.row.lines.map(({ text }) => text).join(' ') ?? '') ?? [];
-  if (told !== undefined) return decreeNumber(Number(told));
+  for (const { decree } of selectedRow?.row.lines ?? []) if (decree !== undefined) return decree;
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);
 }
 

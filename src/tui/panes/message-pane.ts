@@ -137,8 +137,7 @@ function paintMessage(
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
   const { state, stateDetail } = message;
-  const whole =
-    stateDetail === '' || stateDetail.startsWith(state) ? stateDetail || state : `${state} (${stateDetail})`;
+  const whole = stateDetail === '' || state === 'delayed' ? stateDetail || state : `${state} (${stateDetail})`;
   const fate = noteColumns > 0 ? whole : state;
   const valueColumns = rest - fateColumns;
   const value = isChosen ? shown.value : (briefValue(message.message) ?? shown.value);
