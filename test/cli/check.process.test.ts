@@ -111,7 +111,7 @@ describe('a recording', () => {
 
   test('that is truncated is checked up to its end, and reported as incomplete', async () => {
     const { code, stdout } = await runHere('check', cut);
-    expect(code).toBe(0);
+    expect(code).toBe(4);
     expect(stdout).toMatch(/^.*records from 9 nodes \(the file is incomplete\)$/m);
   });
 

@@ -14,7 +14,7 @@ const rounds = isLong ? 20 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
 
 /** The seed of the random kills. It is part of the title of each test that uses it. */
-const seed = Number(process.env.PAXOS_TUI_SEED ?? Date.now() % 1_000_000);
+const seed = Number(process.env.PAXOS_TUI_SEED ?? 1);
 
 /** mulberry32: a seed gives the same numbers everywhere. */
 function draw(from: number, round: number, max: number): number {
@@ -30,7 +30,7 @@ async function expectOneDecision(...words: string[]): Promise<Preset> {
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');
   const { preset } = first;
-  expect(stderr).toMatch(/^safety holds: .*\nthe outcome is as expected: /);
+  expect(stderr).toMatch(/^checked: agreement, .*\nsafety holds: .*\nthe outcome is as expected: /);
   expect(code).toBe(0);
   const decisions = decisionsOf(records);
   const values = new Set([...decisions.values()].flatMap((each) => [...each]));

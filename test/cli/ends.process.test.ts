@@ -158,7 +158,7 @@ describe('recordings', () => {
     expect(stdout).toMatch(/^(?:the outcome is as expected|the final outcome is unknown): /m);
   });
 
-  test('a truncated recording gives exit code 4 if the expectation had not held yet, and otherwise 0', async () => {
+  test('a truncated recording gives exit code 4, and says whether the expectation had held', async () => {
     const records = recordsOf(readFileSync(file, 'utf8'));
     const begun = records.findIndex((record) => record.kind === 'step');
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
@@ -170,7 +170,7 @@ describe('recordings', () => {
       ),
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
-    expect(late.code).toBe(0);
+    expect(late.code).toBe(4);
     expect(late.stdout).toMatch(/^the outcome is as expected: /m);
   });
 
@@ -235,7 +235,7 @@ describe('attach', () => {
     owner.kill('SIGKILL');
     await viewer.exit;
     expect(viewer.stdout()).toContain(
-      'safety is unknown: the connection to the cluster was lost before its last events arrived',
+      'safety is unknown: the run was cut off: the connection to the cluster was lost before its last events arrived',
     );
     await Promise.all([owner.nothingLeft(), viewer.nothingLeft()]);
   });

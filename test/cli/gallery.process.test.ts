@@ -34,7 +34,7 @@ describe('the gallery', () => {
   test('plays a scenario, shows both certificates side by side, and exits with code 1', async () => {
     const { code, stdout } = await runHere('gallery', 'adopts-first-report', '--headless');
     expect(code).toBe(1);
-    expect(stdout).toContain('agreement is violated: two different values, y and x, are decided in decree 0');
+    expect(stdout).toContain('VIOLATED agreement: two different values, y and x, are decided in decree 0');
     expect(stdout).toMatch(/^The value y was chosen in decree 0 .* │ The value x was chosen in decree 0/m);
     expect(stdout).toContain('VIOLATED safe-at: p2 proposes x in ballot 1.p2');
   });

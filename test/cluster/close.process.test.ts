@@ -60,7 +60,12 @@ describe('the end of a run', () => {
   test('only the user can read the run folder and its control token', async () => {
     const { cluster } = await startReady('obedient');
     const control = JSON.parse(readFileSync(cluster.controlFile, 'utf8'));
-    expect(control).toEqual({ url: cluster.url, controlToken: expect.any(String), pid: process.pid });
+    expect(control).toEqual({
+      url: cluster.url,
+      workingFolder: process.cwd(),
+      controlToken: expect.any(String),
+      pid: process.pid,
+    });
     expect(cluster.url).not.toContain(control.controlToken);
     expect(statSync(cluster.controlFile).mode & 0o777).toBe(0o600);
     expect(statSync(join(cluster.runFolder, '..')).mode & 0o777).toBe(0o700);
