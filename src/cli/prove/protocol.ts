@@ -53,10 +53,19 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
 /** Returns the faults of --set, or why they cannot be read. A walk has no clock for them. */
 function givenFaultsOf(file: string, protocol: UserProtocol, options: ProtocolJob['options']): ProtocolFaults | string {
   const { set, strokes } = options;
-  if (set.length === 0 || strokes === true) return noFaults;
-  const made = ownPresetOf(file, ownLayoutOf(protocol.nodes, clientOf(protocol)), set, defaultSeed);
+  if (strokes === true) return noFaults;
+  const presetOf = (settings: readonly string[]) =>
+    ownPresetOf(file, ownLayoutOf(protocol.nodes, clientOf(protocol)), settings, defaultSeed);
+  // Releases accepted any --set here, so a wrong one is reported, and not refused.
+  const usable = set.filter((setting) => {
+    const alone = presetOf([setting]);
+    if (!alone.ok) printNotice(`${alone.reason}. This --set is ignored`);
+    return alone.ok;
+  });
+  if (usable.length === 0) return noFaults;
+  const made = presetOf(usable);
   if (!made.ok) return made.reason;
-  for (const setting of set.filter((each) => /^\s*(?:pace|headless|transport)\b/.test(each)))
+  for (const setting of usable.filter((each) => /^\s*(?:pace|headless|transport)\b/.test(each)))
     printNotice(`--set ${setting} is ignored: it has no effect on a simulation`);
   const { events, rules, groups, storage } = made.preset;
   return { rules: [], events, lasting: { rules, groups, storage } };
