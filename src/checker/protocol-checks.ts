@@ -1,6 +1,6 @@
 /** What a protocol gives to the checker. Each has a file `check/checks.ts`, listed in src/protocols/checkers.ts. */
 import type { Decree, NodeId } from '../paxos/ballot.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { Preset } from '../schema/preset.js';
 import type { NodeRecord, RunStartRecord, TraceRecord } from '../schema/trace.js';
 import type { ClusterView } from '../views/trace/node-view.js';

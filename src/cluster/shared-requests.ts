@@ -3,7 +3,8 @@
  * same code works whether paxos-tui or the user started the nodes.
  */
 import type { NodeId } from '../paxos/ballot.js';
-import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
+import { labelOf } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { HubToWorker } from '../schema/control.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
 import { applyNetworkRequest, type NetworkRequest } from '../faults/grammar/request-problems.js';

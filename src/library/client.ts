@@ -1,6 +1,7 @@
 /** `connect`: a client of a running cluster. Each request returns a promise. */
 import type { NodeId, Decree } from '../paxos/ballot.js';
-import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
+import { decisionUnitOf } from '../paxos/configuration.js';
+import type { DecisionUnit } from '../paxos/layout.js';
 import { WorkerFailure } from '../node/process/exit-codes.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';

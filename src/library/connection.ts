@@ -17,7 +17,7 @@ import { findRunningClusters } from '../cluster/run/run-folder.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { AppName } from '../paxos/settings/app.js';
 import { bytesOfText } from '../paxos/encoding/value-bytes.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';
 import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';

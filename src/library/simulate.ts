@@ -2,7 +2,8 @@
 import type { ExpectationResult } from '../checker/expectation.js';
 import type { Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
+import { labelOf } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import {
   customApp,
   registerCustomApp,
@@ -16,9 +17,15 @@ import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { loadStateMachine, loadUserModule } from '../system/user-module.js';
 import { watchdog } from '../system/watchdog.js';
-import { noFaults } from '../protocols/own/lab/protocol-faults.js';
-import { runOneSeed, searchModes, searchSeeds } from '../protocols/own/lab/search.js';
-import { protocolProblem, requestsOf, type UserProtocol } from '../protocols/own/core/user-protocol.js';
+import {
+  noFaults,
+  protocolProblem,
+  requestsOf,
+  runOneSeed,
+  searchModes,
+  searchSeeds,
+  type UserProtocol,
+} from '../protocols/own/lab/service.js';
 import { seedRunners } from '../sim/seeds/run-seed.js';
 import type { Answer, Protocol, Run, SimulateOptions, StateMachine } from './paxos-tui.js';
 import { checkSeed, readFaults, readPreset } from './preset.js';

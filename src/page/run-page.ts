@@ -1,6 +1,6 @@
 /** The page of a run. The user steps through its events, and can rerun a simulation with changes. */
 import type { NodeId } from '../paxos/ballot.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { actingNodeNames, rowSentence } from '../views/diagram/row-text.js';

@@ -10,7 +10,8 @@ import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
 import { isDeepEqual } from '../sim/retrace.js';
 import { createSimulatedSession } from '../sim/simulated-session.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { allNodes, type ClusterLayout, labelOf } from '../paxos/configuration.js';
+import { allNodes, labelOf } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 
 /** A what-if change, such as killing a node. It is applied right after event number `event`. */
 type Change = { readonly event: number; readonly request: SessionRequest };

@@ -7,16 +7,6 @@ import type { ClusterLayout, DecisionUnit, ProtocolLayout, Role } from './layout
 import { majorityQuorums, type QuorumSizes } from './quorum.js';
 import type { GroupName } from './settings/groups.js';
 
-export { type Protocol, protocolOf } from '../protocols/layouts.js';
-export {
-  type ClusterLayout,
-  type DecisionUnit,
-  type HostedLayout,
-  logSettingsOf,
-  type MulticastCourseSettings,
-  type Role,
-} from './layout.js';
-
 const protocolLayoutOf = (configuration: ClusterLayout): ProtocolLayout => protocolLayouts[protocolOf(configuration)];
 
 export const isHosted = (configuration: ClusterLayout): boolean => protocolLayoutOf(configuration).isHosted === true;

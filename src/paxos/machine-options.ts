@@ -3,7 +3,7 @@
  * say how to create one.
  */
 import type { NodeId } from './ballot.js';
-import type { ClusterLayout } from './configuration.js';
+import type { ClusterLayout } from './layout.js';
 import type { Workload } from './settings/workload.js';
 import type { Bugs } from './bugs.js';
 import type { Effect, Input, PersistRecord } from './effect.js';

@@ -49,3 +49,11 @@ export function formatLogBallot({ round, node: memberId }: Ballot): string {
   const node = nodeOfMemberId(memberId);
   return `${round}.r${node}${memberId === node ? '' : `#${(memberId - node) / memberIdStride + 1}`}`;
 }
+
+/**
+ * Converts member ids to node ids, and removes duplicates. A node gets a new member id each time it rejoins: node 3 has
+ * the member ids 3, 103, 203 and so on.
+ */
+export const nodesOfMemberIds = (seats: readonly NodeId[]): readonly NodeId[] => [
+  ...new Set(seats.map(nodeOfMemberId)),
+];

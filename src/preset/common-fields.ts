@@ -2,7 +2,8 @@
 import type { Preset } from '../schema/preset.js';
 import { type DataPath, type Problem, valueAtPath } from './shapes/problem.js';
 import { nodeId } from '../paxos/ballot.js';
-import { allNodes, type ClusterLayout, decisionUnitOf, labelOf, labelsDifferFromIds } from '../paxos/configuration.js';
+import { allNodes, decisionUnitOf, labelOf, labelsDifferFromIds } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import { omitCrashNode, partitionGroupsOf, type PlannedFault, timedEventOf } from './shapes/preset-faults.js';
 import { type FaultRule, noFault } from '../faults/settings.js';
 import type { CommonShape } from './shapes/common-shape.js';

@@ -2,7 +2,7 @@
  * The table of protocols and their screens. All other code of the dashboard is the same for every protocol. A new
  * protocol needs an entry here, or the program does not compile.
  */
-import type { Protocol } from '../paxos/configuration.js';
+import type { Protocol } from './layouts.js';
 import type { RunFacts } from '../tui/state/facts.js';
 import { broadcastScreen } from './broadcast/screen/screen.js';
 import { courseScreen } from '../guests/screen/course.js';

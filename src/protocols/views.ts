@@ -1,5 +1,6 @@
 /** The registry of views: how the runs of each protocol are shown. */
-import { type ClusterLayout, type Protocol, protocolOf } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
+import { type Protocol, protocolOf } from './layouts.js';
 import type { ProtocolView } from '../views/protocol-view.js';
 import { broadcastView } from './broadcast/view/view.js';
 import { courseView } from '../guests/view/course.js';

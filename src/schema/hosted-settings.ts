@@ -2,7 +2,7 @@
  * The settings for hosted programs (external programs that run as nodes). They are kept apart from src/guests, so that
  * the command line, the checker and the views need not load that code.
  */
-import type { HostedLayout } from '../paxos/configuration.js';
+import type { HostedLayout } from '../paxos/layout.js';
 
 /** The workloads that hosted programs can be tested with. All but `consensus` have their names from Maelstrom. */
 export const hostedWorkloads = [

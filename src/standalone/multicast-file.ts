@@ -4,7 +4,7 @@
  */
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../paxos/settings/groups.js';
 import type { NodeId } from '../paxos/ballot.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { LogSettings } from '../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';

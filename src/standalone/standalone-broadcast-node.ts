@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { groupNames, groupOf, type MulticastSettings } from '../paxos/settings/groups.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import { nextIncarnation } from '../schema/discovery-file.js';
 import { firstDecree } from '../schema/preset.js';
 import { openMulticastSocket } from '../node/network/multicast-socket.js';

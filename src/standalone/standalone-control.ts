@@ -4,15 +4,8 @@
  * dashboard cannot stop a client either, since a user is working with it.
  */
 import type { NodeId } from '../paxos/ballot.js';
-import {
-  allNodes,
-  type ClusterLayout,
-  labelOf,
-  multicastGroupOf,
-  rolesOf,
-  usesMulticast,
-  consensusNodes,
-} from '../paxos/configuration.js';
+import { allNodes, labelOf, multicastGroupOf, rolesOf, usesMulticast, consensusNodes } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import { isNodeFault } from '../schema/node-faults.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
 import { type RequestReceivers, SharedRequests } from '../cluster/shared-requests.js';

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
-import type { ClusterLayout } from '../paxos/configuration.js';
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { Machine } from '../paxos/machine-options.js';
 import type { WorkerOptions } from '../schema/control.js';
 import type { NodeRecord } from '../schema/trace.js';

@@ -4,7 +4,8 @@
  */
 import type { Decree } from '../paxos/ballot.js';
 import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
-import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
+import { decisionUnitOf } from '../paxos/configuration.js';
+import type { DecisionUnit } from '../paxos/layout.js';
 import { keepNewest } from '../collections/update.js';
 import { readEffect, type StepEvent } from '../views/trace/step-events.js';
 

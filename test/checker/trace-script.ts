@@ -3,7 +3,7 @@
  * automatically.
  */
 import { type Ballot, type Decree, decreeNumber, type NodeId, nodeId, type Proposal } from '../../src/paxos/ballot.js';
-import type { ClusterLayout } from '../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../src/paxos/layout.js';
 import { type Effect, type Input, type PersistRecord, persist, send } from '../../src/paxos/effect.js';
 import type { MessageKey } from '../../src/paxos/node-runner.js';
 import type { Message } from '../../src/paxos/message.js';

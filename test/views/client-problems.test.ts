@@ -1,7 +1,7 @@
 /** The one-sentence reason why a client cannot take a request. It is the same for live and simulated clusters. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { ClusterLayout } from '../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../src/paxos/layout.js';
 import { operationLengthMax } from '../../src/paxos/encoding/command.js';
 import type { Workload } from '../../src/paxos/settings/workload.js';
 import { clientDownText, problemOfLoad, problemOfProposal } from '../../src/faults/grammar/client-requests.js';

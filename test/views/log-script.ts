@@ -3,7 +3,7 @@
  * may be chosen, and fills the hole. Then a new replica becomes a member, and a snapshot is taken.
  */
 import { decreeNumber, type NodeId, nodeId, type Slot } from '../../src/paxos/ballot.js';
-import type { ClusterLayout } from '../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../src/paxos/layout.js';
 import { type Effect, persist, send } from '../../src/paxos/effect.js';
 import { formatCommand } from '../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../src/paxos/members.js';

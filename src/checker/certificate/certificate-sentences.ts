@@ -2,7 +2,8 @@
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';

@@ -1,7 +1,8 @@
 /** Collects the results of all checks: violations with their evidence, and reasons why something is unknown. */
 import type { AppName } from '../../paxos/settings/app.js';
 import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
-import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import { type Evidence, type EvidenceSubject, type PropertyName, subject, type Violation } from './verdict.js';
 import { batchWords } from '../../views/words/log-words.js';

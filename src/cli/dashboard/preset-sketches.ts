@@ -1,5 +1,6 @@
 /** Reads the nodes of the built-in presets, for the previews of the home screen. */
-import { labelOf, allNodes, type Role, rolesOf } from '../../paxos/configuration.js';
+import { labelOf, allNodes, rolesOf } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
 import { loadPreset, type PresetsLocation } from '../../preset/load.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ClusterSketch } from '../../tui/state/menu.js';

@@ -6,7 +6,8 @@ import type { Certificate, DecreeProgress } from '../../checker/certificate/cert
 import { certificateLines, progressSentence, secondsText } from '../../checker/certificate/certificate-sentences.js';
 import type { Evidence, Violation } from '../../checker/verdict/verdict.js';
 import type { Decree, NodeId } from '../../paxos/ballot.js';
-import { type ClusterLayout, labelOf, decisionUnitOf } from '../../paxos/configuration.js';
+import { labelOf, decisionUnitOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { sideBySide, wrapText } from '../../tui/terminal/width.js';
 
 export type DecisionReport = {

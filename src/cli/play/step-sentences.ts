@@ -1,6 +1,7 @@
 /** Explains one command of a scenario of a replicated log or a broadcast, mostly in the words of the event log. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf, rolesOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import { moveSentence } from '../../sim/play/move-sentence.js';
 import { withoutRepeats } from '../../sim/play/without-repeats.js';

@@ -10,7 +10,7 @@ import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { SeedRange } from '../basics/run-options.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
-import { isNothingChecked, protocolSummary } from './protocol-counts.js';
+import { isNothingChecked, protocolSummary } from '../../protocols/own/commands/protocol-counts.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 const textSchema = v.pipe(v.string(), v.maxLength(10_000));

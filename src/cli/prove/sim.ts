@@ -2,7 +2,8 @@
 import { protocolPathOf } from '../basics/load-run.js';
 import { once } from 'node:events';
 import { undecidedReason } from '../../checker/expectation.js';
-import { type DecisionUnit, decisionUnitOf } from '../../paxos/configuration.js';
+import { decisionUnitOf } from '../../paxos/configuration.js';
+import type { DecisionUnit } from '../../paxos/layout.js';
 import { labOf } from '../../protocols/labs.js';
 import { watchCustomApp } from '../../protocols/log/core/apps/custom.js';
 import { createMachine } from '../../protocols/machines.js';
@@ -30,7 +31,7 @@ import {
 } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { missingPartProblem } from './missing-part.js';
-import { simulateProtocolFile } from './protocol.js';
+import { simulateProtocolFile } from '../../protocols/own/commands/sim.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { createProgressLine } from '../output/progress-line.js';

@@ -1,6 +1,7 @@
 /** paxos-tui check FILE: checks all properties on a recording, and replays its steps. */
 import { createJudge } from '../../checker/judge.js';
-import { type ClusterLayout, isHosted, allNodes } from '../../paxos/configuration.js';
+import { isHosted, allNodes } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { notationOf } from '../../protocols/scenarios.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';

@@ -9,7 +9,8 @@ import type { HubToWorker, PeerAddress, WorkerOptions } from '../../schema/contr
 import type { OrphanGuard } from '../run/guard.js';
 import type { WorkerLink } from '../hub/hub.js';
 import type { ProcessPhase } from '../../faults/grammar/request-problems.js';
-import { allNodes, type ClusterLayout } from '../../paxos/configuration.js';
+import { allNodes } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { NodeFaults } from '../../schema/node-faults.js';
 
 export type WorkerExit = { readonly code: number | null; readonly signal: string | null; readonly stderrTail: string };

@@ -1,5 +1,6 @@
 /** Validates requests to clients, for live and simulated clusters. A check returns an error message, or null. */
-import { type ClusterLayout, allNodes, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
+import { allNodes, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { SessionRequest } from '../../schema/session.js';
 import { protocolViewOf } from '../../protocols/views.js';

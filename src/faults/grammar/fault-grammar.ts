@@ -5,7 +5,7 @@
 import { type PaceName, paces } from '../pace.js';
 import type { RuleMessageType } from '../settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { Role } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
 import type { PaxosMessageType } from '../../paxos/message.js';
 import { messageTypes } from '../../schema/wire/messages.js';
 import { requestRejected } from '../../schema/session.js';

@@ -5,7 +5,9 @@
  */
 import { withLinkCut, withLossRatio } from '../rules.js';
 import type { FaultRule, FaultSettings } from '../settings.js';
-import { allNodes, type ClusterLayout, labelOf, protocolOf, rolesOf } from '../../paxos/configuration.js';
+import { allNodes, labelOf, rolesOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
+import { protocolOf } from '../../protocols/layouts.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';

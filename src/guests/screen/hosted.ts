@@ -4,7 +4,7 @@ import { asHostedSettings, type HostedSettings } from '../../schema/hosted-setti
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../../tui/state/state.js';
-import { throughputSummary, throughputRows, trafficRowsWanted } from '../../tui/parts/load-pane.js';
+import { throughputSummary, throughputRows, trafficRowsWanted } from '../../tui/parts/throughput-pane.js';
 import { titleRow } from '../../tui/parts/list-pane.js';
 import {
   type NodePageRows,

@@ -3,7 +3,8 @@
  * kill or partition. Both JSON-line programs and course submissions use this implementation of `Session`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { allNodes, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { allNodes, labelOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { isNodeFault } from '../../schema/node-faults.js';
 import type { Preset } from '../../schema/preset.js';
 import {

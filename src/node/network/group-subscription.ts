@@ -1,7 +1,8 @@
 /** The multicast group that a node of an atomic broadcast listens to. Every listener gets a copy of each datagram. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { nodeIdForGroup, type GroupName } from '../../paxos/settings/groups.js';
-import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
+import { multicastGroupOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 
 export type GroupSubscription = {
   /** A pseudo node id that stands for the whole group. Multicast datagrams carry this id as their receiver. */

@@ -9,6 +9,7 @@ export const results = createTextTable({
   'members-changed': 'members {nodes:numbers} from slot {from:number} on',
   /** `problem` is a text of `membershipProblems`. */
   'members-unchanged': 'not done: {problem}',
+  'value-appended': 'ok, {length:number} characters',
   'message-posted': 'message {number:number}',
 
   'malformed-operation': 'not understood: an operation is one line; words with spaces go in "double quotes"',

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { FaultSettings } from '../../faults/settings.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
 import { type Crash, crashPoints } from '../../paxos/node-runner.js';
-import type { Protocol } from '../../paxos/configuration.js';
+import type { Protocol } from '../../protocols/layouts.js';
 import { currentMessageType, releasedMessageTypes } from '../../schema/released-names.js';
 import { partitionGroupsIn, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
 import { crashCommandArguments, crashPointByWord } from '../../faults/grammar/node-fault-kinds.js';

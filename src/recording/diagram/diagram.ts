@@ -3,14 +3,9 @@
  * `Moment`), and each message is an arrow. The other files in this folder draw this model.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import {
-  ballotFormatterOf,
-  labelOf,
-  type Protocol,
-  protocolOf,
-  type Role,
-  rolesOf,
-} from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { type Protocol, protocolOf } from '../../protocols/layouts.js';
+import type { Role } from '../../paxos/layout.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import type { NodeRecord, ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../schema/trace.js';

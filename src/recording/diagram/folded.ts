@@ -3,7 +3,7 @@
  * learners, they share another.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { ClusterLayout } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { foldedColumns } from '../../views/diagram/drawing.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
 import type { Mark } from '../../views/diagram/event-marks.js';

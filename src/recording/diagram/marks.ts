@@ -3,7 +3,7 @@
  * and restarts.
  */
 import type { BallotFormatter } from '../../paxos/ballot.js';
-import type { Protocol } from '../../paxos/configuration.js';
+import type { Protocol } from '../../protocols/layouts.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
 import { readEffect } from '../../views/trace/step-events.js';
 import type { Mark } from '../../views/diagram/event-marks.js';

@@ -7,7 +7,8 @@
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf } from '../../paxos/configuration.js';
+import { type Protocol, protocolOf } from '../../protocols/layouts.js';
 import type { RunStartRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { messageWords } from '../../views/words/message-words.js';
 import { printable, lineCharactersMax, limitTextLength } from '../../views/words/printable.js';

@@ -1,6 +1,8 @@
 /** The content of a slide: the events of one step of a lecture, as rows from top to bottom. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, protocolOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
+import { protocolOf } from '../../protocols/layouts.js';
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';

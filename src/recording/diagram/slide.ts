@@ -3,7 +3,8 @@
  * of its own, so labels never overlap.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf, rolesOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { foldedColumns, lifelineOrder } from '../../views/diagram/drawing.js';
 import { limitTextLength } from '../../views/words/printable.js';
 import type { NodeView } from '../../views/trace/node-view.js';

@@ -7,7 +7,7 @@ import { type SvgLayout, layoutOf, diagramSizes, textWidthOf } from './svg-layou
 import type { Message } from '../../paxos/message.js';
 import { type MessagePhase, messagePhase, messageWords } from '../../views/words/message-words.js';
 import { formatProposal } from '../../views/words/words.js';
-import type { Role } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
 import type { Mark, MarkType } from '../../views/diagram/event-marks.js';
 
 const styleSheet = [

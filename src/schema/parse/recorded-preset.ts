@@ -1,6 +1,7 @@
 /** Schemas that validate the preset stored at the beginning of a recording, including its planned faults. */
 import * as v from 'valibot';
-import { type ClusterLayout, hasVoters } from '../../paxos/configuration.js';
+import { hasVoters } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { allAppNames } from '../../paxos/settings/app.js';
 import { consistencyModels, hostedWorkloads } from '../hosted-settings.js';
 import { bugNames } from '../../paxos/bugs.js';

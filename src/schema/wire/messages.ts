@@ -15,7 +15,8 @@ import type {
   SlotMessage,
 } from '../../paxos/message.js';
 import type { Proposal } from '../../paxos/ballot.js';
-import type { Protocol, Role } from '../../paxos/configuration.js';
+import type { Protocol } from '../../protocols/layouts.js';
+import type { Role } from '../../paxos/layout.js';
 import { type Encoding, encodings, type LayoutTable, objectOf, utf8BytesPerCodeUnit } from './codec.js';
 
 const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, configuration } = encodings;

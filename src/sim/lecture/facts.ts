@@ -3,7 +3,8 @@
  * never change. They are read from the trace, and no sentence of a screen takes part.
  */
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { commandsOf } from '../../paxos/encoding/command.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { readEffect, type StepEvent } from '../../views/trace/step-events.js';

@@ -2,7 +2,7 @@
 import { groupNames } from '../../paxos/settings/groups.js';
 import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { firedTimerText } from '../../views/words/log-words.js';
+import { firedTimerText } from '../../views/words/timer-words.js';
 import { messageNoun } from '../../views/words/message-words.js';
 import { formatList } from '../../views/words/words.js';
 import {

@@ -1,7 +1,9 @@
 /** Parses the first command of a scenario, `cluster`, which lists the nodes and options of the cluster. */
 import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
-import { allNodes, type ClusterLayout, labelOf, labelsDifferFromIds, protocolOf } from '../../paxos/configuration.js';
+import { allNodes, labelOf, labelsDifferFromIds } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
+import { protocolOf } from '../../protocols/layouts.js';
 import { crashPoints } from '../../paxos/node-runner.js';
 import { allScenarioWords } from '../../protocols/scenarios.js';
 import { parseMessageType } from '../../views/words/message-words.js';

@@ -3,7 +3,8 @@
  * the result type of commands.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { allNodes, ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
+import { allNodes, ballotFormatterOf, labelOf } from '../../paxos/configuration.js';
+import { type Protocol, protocolOf } from '../../protocols/layouts.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';

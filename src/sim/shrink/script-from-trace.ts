@@ -5,7 +5,8 @@
  * effect on the disk.
  */
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
-import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
+import { multicastGroupOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import {
   type Effect,
   isBroadcastTimer,

@@ -1,6 +1,6 @@
 /** Adapts a script to smaller clusters, for protocols in which each node is a proposer, acceptor, learner or client. */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { ClusterLayout } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import { pairsOf, removableVoters, withNewIds, withoutNodes, withRenamedNodes } from './fewer-nodes.js';
 import { type ManualCommand, nodesOf } from './manual-command.js';
 import { layoutOfScript, type ShrinkScript } from './script.js';

@@ -3,7 +3,7 @@
  * a simulated disk.
  */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
-import type { ClusterLayout } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Input, Timer } from '../../paxos/effect.js';
 import { type Crash, NodeRunner, type MessageKey } from '../../paxos/node-runner.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';

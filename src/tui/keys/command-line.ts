@@ -28,7 +28,7 @@ import {
   startAgain,
   switchToTarget,
 } from './run-keys.js';
-import { loadUsage, parseLoad } from '../parts/load-pane.js';
+import { loadUsage, parseLoad } from './load-commands.js';
 import { noSuchNodeText } from '../../faults/grammar/fault-grammar.js';
 import { parseProcessCommand } from '../../faults/grammar/process-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';

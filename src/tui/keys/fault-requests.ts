@@ -43,7 +43,7 @@ import { faultUsage, parseFault } from '../../faults/grammar/parse-fault.js';
 import { requestRejected } from '../../schema/session.js';
 import { mayControl, type Permission } from './key-row.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { protocolOf } from '../../paxos/configuration.js';
+import { protocolOf } from '../../protocols/layouts.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 
 /** A request to change the faults counts as lost if the change does not appear in the trace within this time. */

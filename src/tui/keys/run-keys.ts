@@ -5,7 +5,7 @@ import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { isHostedRun, nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
 import type { Direction } from '../state/list-window.js';
-import { toggleLoad } from '../parts/load-pane.js';
+import { toggleLoad } from './load-commands.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { killNode } from './node-keys.js';
 import {

@@ -1,5 +1,5 @@
 /** Paints the space-time diagram: the names of its columns, its rows, and the details of the row at the cursor. */
-import type { Role, ClusterLayout } from '../../paxos/configuration.js';
+import type { Role, ClusterLayout } from '../../paxos/layout.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { diagramCharacters } from '../../views/diagram/drawing.js';

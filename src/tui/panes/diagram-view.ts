@@ -1,5 +1,5 @@
 /** Keeps the rows of the open diagram, with their filter and the cursor. Formats the rows as lines. */
-import type { ClusterLayout } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import {
   diagramNamesOf,
   isRowAboutNode,

@@ -9,7 +9,7 @@ import { type LearnerOutputCheck, learnerOutputChecks } from '../../views/cluste
 import type { RunFacts } from '../state/facts.js';
 import { alignLeft } from '../terminal/width.js';
 import { formatThousands } from '../../views/words/words.js';
-import { rateText } from './load-pane.js';
+import { rateText } from './throughput-pane.js';
 import { titleRow } from './list-pane.js';
 
 /** Height of the pane that checks the learners' output: a title, and one row for each of the three checks. */

@@ -1,7 +1,7 @@
 /** The parts from which each protocol builds its cards. */
 import { paces } from '../../faults/pace.js';
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
-import type { Role } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';

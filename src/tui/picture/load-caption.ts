@@ -1,5 +1,5 @@
 /** The row under the cards of a cluster that answers requests: small charts of throughput and latency. */
-import { latencyText, rateText, sparkline } from '../parts/load-pane.js';
+import { latencyText, rateText, sparkline } from '../parts/throughput-pane.js';
 import type { RunFacts } from '../state/facts.js';
 import { type LookName, unicodeGlyphs } from '../terminal/look.js';
 import { type Span, span } from './model.js';

@@ -1,6 +1,8 @@
 /** Computes the state of every node and of the cluster from the trace. The types are in node-view.ts. */
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
-import { allNodes, labelOf, type Protocol, protocolOf, type Role, rolesOf } from '../../paxos/configuration.js';
+import { allNodes, labelOf, rolesOf } from '../../paxos/configuration.js';
+import { type Protocol, protocolOf } from '../../protocols/layouts.js';
+import type { Role } from '../../paxos/layout.js';
 import { unreachable } from '../../paxos/effect.js';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { FaultRule, FaultSettings } from '../../faults/settings.js';

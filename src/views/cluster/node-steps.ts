@@ -1,6 +1,6 @@
 /** The rows of the node table: how they begin, and how a protocol's tracker updates them. */
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
-import type { Role } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
 import type { SendEffect } from '../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { MutableNode, ClusterView } from '../trace/node-view.js';

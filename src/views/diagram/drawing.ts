@@ -3,7 +3,8 @@
  * column, but a role with many nodes may get one shared column.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { allNodes, type ClusterLayout, labelOf, type Role, rolesOf } from '../../paxos/configuration.js';
+import { allNodes, labelOf, rolesOf } from '../../paxos/configuration.js';
+import type { ClusterLayout, Role } from '../../paxos/layout.js';
 import type { MessageView } from '../trace/messages.js';
 import type { DiagramRow } from './rows.js';
 

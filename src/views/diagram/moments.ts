@@ -1,5 +1,6 @@
 /** Finds the event that the user describes: by a time, a slot, a ballot, or any words of the event log. */
-import { ballotFormatterOf, type ClusterLayout, decisionUnitOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, decisionUnitOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { diagramNamesOf, turningPointWords } from './row-text.js';
 import { TurningPointFold } from '../trace/turning-points.js';

@@ -3,7 +3,8 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import { messageName, isRoutineMessage } from '../words/message-words.js';
 import type { MessageState, MessageView } from '../trace/messages.js';

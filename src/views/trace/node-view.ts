@@ -3,7 +3,8 @@
  * cluster-fold.ts computes this state.
  */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
-import type { Protocol, Role } from '../../paxos/configuration.js';
+import type { Protocol } from '../../protocols/layouts.js';
+import type { Role } from '../../paxos/layout.js';
 import type { Timer } from '../../paxos/effect.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';

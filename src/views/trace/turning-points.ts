@@ -4,7 +4,8 @@
  * bounded memory.
  */
 import { type Decree, decreeNumber, formatBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import { type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
+import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../collections/update.js';

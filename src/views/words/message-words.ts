@@ -4,7 +4,7 @@
  */
 import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
 import { answersOf } from '../../paxos/encoding/command.js';
-import type { Protocol } from '../../paxos/configuration.js';
+import type { Protocol } from '../../protocols/layouts.js';
 import { unreachable } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { ballotOf, type Message, type PaxosMessageType, type SlotMessage } from '../../paxos/message.js';

@@ -95,6 +95,10 @@ export function plainResult(recorded: string): string {
   return refusal === null ? (sentenceOf(usageSentences, result) ?? recorded) : `no: ${refusal}`;
 }
 
+/** Whether the app understood the operation, and said no. */
+export const isRefusedByApp = (recorded: string): boolean =>
+  sentenceOf(refusalSentences, results.read(recorded)) !== null;
+
 /** Names the replicas in the result of a membership change: "from slot 9 on, the members are r0 and r1". */
 export function withMemberNames(recorded: string): string {
   const result = results.read(recorded);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { groupSubscriptionOf } from '../../../src/node/network/group-subscription.js';
 import { nodeIdForGroup, type GroupName, nodeInGroup } from '../../../src/paxos/settings/groups.js';
-import type { ClusterLayout } from '../../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../../src/paxos/layout.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 
 const group = { address: '239.0.0.1', port: 5000 };

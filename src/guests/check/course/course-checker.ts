@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
-import type { MulticastCourseSettings } from '../../../paxos/configuration.js';
+import type { MulticastCourseSettings } from '../../../paxos/layout.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { quoteBytes } from '../../../views/words/byte-words.js';
 import { formatQuantity } from '../../../views/words/words.js';

@@ -1,5 +1,4 @@
 /** Finds out why an atomic broadcast makes no progress, or why a learner stays behind. */
-import type { Role } from '../../../paxos/configuration.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
 import type { Obstacle, Stall } from '../../../checker/verdict/obstacle.js';
@@ -7,7 +6,7 @@ import { barrierOf, labelInView, labelsOf, unavailableAmong } from '../../../che
 import type { MulticastSettings } from '../../../paxos/settings/groups.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { SlotObstacles, statusOf, membersReachedBy, canReachEachOther } from '../../slots/check/slot-obstacles.js';
-import { multicastSettingsOf } from '../../../paxos/layout.js';
+import { multicastSettingsOf, type Role } from '../../../paxos/layout.js';
 
 export class BroadcastObstacles {
   private slots = new SlotObstacles('decide');

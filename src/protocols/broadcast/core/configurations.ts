@@ -24,7 +24,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import type { Bugs } from '../../../paxos/bugs.js';
 import { groupOf, idInGroup, type GroupName } from '../../../paxos/settings/groups.js';
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 

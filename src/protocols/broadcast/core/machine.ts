@@ -31,7 +31,6 @@ import {
   handleSubmitAck,
   submitLines,
 } from './client.js';
-import { logSettingsOf } from '../../../paxos/configuration.js';
 import { groupOf, type MulticastSettings } from '../../../paxos/settings/groups.js';
 import {
   dumpAcceptorState,
@@ -64,7 +63,7 @@ import { forwardSubmitAck, handleSubmit } from './submissions.js';
 import { startDiscovery, handleProbeTimer, handleAcceptorStatus } from './discovery.js';
 import { sizeLimitsFor } from './timing.js';
 import { isSameBallot } from '../../../paxos/ballot.js';
-import { multicastSettingsOf } from '../../../paxos/layout.js';
+import { multicastSettingsOf, logSettingsOf } from '../../../paxos/layout.js';
 
 /** The whole state of a node. It is plain data, and changes only when the node takes a step. */
 export type BroadcastNode =

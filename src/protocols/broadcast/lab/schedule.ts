@@ -6,7 +6,7 @@
  * At most one acceptor may lose its disk, and only if the other acceptors still form a quorum.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
-import { logSettingsOf } from '../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import { noFault } from '../../../faults/settings.js';
 import type { CrashPlan, Preset } from '../../../schema/preset.js';

@@ -1,7 +1,7 @@
 /** Converts the preset of an atomic broadcast to its nodes, settings and client values. */
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
 import { type GroupName, idsPerGroup, type MulticastSettings, nodeInGroup } from '../../../paxos/settings/groups.js';
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { hashNumbers } from '../../../faults/random.js';
 import type { ClientPlan } from '../../../schema/preset.js';

@@ -1,7 +1,8 @@
 /** Finds out why the current decree is not decided. */
 import { paces } from '../../../faults/pace.js';
 import { type Ballot, formatBallot, type NodeId } from '../../../paxos/ballot.js';
-import { singleDecreeQuorums, type Role } from '../../../paxos/configuration.js';
+import { singleDecreeQuorums } from '../../../paxos/configuration.js';
+import type { Role } from '../../../paxos/layout.js';
 import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';

@@ -4,7 +4,8 @@ import type { Input } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
 import { readDisk, readEffect, type StepEvent } from '../../../views/trace/step-events.js';
-import { type ClusterLayout, singleDecreeQuorums } from '../../../paxos/configuration.js';
+import { singleDecreeQuorums } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { DecreeEvents, LatestDecrees, VoterSet } from '../../../checker/certificate/decree-events.js';
 
 export class DecreeEventsFold {

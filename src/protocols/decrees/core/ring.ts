@@ -12,7 +12,8 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../../../paxos/effect.js';
 import type { ElectionMessage, RoleLists } from '../../../paxos/message.js';
 import { singleDecreeTimerWaits, roleMessageSendsMax, startMessageSendsMax, tokenSendsMax } from './timing.js';
-import { allNodes, type ClusterLayout, consensusNodes } from '../../../paxos/configuration.js';
+import { allNodes, consensusNodes } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
 
 type Token = ElectionMessage & { type: 'token' };

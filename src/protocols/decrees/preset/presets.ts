@@ -1,7 +1,7 @@
 /** How a preset of single-decree Paxos is recognised and read. */
 import type { Preset } from '../../../schema/preset.js';
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import {
   type MissingWorkload,
   needsTypingReason,

@@ -1,5 +1,6 @@
 /** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
-import { type Role, singleDecreeQuorums } from '../../../paxos/configuration.js';
+import { singleDecreeQuorums } from '../../../paxos/configuration.js';
+import type { Role } from '../../../paxos/layout.js';
 import type { Message } from '../../../paxos/message.js';
 import { ballotText } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';

@@ -23,7 +23,6 @@ import {
   plumbing,
   standingAlone,
 } from '../../../views/sentences/sentence.js';
-import { logEffectWords } from '../../../views/words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
 import {
   formatList,
@@ -175,7 +174,7 @@ function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLa
 
 function effectSentence(effect: Effect, record: StepRecord, context: DecreeSentenceContext): Sentence | null {
   const { label, ballotText } = context;
-  if (isLogEffect(effect)) return info(logEffectWords(effect, label, ballotText));
+  if (isLogEffect(effect)) return null;
   switch (effect.type) {
     case 'send':
       return sendSentence(effect, record, context);

@@ -1,5 +1,6 @@
 /** Writes the event log of single decrees, and remembers the votes and submissions that its sentences name. */
-import { type ClusterLayout, singleDecreeQuorums } from '../../../paxos/configuration.js';
+import { singleDecreeQuorums } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import { type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
 import { PendingSubmissions, VoteTracker } from './decree-tracker.js';
 import type { TraceRecord } from '../../../schema/trace.js';

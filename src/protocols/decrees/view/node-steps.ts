@@ -2,7 +2,7 @@
  * Updates the rows of the node table for single decrees. Rows show only the current decree (Paxos instance). Events of
  * older decrees are ignored.
  */
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import { type Decree, type NodeId, compareBallots, higherBallot } from '../../../paxos/ballot.js';
 import type { Message } from '../../../paxos/message.js';
 import type { MutableNode } from '../../../views/trace/node-view.js';

@@ -1,5 +1,6 @@
 /** What the timers of single decrees mean to a viewer: their countdowns, and which of them make a silence. */
-import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
+import { labelOf } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Countdown } from '../../../views/trace/node-view.js';
 import type { Effect, Timer } from '../../../paxos/effect.js';
 import type { NodeId } from '../../../paxos/ballot.js';

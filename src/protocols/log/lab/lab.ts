@@ -2,7 +2,7 @@
 import { isLogBug } from '../../../paxos/bugs.js';
 import type { Lab } from '../../../sim/lab.js';
 import type { RandomSchedule } from '../../../sim/schedules/rounds.js';
-import { logEffectWords } from '../../../views/words/log-words.js';
+import { logEffectWords } from '../view/effect-words.js';
 import { slotCoverage } from '../../slots/lab/coverage.js';
 import { logBugSetupOf } from './bug-setups.js';
 import { logCombinations, logCoverageGoals } from './coverage.js';

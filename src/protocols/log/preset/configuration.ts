@@ -3,7 +3,7 @@
  * together.
  */
 import { nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { nodesPerRoleMax } from '../../../preset/shapes/preset-faults.js';

@@ -39,7 +39,7 @@ import {
 import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
 import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../../../tui/state/state.js';
 import type { Segment } from '../../../tui/parts/rows.js';
-import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../../../tui/parts/load-pane.js';
+import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../../../tui/parts/throughput-pane.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { operationLengthMax, commandsOf } from '../../../paxos/encoding/command.js';

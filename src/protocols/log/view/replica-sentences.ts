@@ -26,6 +26,7 @@ import type { LogTracker } from '../../slots/view/log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../views/trace/step.js';
 import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
+import { results } from '../../../paxos/recorded/results.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(
@@ -236,9 +237,10 @@ function clientReplySentence(
   const reason = failureReason(result);
   if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
   const answer = withMemberNames(plainResult(result));
-  const [, length] = (operation.startsWith('append ') && /^ok, (\d+) characters$/.exec(answer)) || [];
+  const entry = operation.startsWith('append ') ? results.read(result) : null;
   const mark = answer.includes('"') ? "'" : '"';
-  const shown = length === undefined ? `${mark}${answer}${mark}` : `"ok" (the value now has length ${length})`;
+  const shown =
+    entry?.kind === 'value-appended' ? `"ok" (the value now has length ${entry.length})` : `${mark}${answer}${mark}`;
   return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${shown}`);
 }
 

@@ -7,7 +7,7 @@ import { createJudge } from '../../../checker/judge.js';
 import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { ownLayoutOf } from '../layout.js';
 import type { Preset } from '../../../schema/preset.js';

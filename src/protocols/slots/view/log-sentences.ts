@@ -2,10 +2,10 @@
 import { type BallotFormatter, isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../../paxos/effect.js';
-import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
+import { type MemberConfiguration, nodeOfMemberId, nodesOfMemberIds } from '../../../paxos/members.js';
 import type { Pvalue } from '../../../paxos/message.js';
 import type { ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
-import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, slotWords } from '../../../views/words/log-words.js';
+import { formatBatch, formatDigest, formatSlots, slotWords } from '../../../views/words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../../../views/words/message-words.js';
 import {
   memberChangeBlockedText,

@@ -3,7 +3,7 @@ import { LogTracker } from './log-tracker.js';
 import type { Naming, Narrator, Sentence } from '../../../views/sentences/sentence.js';
 import type { Preset } from '../../../schema/preset.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { logSettingsOf } from '../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
 import { protocolEventSentences } from './log-sentences.js';
 
 /** Describes a step that `logTracker` has already seen. */

@@ -6,7 +6,7 @@ import type { NodeTracker, TrackedCluster } from '../../../views/cluster/node-st
 import type { Preset } from '../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
-import { logSettingsOf } from '../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
 import { slotCountdownOf } from './timers.js';
 import { TypedCommandFold } from './typed-command.js';
 import { waitsAfterStep } from '../../../views/cluster/waits.js';

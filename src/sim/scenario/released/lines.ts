@@ -3,7 +3,7 @@
  * all of them, and the notation, to one form. They are complete: later files state their format.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
-import type { Protocol } from '../../../paxos/configuration.js';
+import type { Protocol } from '../../../protocols/layouts.js';
 import {
   withCurrentConfigurationWords,
   withCurrentMessageDetails,

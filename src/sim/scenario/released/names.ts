@@ -1,6 +1,6 @@
 /** How earlier releases spelled ballots, messages and timers. Commands still accept these spellings. */
 import type { NodeId } from '../../../paxos/ballot.js';
-import type { Protocol } from '../../../paxos/configuration.js';
+import type { Protocol } from '../../../protocols/layouts.js';
 import { memberIdStride } from '../../../paxos/members.js';
 import type { MessageType } from '../../../paxos/message.js';
 import { currentTimerType } from '../../../schema/released-names.js';

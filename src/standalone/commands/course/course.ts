@@ -15,7 +15,8 @@ import { WorkerFailure } from '../../../node/process/exit-codes.js';
 import { writeStderr } from '../../../node/process/files.js';
 import { ignoresHangUp } from '../../../node/process/nohup.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../paxos/settings/groups.js';
-import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
+import { ballotFormatterOf, labelOf } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Effect } from '../../../paxos/effect.js';
 import {
   type TraceRecord,

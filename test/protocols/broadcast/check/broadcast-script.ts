@@ -4,7 +4,7 @@
  */
 import { decreeNumber, type NodeId, type Slot } from '../../../../src/paxos/ballot.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../../src/paxos/settings/groups.js';
-import type { ClusterLayout } from '../../../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../../../src/paxos/layout.js';
 import { type Effect, type PersistRecord, persist } from '../../../../src/paxos/effect.js';
 import type { Message, Pvalue } from '../../../../src/paxos/message.js';
 import { commandsOf, formatCommand } from '../../../../src/paxos/encoding/command.js';

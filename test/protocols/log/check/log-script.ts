@@ -3,7 +3,7 @@
  * node unless the test changes it. `factsIn` reduces the trace to the level `decisions`.
  */
 import { decreeNumber, type NodeId, nodeId, type Slot } from '../../../../src/paxos/ballot.js';
-import type { ClusterLayout } from '../../../../src/paxos/configuration.js';
+import type { ClusterLayout } from '../../../../src/paxos/layout.js';
 import { type Effect, type PersistRecord, persist, send } from '../../../../src/paxos/effect.js';
 import { formatCommand } from '../../../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../../../src/paxos/members.js';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';
-import { logSettingsOf } from '../../../../src/paxos/configuration.js';
+import { logSettingsOf } from '../../../../src/paxos/layout.js';
 import type { Preset } from '../../../../src/schema/preset.js';
 import { LogProgress } from '../../../../src/protocols/log/lab/schedule/progress.js';
 import { isUp } from '../../../../src/sim/world/nodes.js';

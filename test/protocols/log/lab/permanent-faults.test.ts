@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createJudge } from '../../../../src/checker/judge.js';
 import { noFault } from '../../../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
-import { logSettingsOf } from '../../../../src/paxos/configuration.js';
+import { logSettingsOf } from '../../../../src/paxos/layout.js';
 import type { Input } from '../../../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../../src/protocols/machines.js';

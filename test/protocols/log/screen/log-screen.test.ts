@@ -5,7 +5,7 @@ import type { Workload } from '../../../../src/paxos/settings/workload.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { currentPage, plainPageText } from '../../../../src/tui/screens/page.js';
 import { createLivePanes } from '../../../../src/tui/panes/live-panes.js';
-import { trafficRows } from '../../../../src/tui/parts/load-pane.js';
+import { trafficRows } from '../../../../src/tui/parts/throughput-pane.js';
 import type { State } from '../../../../src/tui/state/state.js';
 import { unicodeGlyphs } from '../../../../src/tui/terminal/look.js';
 import { stylePattern } from '../../../../src/tui/terminal/width.js';

@@ -1,6 +1,6 @@
 /** The cluster of an atomic broadcast: "broadcast proposers=2 acceptors=3 learners=1 clients=1". */
 import type { NodeId } from '../../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../../../paxos/settings/groups.js';
 import type { ParseResult } from '../../../../faults/grammar/fault-grammar.js';

@@ -10,7 +10,7 @@ import {
   type ScenarioElection,
   tooFewPromisesReason,
 } from '../../../../sim/scenario/election.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 
 export const broadcastElectionSteps = ({ acceptors, proposers }: ClusterLayout): ElectionSteps => ({
   voters: acceptors,

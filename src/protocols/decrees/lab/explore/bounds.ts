@@ -3,7 +3,7 @@
  * the search is exhaustive.
  */
 import { nodeId, type NodeId } from '../../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import { formatList, formatQuantity } from '../../../../views/words/words.js';
 import { decreePropertyNames } from '../../check/property-sentences.js';
 

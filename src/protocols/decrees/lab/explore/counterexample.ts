@@ -3,7 +3,8 @@
  * that the search used, and the full checker judges the result.
  */
 import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
-import { type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
+import { labelOf } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import { type Counterexample, stepsAlongTrail } from '../../../../sim/explore/counterexample.js';
 import type { SingleDecreeFunctions } from '../../core/machine.js';
 import type { BugName } from '../../../../paxos/bugs.js';

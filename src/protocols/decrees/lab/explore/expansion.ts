@@ -1,6 +1,7 @@
 /** The model checker's inner loop, which lists all successors of a state. It uses the cached steps of each node. */
 import type { NodeId } from '../../../../paxos/ballot.js';
-import { allNodes, ballotFormatterOf, type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
+import { allNodes, ballotFormatterOf, labelOf } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import type { Finding } from '../../../../sim/explore/search.js';
 import {
   clusterLayoutFor,

@@ -3,7 +3,8 @@
  * step once. The result is cached, so the search itself handles only integer ids of states.
  */
 import type { NodeId } from '../../../../paxos/ballot.js';
-import { ballotFormatterOf, type ClusterLayout, consensusNodes } from '../../../../paxos/configuration.js';
+import { ballotFormatterOf, consensusNodes } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import type { Effect, Input, PersistRecord, Timer } from '../../../../paxos/effect.js';
 import type { Finding } from '../../../../sim/explore/search.js';
 import type { SingleDecreeFunctions, SingleDecreeNode } from '../../core/machine.js';

@@ -26,7 +26,7 @@ import {
   withoutEnvelope,
 } from './envelopes.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 
 // The kinds of steps of an exploration, as numbers for its inner loop.
 

@@ -14,7 +14,8 @@ import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../../
 import type { Message } from '../../../../paxos/message.js';
 import type { Finding } from '../../../../sim/explore/search.js';
 import { formatQuantity } from '../../../../views/words/words.js';
-import { type ClusterLayout, labelOf } from '../../../../paxos/configuration.js';
+import { labelOf } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 
 /** The history of a node. Each list is sorted by ballot, without duplicates. */

@@ -4,7 +4,7 @@
  * initial state has one request in flight to each proposer.
  */
 import { decreeNumber } from '../../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import type { SingleDecreeFunctions } from '../../core/machine.js';
 import type { PropertyName } from '../../../../checker/verdict/verdict.js';
 import {

@@ -68,5 +68,5 @@ function append(store: KeyValueStore, key: string, text: Word | undefined): stri
   if (typeof text !== 'string') return usage;
   const value = (store.get(key) ?? '') + text;
   const result = put(store, key, value);
-  return result === 'ok' ? `ok, ${value.length} characters` : result;
+  return result === 'ok' ? results.textOf({ kind: 'value-appended', length: value.length }) : result;
 }

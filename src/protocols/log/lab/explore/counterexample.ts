@@ -8,7 +8,7 @@ import type { Finding, SearchResult } from '../../../../sim/explore/search.js';
 import { formatLogMessage } from '../../../slots/lab/scenario/notation.js';
 import { createLogWorld, type LogMove, logStateSpaceOf, type LogWorldOptions } from './world.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
-import { logSettingsOf } from '../../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../../paxos/layout.js';
 import type { Machine, MachineOptions } from '../../../../paxos/machine-options.js';
 import { createMachine } from '../../../machines.js';
 import { formatLogBallot } from '../../../../paxos/members.js';

@@ -1,7 +1,7 @@
 /** The cluster of a log: "replicas=3 joiners=1 clients=1 app=kv window=4". */
 import { parsedValue, type ParseResult } from '../../../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId, type Slot } from '../../../../paxos/ballot.js';
-import type { ClusterLayout } from '../../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../../paxos/layout.js';
 import { invalidSetting } from '../../../../sim/scenario/cluster-usage.js';
 import type { ScenarioLayout } from '../../../../sim/scenario/protocol-scenarios.js';
 import { formatList } from '../../../../views/words/words.js';

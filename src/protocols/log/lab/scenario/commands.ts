@@ -1,5 +1,5 @@
 /** The commands that only scenarios of a replicated log have. */
-import { logSettingsOf } from '../../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../../paxos/layout.js';
 import { replicasOf } from '../../../../paxos/settings/log-settings.js';
 import { refuseCollision } from '../../../../sim/scenario/missing-commands.js';
 import { LogProgress } from '../schedule/progress.js';

@@ -10,7 +10,7 @@
  */
 import type { NodeId } from '../../../../paxos/ballot.js';
 import { isMembersOperation, parseMembershipChange } from '../../core/membership/membership.js';
-import { logSettingsOf } from '../../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../../paxos/layout.js';
 import { joinSends } from '../../../../paxos/joined-sends.js';
 import { type LogSettings, replicasOf } from '../../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';

@@ -3,7 +3,7 @@
  * common too: only a few slots can be in flight, snapshots are frequent, and promises need several messages.
  */
 import type { NodeId } from '../../../../paxos/ballot.js';
-import { logSettingsOf } from '../../../../paxos/configuration.js';
+import { logSettingsOf } from '../../../../paxos/layout.js';
 import type { LogSettings } from '../../../../paxos/settings/log-settings.js';
 import type { Workload } from '../../../../paxos/settings/workload.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';

@@ -21,6 +21,7 @@ import {
   type ProtocolNotation,
   quorumTerm,
 } from '../../../../sim/scenario/notation/terms.js';
+import { results } from '../../../../paxos/recorded/results.js';
 
 const listedCommandsMax = 3;
 
@@ -112,7 +113,7 @@ function answersTerm(text: string): string {
   if (answers === null) return 'invalid answers';
   const [only] = answers;
   if (only !== undefined && answers.length === 1)
-    return only.result.startsWith('not done: ') ? only.result : operationTerm(only.result);
+    return results.read(only.result)?.kind === 'members-unchanged' ? only.result : operationTerm(only.result);
   return answers.map(({ sequence, result }) => `${sequence}: ${operationTerm(result)}`).join(', ');
 }
 

@@ -1,14 +1,14 @@
 /** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
-import { noFaults } from '../../protocols/own/lab/protocol-faults.js';
-import { isFailure, runInMode, searchModes } from '../../protocols/own/lab/search.js';
-import { notRepeatedWarning } from '../../protocols/own/lab/shrink.js';
-import type { RunMode } from '../../sim/seeds/run-seed.js';
-import type { SeedsReport } from '../../sim/seeds/seeds.js';
-import { userFileDigest } from '../../system/user-module.js';
-import { exitCodes } from '../basics/exit-codes.js';
-import { runModeOf, type SeedRange } from '../basics/run-options.js';
-import { printNotice } from '../basics/say.js';
-import { exitCodeOf, printLines } from '../output/verdict-lines.js';
+import { noFaults } from '../lab/protocol-faults.js';
+import { isFailure, runInMode, searchModes } from '../lab/search.js';
+import { notRepeatedWarning } from '../lab/shrink.js';
+import type { RunMode } from '../../../sim/seeds/run-seed.js';
+import type { SeedsReport } from '../../../sim/seeds/seeds.js';
+import { userFileDigest } from '../../../system/user-module.js';
+import { exitCodes } from '../../../cli/basics/exit-codes.js';
+import { runModeOf, type SeedRange } from '../../../cli/basics/run-options.js';
+import { printNotice } from '../../../cli/basics/say.js';
+import { exitCodeOf, printLines } from '../../../cli/output/verdict-lines.js';
 import { isNothingChecked, runCountsOf } from './protocol-counts.js';
 import {
   commandOf,
@@ -23,8 +23,8 @@ import {
   shrunkRunOf,
 } from './protocol-report.js';
 import type { ProtocolFailure, ProtocolTask } from './protocol-seed.js';
-import type { Sweep } from './seeds.js';
-import type { SeedsReportFile } from './seeds-report-file.js';
+import type { Sweep } from '../../../cli/prove/seeds.js';
+import type { SeedsReportFile } from '../../../cli/prove/seeds-report-file.js';
 
 /** Unless the user asks for more, a few seeds suffice to notice `Math.random()`, and the search keeps its speed. */
 const defaultRepeatEvery = 50;

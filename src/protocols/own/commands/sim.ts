@@ -1,15 +1,15 @@
 /** paxos-tui sim ./my-protocol.js: simulates a user's protocol with one seed, or searches many for a bug. */
-import { clientOf } from '../../protocols/own/core/protocol-machine.js';
-import { protocolProblem, type UserProtocol } from '../../protocols/own/core/user-protocol.js';
-import { noFaults, type ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
-import { runInMode, runOneSeed } from '../../protocols/own/lab/search.js';
-import { ownLayoutOf } from '../../protocols/own/layout.js';
-import { ownPresetOf } from '../../protocols/own/preset/preset.js';
-import { loadUserModule } from '../../system/user-module.js';
-import { defaultSeed, runModeOf } from '../basics/run-options.js';
-import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { exitCodeWithRecording } from '../output/record-file.js';
-import { exitCodeOf } from '../output/verdict-lines.js';
+import { clientOf } from '../core/protocol-machine.js';
+import { protocolProblem, type UserProtocol } from '../core/user-protocol.js';
+import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
+import { runInMode, runOneSeed } from '../lab/search.js';
+import { ownLayoutOf } from '../layout.js';
+import { ownPresetOf } from '../preset/preset.js';
+import { loadUserModule } from '../../../system/user-module.js';
+import { defaultSeed, runModeOf } from '../../../cli/basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../../../cli/basics/say.js';
+import { exitCodeWithRecording } from '../../../cli/output/record-file.js';
+import { exitCodeOf } from '../../../cli/output/verdict-lines.js';
 import {
   printRun,
   printWarnings,
@@ -36,7 +36,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   const job = { file, protocol, given, options };
   if (options.seeds !== undefined) {
     const [{ simulateMany }, { protocolSweep }] = await Promise.all([
-      import('./seeds.js'),
+      import('../../../cli/prove/seeds.js'),
       import('./protocol-sweep.js'),
     ]);
     return simulateMany(protocolSweep(job, options.seeds), options.seeds, options);

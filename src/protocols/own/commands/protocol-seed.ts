@@ -1,14 +1,14 @@
 /** One seed of the sweep of a user's protocol, as a thread runs it. */
-import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
-import type { UserProtocol } from '../../protocols/own/core/user-protocol.js';
-import type { ProtocolFaults } from '../../protocols/own/lab/protocol-faults.js';
-import type { ProtocolRun } from '../../protocols/own/lab/run-protocol.js';
-import { firstDifference, isFailure, runInMode } from '../../protocols/own/lab/search.js';
-import type { TraceRecord } from '../../schema/trace.js';
-import type { RunMode } from '../../sim/seeds/run-seed.js';
-import type { SeedsReport } from '../../sim/seeds/seeds.js';
-import { loadUserModule } from '../../system/user-module.js';
-import { watchdog } from '../../system/watchdog.js';
+import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
+import type { UserProtocol } from '../core/user-protocol.js';
+import type { ProtocolFaults } from '../lab/protocol-faults.js';
+import type { ProtocolRun } from '../lab/run-protocol.js';
+import { firstDifference, isFailure, runInMode } from '../lab/search.js';
+import type { TraceRecord } from '../../../schema/trace.js';
+import type { RunMode } from '../../../sim/seeds/run-seed.js';
+import type { SeedsReport } from '../../../sim/seeds/seeds.js';
+import { loadUserModule } from '../../../system/user-module.js';
+import { watchdog } from '../../../system/watchdog.js';
 import type { RunCounts } from './protocol-counts.js';
 
 export type ProtocolTask = {
