@@ -1,6 +1,6 @@
 /**
  * Measures how soon each broken version is caught, and how many steps remain after shrinking its first failing seed.
- * `npm run bench -- gallery` rewrites the tables of docs/gallery.md. `npm run bench -- gallery NAME...` rewrites only
+ * `npm run bench -- gallery` rewrites the tables of bench/gallery.md. `npm run bench -- gallery NAME...` rewrites only
  * the rows of the named versions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -130,7 +130,7 @@ function rowsOn(text: string): Map<string, string> {
 }
 
 const [, , root = '.', ...names] = process.argv;
-const file = join(root, 'docs', 'gallery.md');
+const file = join(root, 'bench', 'gallery.md');
 const rows = rowsOn(readFileSync(file, 'utf8'));
 for (const brokenVersion of allBrokenVersions) {
   if (names.length > 0 && !names.includes(brokenVersion.name)) continue;

@@ -47,7 +47,7 @@ export interface SimulateOptions<State = unknown, Node extends ProtocolNode = Pr
   readonly faults?: readonly Fault[] | 'random';
 }
 
-/** A fault as in a preset: `{ at: '2s', kill: 'r0' }`. docs/faults.md lists all of them. */
+/** A fault as in a preset: `{ at: '2s', kill: 'r0' }`. docs/preset-keys.md lists all of them. */
 export interface Fault {
   /** When the fault happens, such as `2s`, counted from the moment when all nodes are ready. */
   readonly at: string;

@@ -48,7 +48,7 @@ export const singleDecreeBugNames = [
   'never-asks-itself',
 ] as const;
 
-/** Bugs of the replicated log, in the order in which users see them listed (docs/gallery.md). */
+/** Bugs of the replicated log, in the order in which users see them listed by `gallery`. */
 export const logBugNames = [
   // Bugs of acceptors and promises:
   'omits-slots-from-promise',

@@ -1,4 +1,4 @@
-/** Recognises the command lines of the systems whose files we read (docs/your-files.md), and names ours instead. */
+/** Recognises the command lines of the systems whose files we read (docs/cluster-files.md), and names ours instead. */
 import { shellQuoted } from '../../views/words/words.js';
 
 /** The test scripts of the multicast course: our preset for each, and the options that `host --course` needs for it. */

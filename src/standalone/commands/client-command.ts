@@ -37,7 +37,7 @@ Exit codes:
 
 /**
  * Options accepted for compatibility with `manual_client.py`, the client of a separate Python chat service
- * (docs/your-files.md).
+ * (docs/cluster-files.md).
  */
 type LegacyClientOptions = ClientOptions & {
   readonly client_id?: number | undefined;

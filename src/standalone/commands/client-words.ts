@@ -16,7 +16,7 @@ export function replicaAddressesText({ replicas, hosts }: Pick<StandaloneClient,
 
 /**
  * Whether the user typed SHUTDOWN, which ends the chat. The word comes from the Python client `manual_client.py`
- * (docs/your-files.md). To post the word itself, type "/say SHUTDOWN".
+ * (docs/cluster-files.md). To post the word itself, type "/say SHUTDOWN".
  */
 export const isShutdownCommand = (line: string, app: AppName): boolean => app === 'chat' && line.trim() === 'SHUTDOWN';
 

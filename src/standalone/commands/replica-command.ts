@@ -128,7 +128,7 @@ type ReplicaCommandOptions = Omit<ReplicaOptions, 'seed'> & {
 
 /**
  * Translates option names such as --replica_id, which we accept for compatibility with the Python script
- * `manual_replica.py` (see docs/your-files.md).
+ * `manual_replica.py` (see docs/cluster-files.md).
  */
 function replaceLegacyOptionNames(own: ReplicaCommandOptions): Omit<ReplicaOptions, 'seed'> {
   const { replica_id: id, config_path: config, log_dir: logDir, skip_slot: skipSlot, msg_loss: loss, ...named } = own;

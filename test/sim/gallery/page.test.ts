@@ -1,4 +1,4 @@
-/** Checks that docs/gallery.md, the list of broken versions, is up to date. A benchmark measures its numbers. */
+/** Checks that bench/gallery.md, the list of broken versions, is up to date. A benchmark measures its numbers. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { brokenSingleDecreeVersions } from '../../../src/protocols/decrees/lab/broken-versions.js';
@@ -9,7 +9,7 @@ import { shownByHandAlone } from '../../protocols/log/lab/log-swarm-preset.js';
 
 const isShownByHandAlone = (name: string): boolean => [...shownByHandAlone].some((known) => known === name);
 
-const page = readFileSync(new URL('../../../docs/gallery.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../bench/gallery.md', import.meta.url), 'utf8');
 const rows = page
   .split('\n')
   .filter((line) => line.startsWith('| `'))

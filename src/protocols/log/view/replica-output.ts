@@ -217,7 +217,7 @@ function mergeNoOpLines(lines: readonly Line[]): Line[] {
 
 /**
  * Explains the lines that `historyLine` prints. Their format is that of "message log", a third-party chat service (see
- * docs/your-files.md).
+ * docs/cluster-files.md).
  */
 export const historyLineLegend =
   "the lines below show this replica's progress. SEQ NUM is the number of executed slots, and HASH is a checksum " +

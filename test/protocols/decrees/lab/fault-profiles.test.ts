@@ -23,7 +23,7 @@ const shownBy: Readonly<Record<string, number>> = {
   'answers-with-a-vote': 11,
   'never-asks-itself': 41,
 };
-/** Few bugs need more than forty seeds; docs/gallery.md has the figures. */
+/** Few bugs need more than forty seeds; bench/gallery.md has the figures. */
 const seedsMax = isLong ? 4000 : 1000;
 /** Maximum number of seeds to rerun without the bug. Other tests run many more on the correct code. */
 const soundSeedsMax = isLong ? 4000 : 5;

@@ -1,0 +1,48 @@
+/** Reads the examples of a page: the files that it shows, and the commands with what it says of them. */
+
+export type ShownFile = { readonly kind: 'file'; readonly name: string; readonly text: string };
+
+export type ShownCommand = {
+  readonly kind: 'command';
+  readonly line: string;
+  /** 0, unless the command's comment says "exit code N". */
+  readonly exitCode: number;
+  /** The lines below a `$` line, in which "..." stands for any text. */
+  readonly output: string | null;
+};
+
+/**
+ * A block is `sh` (commands), `console` (commands with output), a file with its name in a first comment or after the
+ * language, or `text` that only illustrates. Any other block could hide an untested example, so it is an error.
+ */
+export function examplesOf(page: string): (ShownFile | ShownCommand)[] {
+  const blocks = [...page.matchAll(/^ *```(\S*) ?(.*)\n([\s\S]*?)^ *```$/gm)];
+  return blocks.flatMap(([, language, fileName = '', text = '']): (ShownFile | ShownCommand)[] => {
+    if (language === 'sh')
+      return text
+        .trimEnd()
+        .split('\n')
+        .map((line) => commandOf(line, null));
+    if (language === 'console') {
+      const parts = text.split(/^\$ (.*)\n/m).slice(1);
+      if (parts.length > 0)
+        return parts.flatMap((line, at) => (at % 2 === 0 ? commandOf(line, parts[at + 1] ?? '') : []));
+    }
+    const name = fileName || /^(?:#!.*\n)?(?:#|\/\/) (\S+\.\w+)\n/.exec(text)?.[1];
+    if (name !== undefined) return [{ kind: 'file', name, text }];
+    if (language === 'text' && !/^(?:\$|npx|paxos-tui) /m.test(text)) return [];
+    throw new Error(`this block is neither commands nor a named file:\n${text}`);
+  });
+}
+
+function commandOf(text: string, output: string | null): ShownCommand {
+  const [line = '', comment = ''] = text.split(/ +# /);
+  return { kind: 'command', line, exitCode: Number(/exit code (\d+)/.exec(comment)?.[1] ?? 0), output };
+}
+
+/** The name of a temporary file differs from run to run, and a terminal wraps lines where it likes. */
+export function outputPattern(output: string): RegExp {
+  const escaped = (text: string): string => text.trim().replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const parts = output.replaceAll(/\/tmp\/\S+/g, '...').split('...');
+  return new RegExp(parts.map((part) => escaped(part).replaceAll(/\s+/g, '\\s+')).join('[^]*'));
+}

@@ -1,0 +1,151 @@
+/** The manual's tables match the program, and its links have targets. `npm run schemas` rewrites the tables. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { listPresets } from '../../src/preset/list.js';
+import { commandUsage } from '../../src/tui/keys/command-line.js';
+import { keyBindings } from '../../src/tui/keys/keymap.js';
+import { playKeys } from '../../src/tui/keys/play-keys.js';
+import { runHere } from '../cli/run-here.js';
+import { limitRows } from './limit-rows.js';
+import { presetKeyTables } from './preset-key-tables.js';
+
+const root = join(import.meta.dirname, '../..');
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+const table = (left: string, right: string, rows: readonly (readonly [string, string])[]): string =>
+  [[left, right], ['---', '---'], ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+
+async function presetTable(): Promise<string> {
+  const presets = await listPresets(join(root, 'presets'));
+  return table(
+    'preset',
+    'title',
+    presets.map(({ name, title }) => [`\`${name}\``, title]),
+  );
+}
+
+const commandsByPage = {
+  play: ['tour', 'ask', 'play'],
+  lectures: ['lecture'],
+  scenarios: ['scenario'],
+  presets: ['presets'],
+  dashboard: ['attach'],
+  recordings: ['replay', 'check', 'why', 'export'],
+  simulation: ['sim', 'explore', 'gallery'],
+  replicas: ['replica', 'client', 'key', 'hosts'],
+  hosting: ['host', 'node'],
+  hunt: ['hunt'],
+  grade: ['grade'],
+  multicast: ['course', 'course-kit'],
+  install: ['completion'],
+  commands: ['help'],
+};
+
+async function commandTable(): Promise<string> {
+  const { stdout } = await runHere('help', 'all');
+  const [, ...commands] = stdout.matchAll(/^Usage: paxos-tui ([\w-]*).*\n\n((?:.+\n)+)/gm);
+  const rows = commands.map(([, name = '', description = '']) => {
+    const [page] = Object.entries(commandsByPage).find(([, names]) => names.includes(name)) ?? [];
+    if (page === undefined) throw new Error(`the command "${name}" has no page`);
+    return [`[\`${name}\`](${page}.md)`, description.trim().replaceAll('\n', ' ')] as const;
+  });
+  return table('command', 'use it to', rows);
+}
+
+const ofDashboard = ['Nodes', 'Faults', 'Run', 'Diagram', 'Time', 'Log and messages', 'Move', 'Home', 'Program'];
+const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
+
+/** Returns one table for each group. Keys that only answer a prompt are left out, since the prompt explains them. */
+function keyTables(groups: readonly string[]): string {
+  const tables = groups.map((group) => {
+    const bindings = keyBindings.filter(({ heading, label }) => heading === group && label !== null);
+    const rows = [...new Set(bindings.map(({ label }) => label ?? ''))].map((meaning) => {
+      const keys = new Set(bindings.flatMap(({ keys, label }) => (label === meaning ? keys : [])));
+      return [[...keys].map((key) => `\`${key}\``).join(' '), meaning.replaceAll('\n', ' ')] as const;
+    });
+    return `### ${group}\n\n${table('key', 'what it does', rows)}`;
+  });
+  return tables.join('\n\n');
+}
+
+function withSection(text: string, name: string, content: string): string {
+  const [begin, end] = [`<!-- ${name} -->\n`, `<!-- end of ${name} -->`];
+  const from = text.indexOf(begin);
+  const to = text.indexOf(end);
+  if (from < 0 || to < from) throw new Error(`there is no section "${name}"`);
+  return `${text.slice(0, from)}${begin}${content}\n${text.slice(to)}`;
+}
+
+test('the manual lists the commands, presets, keys and limits that there are', async () => {
+  const sectionsByPage = {
+    commands: { commands: await commandTable() },
+    presets: { presets: await presetTable() },
+    'preset-keys': { 'preset keys': presetKeyTables() },
+    keys: { 'dashboard keys': keyTables(ofDashboard), 'playground keys': keyTables(ofPlayground) },
+    limits: { limits: limitRows() },
+  };
+  for (const [page, sections] of Object.entries(sectionsByPage)) {
+    const file = `docs/${page}.md`;
+    const text = Object.entries(sections).reduce((all, [name, rows]) => withSection(all, name, rows), read(file));
+    await expect(text).toMatchFileSnapshot(join(root, file));
+  }
+});
+
+/** Returns the forms whose syntax the text does not have as code. A remark in parentheses is no part of a form. */
+const formsMissingIn = (text: string, forms: readonly string[]): string[] =>
+  forms
+    .flatMap((form) => form.replaceAll(/ \(.*?\)/g, '').split(', or '))
+    .filter((form) => !text.includes(`\`${form.replaceAll('|', '\\|')}\``));
+
+test('the manual has the syntax of every fault and every other command of the prompt', () => {
+  const text = read('docs/faults.md') + read('docs/keys.md');
+  expect(formsMissingIn(text, commandUsage)).toEqual([]);
+  expect(formsMissingIn(text, ['kill NODE', 'kill NODE [twice]'])).toEqual(['kill NODE [twice]']);
+});
+
+test('the manual names every variable of ours that the program reads', () => {
+  const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' });
+  const code = sources.filter((name) => /\.tsx?$/.test(name)).map((name) => read(`src/${name}`));
+  const variablesIn = (text: string) => new Set(text.match(/\bPAXOS_[A-Z_]+/g));
+  expect(variablesIn(read('docs/environment.md'))).toEqual(variablesIn(code.join('\n')));
+});
+
+/** Returns a page's broken links: those whose target file or heading does not exist in the project. */
+function brokenLinks(page: string, text: string): string[] {
+  const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
+  return links.filter((link) => {
+    const [file = '', heading] = link.split('#');
+    const path = file === '' ? join(root, page) : join(root, dirname(page), file);
+    if (!existsSync(path)) return true;
+    return heading !== undefined && !headingsOf(readFileSync(path, 'utf8')).includes(heading);
+  });
+}
+
+const headingsOf = (text: string): string[] =>
+  [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replaceAll(/[^\w\s-]/g, '')
+      .replaceAll(' ', '-'),
+  );
+
+test('every link between the pages has a target, and README links to every page', () => {
+  const docs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
+  const pages = [
+    'README.md',
+    'ARCHITECTURE.md',
+    'CONTRIBUTING.md',
+    'CHANGELOG.md',
+    ...docs.map((name) => `docs/${name}`),
+    ...readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('README.md'))
+      .map((name) => `src/${name}`),
+  ];
+  for (const page of pages) expect({ page, broken: brokenLinks(page, read(page)) }).toEqual({ page, broken: [] });
+  for (const name of docs) expect(read('README.md')).toContain(`(docs/${name})`);
+  expect(brokenLinks('README.md', '[a](docs/none.md) [b](docs/play.md#none) [c](docs/play.md#paxos-by-hand)')).toEqual([
+    'docs/none.md',
+    'docs/play.md#none',
+  ]);
+});

@@ -1,0 +1,67 @@
+/** The tables of docs/preset-keys.md, made from the published schema of presets. */
+import { readFileSync } from 'node:fs';
+
+type Schema = {
+  readonly $ref?: string;
+  readonly anyOf?: readonly Schema[];
+  readonly items?: Schema;
+  readonly properties?: { readonly [key: string]: Schema };
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly enum?: readonly string[];
+};
+
+const published: { readonly anyOf: readonly Schema[]; readonly $defs: { readonly [name: string]: Schema } } =
+  JSON.parse(readFileSync(new URL('../../schemas/preset.schema.json', import.meta.url), 'utf8'));
+
+/** In the order of the schema's alternatives. */
+const kinds = ['Single decrees', 'Replicated logs', 'Atomic broadcasts'];
+/** Longer lists, such as the types of messages, would fill the page. */
+const listedValuesMax = 5;
+
+/** A key that means the same for all kinds of preset is listed once. */
+export function presetKeyTables(): string {
+  if (published.anyOf.length !== kinds.length) throw new Error('a kind of preset has no heading');
+  const ofKinds = published.anyOf.map((kind) => [...new Set(rowsOf(kind, ''))]);
+  const common = (ofKinds[0] ?? []).filter((row) => ofKinds.every((rows) => rows.includes(row)));
+  const table = (heading: string | undefined, rows: readonly string[]): string =>
+    [`## ${heading}\n`, '| key | meaning |', '| --- | --- |', ...rows].join('\n');
+  const own = ofKinds.map((rows) => rows.filter((row) => !common.includes(row)));
+  return [table('All presets', common), ...own.map((rows, index) => table(kinds[index], rows))].join('\n\n');
+}
+
+/** Returns the schema, what it refers to, and all its alternatives. */
+function formsOf(schema: Schema): Schema[] {
+  const referred = published.$defs[schema.$ref?.split('/').at(-1) ?? ''];
+  return [schema, ...[...(referred === undefined ? [] : [referred]), ...(schema.anyOf ?? [])].flatMap(formsOf)];
+}
+
+function rowsOf(schema: Schema, path: string): string[] {
+  return formsOf(schema).flatMap(({ items, properties = {} }) => [
+    ...(items === undefined ? [] : rowsOf(items, `${path}[]`)),
+    ...Object.entries(properties).flatMap(([name, value]) => {
+      const key = path === '' ? name : `${path}.${name}`;
+      // A timed fault is shown in its form as text, such as "p0 -> a3".
+      const inner = key.startsWith('faults[].') ? [] : rowsOf(value, key);
+      const isOnlyMapping = value.properties !== undefined && !key.includes('[]');
+      return isOnlyMapping ? inner : [`| \`${key}\` | ${meaningOf(value)} |`, ...inner];
+    }),
+  ]);
+}
+
+/** The page says these once for all keys. */
+const repeatedWords =
+  / If the run is slowed down .*| Node ids count .*| Each runs in its own process\.|, such as 0\.\d or \d+%/g;
+
+function meaningOf(schema: Schema): string {
+  const forms = formsOf(schema);
+  const description = forms.find((form) => form.description !== undefined)?.description ?? '';
+  const values = forms.flatMap((form) => form.enum ?? []);
+  const isListed = values.length > 1 && values.length <= listedValuesMax;
+  const fallback = typeof schema.default === 'object' ? undefined : schema.default;
+  return [
+    description.replaceAll(repeatedWords, '').replaceAll('|', '\\|').replaceAll('$', '\\$'),
+    isListed ? ` One of ${values.map((value) => `\`${value}\``).join(', ')}.` : '',
+    fallback === undefined ? '' : ` Default: ${String(fallback)}.`,
+  ].join('');
+}
