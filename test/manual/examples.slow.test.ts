@@ -3,7 +3,7 @@
  * commands into a terminal. A command runs to its end, unless it opens a screen, ends in `&`, or takes minutes; then it
  * must get under way.
  */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -59,11 +59,10 @@ function refused(command: ShownCommand): ShownCommand {
   return { ...command, line: command.line.replace(/ &$/, ''), exitCode: 2, output: refusalOfKey };
 }
 
-/** Like a clone, the folder has the examples, and `npx paxos-tui` works in it. */
+/** In this folder, `npx paxos-tui` runs the built program. */
 function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   for (const name of ['bin', 'tmp']) mkdirSync(join(folder, name));
-  cpSync(join(root, 'examples'), join(folder, 'examples'), { recursive: true });
   symlinkSync(process.execPath, join(folder, 'bin/node'));
   const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && exec node '${mainPath}' "$@"\n`;
   writeFileSync(join(folder, 'bin/npx'), npx, { mode: 0o755 });

@@ -40,9 +40,9 @@ function commandOf(text: string, output: string | null): ShownCommand {
   return { kind: 'command', line, exitCode: Number(/exit code (\d+)/.exec(comment)?.[1] ?? 0), output };
 }
 
-/** The name of a temporary file differs from run to run, and a terminal wraps lines where it likes. */
+/** Any white space matches any other, since a terminal wraps lines. */
 export function outputPattern(output: string): RegExp {
   const escaped = (text: string): string => text.trim().replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  const parts = output.replaceAll(/\/tmp\/\S+/g, '...').split('...');
+  const parts = output.split('...');
   return new RegExp(parts.map((part) => escaped(part).replaceAll(/\s+/g, '\\s+')).join('[^]*'));
 }
