@@ -1,4 +1,5 @@
 /** Loads a user's own module: a state machine or a protocol that is named on the command line. */
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { readFileSync, statSync } from 'node:fs';
@@ -26,11 +27,18 @@ export function loadUserModule(file: string): unknown {
     return (exported as { readonly default?: unknown }).default ?? exported;
   } catch (error) {
     const [reason = ''] = errorMessageOf(error).split('\n');
-    const place = placeOfError(error);
-    throw new Error(place?.startsWith(`${basename(path)}:`) === true ? `${reason} (at ${place})` : reason, {
-      cause: error,
-    });
+    const thrownAt = placeOfError(error);
+    const isInFile = thrownAt?.startsWith(`${basename(path)}:`) === true;
+    const place = isInFile ? thrownAt : error instanceof SyntaxError ? placeOfSyntaxError(path) : null;
+    throw new Error(place === null ? reason : `${reason} (at ${place})`, { cause: error });
   }
+}
+
+/** The error of a module that does not parse has no line. Node.js tells it only on standard error. */
+function placeOfSyntaxError(path: string): string | null {
+  const { stderr } = spawnSync(process.execPath, ['--check', path], { encoding: 'utf8', timeout: 10_000 });
+  const [, file, line] = /([^/\\\n]+):(\d+)$/m.exec(stderr ?? '') ?? [];
+  return file === basename(path) ? `${file}:${line}` : null;
 }
 
 /**

@@ -40,6 +40,12 @@ test.each([
   ['returns-null', starting('[]', 'invariants: { none: () => null }'), 1, 'invariants: none'],
   ['returns-text', starting('[]', "invariants: { text: () => 'bad' }"), 0, '"text" returned a text'],
   ['async', starting('[]', 'invariants: { late: async () => false }'), 4, 'must not be async'],
+  ['lacks-return', starting('[]', 'invariants: { mute: (ns) => { ns.length > 9 } }'), 0, 'seems to lack a "return"'],
+  ['misspelt-export', starting('[]', 'invariant: { never: () => false }'), 4, 'did you mean "invariants"?'],
+  ['misspelt-field', starting('[{ decide: id, slots: id }]'), 1, '"slots" has no effect in an action with "decide"'],
+  ['no-handler', starting("[{ send: 'hi', to: 0 }]"), 4, 'the node has no message() function'],
+  ['async-start', starting('Promise.reject(new Error())'), 1, 'start() function returned a promise'],
+  ['async-create', '{ nodes: 1, create: async () => ({}) }', 1, 'create() function returned a promise'],
   ['check-throws', starting('[]', 'invariants: { x: (ns) => ns[9].id }'), 4, "'id') (at check-throws.cjs:1)"],
   ['start-throws', starting('null.x'), 1, '(at start-throws.cjs:1, with an empty disk)'],
   ['saves-a-map', starting('[{ save: { votes: new Map() } }]'), 1, '"votes" is a Map'],
@@ -55,6 +61,12 @@ test.each([
   expect(sim.stdout + sim.stderr).toContain(words);
   expect([sim.code, (await runHere('check', recording)).code]).toEqual([code, code]);
   expect([verdict.holds, verdict.violations.length > 0]).toEqual([code === 0, code === 1]);
+});
+
+test('a file that does not parse is refused with the line', async () => {
+  const file = join(folder, 'syntax.mjs');
+  writeFileSync(file, 'export const nodes = 1;\nexport const create = (() => ({});\n');
+  expect(await runHere('sim', file)).toMatchObject({ code: 2, stderr: expect.stringContaining('(at syntax.mjs:2)') });
 });
 
 test('a function that never returns is interrupted, and named with its input', () => {

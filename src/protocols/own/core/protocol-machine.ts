@@ -11,7 +11,7 @@ import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import type { RequestBody } from './protocol-client.js';
 import { EffectTranslator, savedDataIn } from './user-effects.js';
 import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
-import { plainFieldsOf, recordableText, stateText } from './user-values.js';
+import { isSilencedPromise, plainFieldsOf, recordableText, stateText } from './user-values.js';
 
 /** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
 export type UserCall = { readonly name: string; readonly given: string | null };
@@ -107,6 +107,8 @@ export class ProtocolMachine implements Machine {
     if (returned === missingNode)
       return [brokenRule('your create() function must return a node: an object with functions such as start()')];
     const yours = `your ${this.runningCall?.name}() function`;
+    if (isSilencedPromise(returned))
+      return [brokenRule(`${yours} returned a promise; it must not be async. To wait, set a timer`)];
     if (!Array.isArray(returned) || returned.length > listLengthMax) {
       const example = 'For example, [{ send: "hello", to: 1 }] sends a message to node 1';
       const limit = Array.isArray(returned) ? `, at most ${listLengthMax}` : '';
@@ -124,15 +126,19 @@ export class ProtocolMachine implements Machine {
     if (input.type === 'boot') return this.#boot(savedDataIn(input.recovered));
     if (input.type === 'timer' && input.timer.type === 'lane-due') {
       const name = this.#translator.takeTimer(input.timer.lane);
-      return name === null ? [] : this.#call('timer', `given the timer "${name}"`, () => node?.timer?.(name));
+      if (name === null) return [];
+      this.#warnIfMissing('timer', 'a timer');
+      return this.#call('timer', `given the timer "${name}"`, () => node?.timer?.(name));
     }
     if (input.type !== 'message' || input.message.type !== 'json') return [];
     const { from, message } = input;
     const body: unknown = JSON.parse(message.body);
-    if (from !== clientOf(this.protocol))
+    if (from !== clientOf(this.protocol)) {
+      this.#warnIfMissing('message', 'a message');
       return this.#call('message', `given ${shortened(message.body)} from n${from}`, () => node?.message?.(from, body));
+    }
     const { id, request } = body as RequestBody;
-    if (node?.request === undefined) this.#warn('"requests" has no effect: the node has no request() function');
+    this.#warnIfMissing('request', '"requests"');
     return this.#call('request', `given ${shortened(JSON.stringify(request))}`, () => node?.request?.(id, request));
   }
 
@@ -147,6 +153,7 @@ export class ProtocolMachine implements Machine {
         : protocol.create(self, nodes, disk, this.#recordingHost()),
     );
     if (node === undefined || node === null) return missingNode;
+    if (node instanceof Promise) return node;
     this.node = node;
     return this.#call('start', given, () => node.start?.());
   }
@@ -169,6 +176,11 @@ export class ProtocolMachine implements Machine {
   #call<Result>(name: string, given: string | null, call: () => Result): Result {
     this.runningCall = { name, given };
     return call();
+  }
+
+  #warnIfMissing(name: keyof UserNode, input: string): void {
+    if (this.node !== null && this.node[name] === undefined)
+      this.#warn(`${input} has no effect: the node has no ${name}() function`);
   }
 
   #warn(text: string): void {

@@ -3,7 +3,7 @@ import type { Effect } from '../../../paxos/effect.js';
 import { userErrorText } from '../../../paxos/user-error.js';
 import { brokenRule } from './protocol-machine.js';
 import { goalOf, type NodesCheck, type UserNode, type UserProtocol } from './user-protocol.js';
-import { recordableText } from './user-values.js';
+import { isSilencedPromise, recordableText } from './user-values.js';
 
 /** `failure` says why a check gave no result; it is null if there is one. */
 type Evaluation = { readonly result: unknown; readonly failure: string | null };
@@ -13,6 +13,8 @@ export class UserChecks {
   readonly hasGoal: boolean;
   /** The check that is running, such as `invariant "one leader"`. It stays set if the check never returns. */
   runningCheck: string | null = null;
+  /** The invariants whose code shows no way to report a violation, such as `(nodes) => { nodes.length > 0 }`. */
+  readonly #mute: ReadonlySet<NodesCheck>;
 
   constructor(
     private readonly protocol: UserProtocol,
@@ -20,6 +22,7 @@ export class UserChecks {
   ) {
     this.invariantNames = Object.keys(protocol.invariants ?? {});
     this.hasGoal = goalOf(protocol) !== null;
+    this.#mute = new Set(Object.values(protocol.invariants ?? {}).filter((check) => isMute(String(check))));
   }
 
   /** Returns an effect for each violated invariant. */
@@ -37,6 +40,8 @@ export class UserChecks {
       if (failure !== null) return { broken, failure };
       if (typeof result === 'string')
         this.warn(`your ${name} returned a text, which counts as "holds"; return false to report a violation`);
+      else if (result === undefined && this.#mute.has(holds))
+        this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
       else if (result !== undefined && !result) broken.push(sentence);
     }
     return { broken, failure: null };
@@ -52,7 +57,7 @@ export class UserChecks {
     let evaluation: Evaluation;
     try {
       const result = check(nodes);
-      const failure = result instanceof Promise ? `your ${name} returned a promise; it must not be async` : null;
+      const failure = isSilencedPromise(result) ? `your ${name} returned a promise; it must not be async` : null;
       evaluation = { result, failure };
     } catch (error) {
       evaluation = { result: null, failure: recordableText(userErrorText(name, error, null)) };
@@ -61,3 +66,6 @@ export class UserChecks {
     return evaluation;
   }
 }
+
+const isMute = (code: string): boolean =>
+  code.endsWith('}') && !/\b(?:return|throw|assert|expect|native code)/.test(code);

@@ -41,6 +41,7 @@ export class EffectTranslator {
     const [kind, ignored] = kinds;
     if (ignored !== undefined)
       this.warn(`an action has both "${kind}" and "${ignored}", so "${ignored}" has no effect; return two actions`);
+    if (kind !== undefined) this.#warnOfUnknownFields(given, kind);
     switch (kind) {
       case 'send':
         return this.#send(this.#receivers(given.to), this.#messageJson(given.send));
@@ -58,6 +59,15 @@ export class EffectTranslator {
         return this.#answer(given.answer, given.to);
       default:
         throw new Error(`${JSON.stringify(effect)}. ${expectedEffect}`);
+    }
+  }
+
+  #warnOfUnknownFields(effect: UserEffect, kind: EffectKind): void {
+    const known = secondFields[kind];
+    for (const field of Object.keys(effect)) {
+      if (field === known || (effectKinds as readonly string[]).includes(field)) continue;
+      const advice = known === undefined ? '' : `; did you mean "${known}"?`;
+      this.warn(`"${field}" has no effect in an action with "${kind}"${advice}`);
     }
   }
 
@@ -125,6 +135,14 @@ export class EffectTranslator {
 
 /** If an action has several of these keys, the first one counts. */
 const effectKinds = ['send', 'timer', 'save', 'decide', 'log', 'cancel', 'answer'] as const;
+type EffectKind = (typeof effectKinds)[number];
+
+const secondFields: { readonly [Kind in EffectKind]?: string } = {
+  send: 'to',
+  timer: 'afterMs',
+  decide: 'slot',
+  answer: 'to',
+};
 
 const expectedEffect =
   'An action needs one of the keys "send", "timer", "cancel", "save", "decide", "answer" or "log" ' +

@@ -55,10 +55,15 @@ export const goalOf = ({ goal }: UserProtocol): NodesCheck | null =>
 export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | null =>
   Array.isArray(requests) ? requests : null;
 
+const namesByMisspelling = { invariant: 'invariants', goals: 'goal', request: 'requests' } as const;
+
 /** Returns a sentence for each export that looks like a part of the protocol, but has no effect. */
 export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
   ...(protocol.goal !== undefined && goalOf(protocol) === null ? ['"goal" has no effect: it is not a function'] : []),
   ...(protocol.requests !== undefined && requestsOf(protocol) === null
     ? ['"requests" has no effect: it is not an array']
     : []),
+  ...Object.entries(namesByMisspelling)
+    .filter(([wrong, right]) => wrong in protocol && protocol[right] === undefined)
+    .map(([wrong, right]) => `"${wrong}" has no effect; did you mean "${right}"?`),
 ];

@@ -128,3 +128,10 @@ export function stateText(state: unknown): string {
 
 const quoted = (text: string): string =>
   JSON.stringify(text.length > charactersShownMax ? `${text.slice(0, charactersShownMax)}...` : text);
+
+/** Whether an async function returned the value. If so, its rejection is caught, as it would end our process. */
+export function isSilencedPromise(value: unknown): boolean {
+  if (!(value instanceof Promise)) return false;
+  value.catch(() => {}); // The caller reports that the function is async.
+  return true;
+}
