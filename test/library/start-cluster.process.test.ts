@@ -84,6 +84,9 @@ test('a call that cannot be carried out says why', async () => {
 test.each([
   ['replicas', 'startCluster(): expected options'],
   [{ preset: 'replica' }, 'did you mean replicas?'],
+  [{ preset: './raft.mjs' }, 'runs only presets'],
+  [{ preset: { nodes: 1, create() {} } }, 'runs only presets'],
+  [{ protocol: './raft.mjs' }, 'runs only presets'],
   [{ app: { create() {} } }, 'app: expected the name of an app, or the path of a file'],
   [{ app: 'none.mjs' }, 'app: none.mjs: there is no such file'],
   [{ set: ['f=2'] }, 'set: expected an object'],

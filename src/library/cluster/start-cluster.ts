@@ -38,6 +38,11 @@ export async function startOwnedCluster(options: ClusterOptions, packageFolder: 
 function planOf(options: ClusterOptions, packageFolder: string): ClusterPlan {
   if (typeof options !== 'object' || options === null)
     throw badInput('startCluster()', "options such as { preset: 'replicas' }", options);
+  if (namesProtocol(options))
+    throw new TypeError(
+      'startCluster() runs only presets. For a protocol of your own, call simulate({ protocol }), ' +
+        'or run "paxos-tui FILE --headless" for real processes',
+    );
   warnOfUnusedFields('startCluster()', options, ['preset', 'app', 'set', 'seed', 'record']);
   const { preset = defaultPreset, app = null, set = {}, seed, record } = options;
   if (typeof preset !== 'string' && !isRecord(preset)) throw badInput('preset', 'a name, a path or an object', preset);
@@ -52,6 +57,12 @@ function planOf(options: ClusterOptions, packageFolder: string): ClusterPlan {
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
   return { packageFolder, preset, app, overrides, record: record === undefined ? null : resolve(record) };
+}
+
+/** Whether the options have a user's protocol, as a file or as its exports. */
+function namesProtocol({ preset, protocol }: ClusterOptions & { readonly protocol?: unknown }): boolean {
+  if (protocol !== undefined) return true;
+  return typeof preset === 'string' ? /\.[cm]?[jt]s$/.test(preset) : isRecord(preset) && 'create' in Object(preset);
 }
 
 function clusterOf(started: StartedCluster, owner: OwnerLink, requests: PendingRequests): Cluster {
