@@ -62,6 +62,9 @@ export class RunPage {
     fill('title', preset.title);
     fill('teaches', preset.teaches);
     fill('ballots', this.#ballotExample());
+    const { arrows } = this.#recorded;
+    const hasPhases = arrows.some(({ view }) => messagePhase(view.message.type) !== 'other');
+    document.body.classList.toggle('without-phases', !hasPhases);
     elementById('why').addEventListener('toggle', () => this.#describeMoment());
     startPage(this.#keys(), (data) => this.#onButton(data));
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));

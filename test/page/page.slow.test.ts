@@ -46,6 +46,17 @@ describe.skipIf(chromiumPath === null)(
       expect(browser.problems).toEqual([]);
     });
 
+    test("the legend of a user's protocol names no message of Paxos", async () => {
+      const legend = "document.getElementById('legend').innerText";
+      for (const name of ['run2', 'examples/raft.mjs']) {
+        await run('sim', name, '--record', file('legend.ndjson'));
+        const page = file(`legend-${path.basename(name)}.html`);
+        await run('export', file('legend.ndjson'), '--as', 'html', '--out', page);
+        await browser.open(page);
+        expect(await browser.evaluate(`${legend}.includes('promise')`)).toBe(name === 'run2');
+      }
+    });
+
     test("a client's request spans the columns before its decision", async () => {
       await run(
         'export',
