@@ -28,6 +28,8 @@ export type RunChecker = {
   readonly notChecked: readonly PropertyName[];
   /** False once the run has done something that the checker cannot follow. A stall is then not judged. */
   readonly isFullyChecked?: boolean;
+  /** Why no property could have been violated so far. Null or absent if one could. */
+  readonly missingEvidence?: string | null;
   /** Number of records that wait for the records that caused them, and the time of the oldest. */
   readonly pendingRecords: number;
   readonly pendingSinceMs: number | null;

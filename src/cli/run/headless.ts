@@ -103,7 +103,10 @@ async function judgeCluster(
     await Promise.race([over, cluster.ended, interruption.firstSignal]);
     clearTimeout(limit);
   }
-  const result = watch.result(elapsedMs());
+  const last = watch.result(elapsedMs());
+  // A protocol that shows nothing to wait for has not run out of time.
+  const isUnknown = watchesOn && last.expectation.state === 'open';
+  const result = isUnknown ? { ...last, expectation: { ...last.expectation, state: 'unknown' as const } } : last;
   const isJudged = hasClusterStarted(start) && interruption.receivedSignal() === null;
   watch.flush();
   if (isJudged && options.json !== true) printExpectation(result);

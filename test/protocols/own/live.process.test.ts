@@ -40,6 +40,7 @@ const onMessage = (body: string, more = ''): string =>
 
 test.each([
   ['prints', onMessage("console.log('at', host.now() > 0); return [{ decide: 1 }]"), 0, '| at true'],
+  ['does-nothing', onMessage(''), 4, 'nothing was checked'],
   ['disagrees', onMessage('return [{ decide: id }]'), 1, 'decided 0'],
   [
     'two-leaders',

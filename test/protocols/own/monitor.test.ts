@@ -161,12 +161,30 @@ test('the goal is missed ten seconds after the last fault', () => {
   expect(missed?.atMs).toBe(12_000);
 });
 
+test('without invariants, a run does not count as safe before its first decision', () => {
+  const { records } = run({
+    nodes: 1,
+    create: () => ({ start: () => [{ timer: 'late', afterMs: 100 }], timer: () => [{ decide: 1 }] }),
+  });
+  const judge = createJudge();
+  const seen = records.flatMap((record) => {
+    judge.fold(record);
+    const { state, checked } = judge.verdict();
+    return record.kind === 'step' ? [[state, checked.length, judge.verdictVersion()]] : [];
+  });
+  expect(seen).toEqual([
+    ['unknown', 0, expect.any(String)],
+    ['holds', 2, 0],
+  ]);
+});
+
 test('a flood cuts the run off', () => {
   const flooding: UserProtocol = {
     nodes: 60,
     create: (_, to) => ({ start: () => [{ send: 1, to }], message: () => [{ send: 1, to }] }),
   };
   expect(run(flooding).cutOffs).toEqual([expect.stringContaining('20,000 messages were on their way at once')]);
+  expect(run({ ...flooding, nodes: 4 }).cutOffs).toEqual([expect.stringContaining('over 4,000 messages')]);
   const timers = Array.from({ length: 30_000 }, () => ({ timer: 'late', afterMs: 60_000 }));
   expect(run({ nodes: 4, create: () => ({ start: () => timers }) }).cutOffs).toEqual([
     expect.stringContaining('100,000 messages and timers within 5 s'),

@@ -8,6 +8,8 @@ const scheduledMax = 100_000;
 const windowSeconds = 5;
 /** The backlog tells a flood on a slow computer and in slow motion. It has room for 64 nodes that all talk to all. */
 const backlogMax = 20_000;
+/** A few nodes would take long to reach `backlogMax`, since each has to take thousands of steps for it. */
+const backlogPerNodeMax = 1_000;
 
 const advice = 'Use fewer nodes, or let them send less';
 
@@ -17,6 +19,11 @@ export class FloodGauge {
   /** The messages on their way to each node. Those to a node that is down or paused are nobody's fault. */
   readonly #backlogs = new Map<NodeId, number>();
   readonly #absent = new Set<NodeId>();
+  readonly #backlogMax: number;
+
+  constructor(nodeCount: number) {
+    this.#backlogMax = Math.min(backlogMax, nodeCount * backlogPerNodeMax);
+  }
 
   /** Returns a sentence if a limit is passed, else null. */
   fold(record: TraceRecord): string | null {
@@ -42,8 +49,8 @@ export class FloodGauge {
     }
     this.#counts.set(second, count);
     for (const each of this.#counts.keys()) if (each <= second - windowSeconds) this.#counts.delete(each);
-    if (sum(this.#backlogs.values()) > backlogMax)
-      return `over ${formatThousands(backlogMax)} messages were on their way at once. ${advice}`;
+    if (sum(this.#backlogs.values()) > this.#backlogMax)
+      return `over ${formatThousands(this.#backlogMax)} messages were on their way at once. ${advice}`;
     if (sum(this.#counts.values()) <= scheduledMax) return null;
     return `there were over ${formatThousands(scheduledMax)} messages and timers within ${windowSeconds} s. ${advice}`;
   }

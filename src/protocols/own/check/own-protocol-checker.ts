@@ -23,6 +23,8 @@ type StepWithState = { readonly origin: EvidenceRecord; readonly state: string }
 /** In a large cluster, the evidence shows the states of the nodes that changed last. */
 const otherStatesShownMax = 8;
 
+const nothingCheckedText = 'nothing was checked: no node decided anything, and the protocol exports no invariants';
+
 export class OwnProtocolChecker {
   checked: readonly PropertyName[] = ['agreement', 'invariants'];
   readonly notChecked: readonly PropertyName[] = [];
@@ -42,6 +44,11 @@ export class OwnProtocolChecker {
     return this.violations.unknownCount;
   }
 
+  get missingEvidence(): string | null {
+    const hasResult = this.violations.violationCount + this.unknownCount > 0;
+    return hasResult || this.#outcome.isAnythingChecked ? null : nothingCheckedText;
+  }
+
   unknownReasons(): readonly string[] {
     return this.violations.unknownReasons;
   }
@@ -53,9 +60,7 @@ export class OwnProtocolChecker {
     else if (record.kind === 'finding') this.#finding(record);
     else if (record.kind === 'process' && record.event.type === 'exited') this.#states.delete(record.subject);
     else if (record.kind === 'end' && !this.#outcome.isAnythingChecked && this.unknownCount === 0)
-      this.violations.addUnknownReason(
-        'nothing was checked: no node decided anything, and the protocol exports no invariants',
-      );
+      this.violations.addUnknownReason(nothingCheckedText);
   }
 
   #checkSequence({ node, incarnation, sequence }: EvidenceRecord): void {

@@ -23,7 +23,7 @@ import { NodeCopy, placeOf } from './node-copy.js';
 export class ProtocolMonitor implements RunMonitor {
   readonly #checks: UserChecks;
   readonly #goal: GoalWatch | null;
-  readonly #flood = new FloodGauge();
+  readonly #flood: FloodGauge;
   readonly #order: CausalOrder;
   /** The copy of each node's latest process. */
   readonly #copies = new Map<NodeId, NodeCopy>();
@@ -47,6 +47,7 @@ export class ProtocolMonitor implements RunMonitor {
     private readonly output: MonitorOutput,
   ) {
     this.#checks = new UserChecks(protocol, (text) => this.#warn(text));
+    this.#flood = new FloodGauge(protocol.nodes);
     this.#goal = this.#checks.hasGoal ? new GoalWatch((finding) => this.#report(finding)) : null;
     this.#order = new CausalOrder({
       deliver: (record) => void (record.kind === 'step' && this.#ready.push(record)),

@@ -105,6 +105,8 @@ class ProtocolRunner {
   /** When the run ends; null until the nodes have done their work. */
   #afterWorkEndMs: number | null = null;
   #cutOffReason: string | null = null;
+  #verdictVersion: string | number | null = null;
+  #isViolated = false;
   #states: readonly unknown[];
 
   constructor(
@@ -180,7 +182,7 @@ class ProtocolRunner {
   }
 
   #isRunning(): boolean {
-    return this.#cutOffReason === null && this.#judge.verdictVersion() === 0;
+    return this.#cutOffReason === null && !this.#isViolated;
   }
 
   #startStage(): Stage {
@@ -261,6 +263,9 @@ class ProtocolRunner {
     this.#records.push(record);
     this.#judge.fold(record);
     this.#outcome.fold(record);
+    const version = this.#judge.verdictVersion();
+    if (version !== this.#verdictVersion) this.#isViolated = this.#judge.verdict().state === 'violated';
+    this.#verdictVersion = version;
   }
 
   #nowMs(): number {
