@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 import { isLogMessage, type Message } from '../../src/paxos/message.js';
+import { protocolLayouts } from '../../src/protocols/layouts.js';
 import { decodeHeader, decodeMessage, encodeDatagram, messageTypeOffset } from '../../src/schema/wire/datagram.js';
 import { decodeDiskRecord, diskRecordTable, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
 import { messageTable, messageTraits, messageTypes } from '../../src/schema/wire/messages.js';
@@ -219,9 +220,12 @@ describe('messages and disk records keep their released encoding', () => {
 
   test('each message has senders and receivers in its protocol', () => {
     for (const [, message] of messages) {
-      const { decrees, log, broadcast } = messageTraits(message.type);
-      expect(decrees ?? log ?? broadcast, message.type).toBeDefined();
-      expect(log !== undefined, message.type).toBe(isLogMessage(message));
+      const traits = messageTraits(message.type);
+      expect(
+        Object.keys(traits).some((key) => key in protocolLayouts),
+        message.type,
+      ).toBe(true);
+      expect(traits.log !== undefined, message.type).toBe(isLogMessage(message));
     }
   });
 

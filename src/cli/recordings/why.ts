@@ -5,6 +5,8 @@ import { createJudge } from '../../checker/judge.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 import { isHosted, decisionUnitOf } from '../../paxos/configuration.js';
+import { protocolChecksOf } from '../../protocols/checkers.js';
+import { protocolOf } from '../../protocols/layouts.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { printable } from '../../views/words/printable.js';
@@ -61,6 +63,8 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
       'To check the answers that your programs gave to the clients, use "paxos-tui check"'
     );
   }
+  if (protocolChecksOf(preset.configuration).certificates === undefined)
+    return `: paxos-tui cannot explain the decisions of the protocol "${protocolOf(preset.configuration)}"`;
   const { trace = 'steps' } = preset;
   return trace === 'steps'
     ? null
