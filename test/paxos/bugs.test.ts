@@ -51,7 +51,7 @@ describe('bugs', () => {
   test('the protocol code checks for every bug by its name', () => {
     const files = readdirSync(source, { recursive: true, encoding: 'utf8' });
     const texts = files
-      .filter((name) => /^(paxos|schema)\/.*\.ts$/.test(name) && !name.endsWith('bugs.ts'))
+      .filter((name) => /^(paxos|schema|protocols\/\w+\/core)\/.*\.ts$/.test(name) && !name.endsWith('bugs.ts'))
       .map((name) => readFileSync(join(source, name), 'utf8'))
       .join('\n');
     expect(bugNames.filter((name) => !texts.includes(`has('${name}')`))).toEqual([]);
