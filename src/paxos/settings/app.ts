@@ -3,7 +3,7 @@
  */
 
 export const appNames = ['kv', 'chat', 'bank', 'register'] as const;
-/** All apps that a replica can run. `custom` is a user-written state machine; see log/apps/custom.ts. */
+/** All apps that a replica can run. `custom` is a user-written state machine; see log/core/apps/custom.ts. */
 export const allAppNames = [...appNames, 'custom'] as const;
 export type AppName = (typeof allAppNames)[number];
 
