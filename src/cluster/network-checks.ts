@@ -72,9 +72,9 @@ function multicastAddressOf(cluster: string, index: number): string {
   return `239.255.${high}.${low}`;
 }
 
-/** How long to wait for the datagram that tests whether multicast works. On loopback it arrives much sooner. */
-const multicastProbeTimeoutMs = 1_000;
-/** How many times the test datagram is sent within the time limit, since a datagram may be lost. */
+/** How long to wait for each datagram that tests whether multicast works. On loopback it arrives much sooner. */
+const multicastProbeIntervalMs = 200;
+/** The limit counts attempts and not time: a process that stood still on a busy machine has not read its socket yet. */
 const multicastProbeAttempts = 5;
 
 /**
@@ -124,22 +124,19 @@ function bindSocket(socket: Socket, at: BindOptions): Promise<void> {
 }
 
 /** Multicasts a test datagram to the group, and resolves to whether `receiver` gets it. Rejects if sending fails. */
-function receivesOwnDatagram(sender: Socket, receiver: Socket, { address, port }: MulticastGroup): Promise<boolean> {
+async function receivesOwnDatagram(sender: Socket, receiver: Socket, group: MulticastGroup): Promise<boolean> {
   const token = randomBytes(16);
-  let again: NodeJS.Timeout | undefined;
-  let limit: NodeJS.Timeout | undefined;
-  const answer = new Promise<boolean>((resolve, reject) => {
-    const say = (): void => sender.send(token, port, address, (error) => error && reject(error));
-    for (const socket of [sender, receiver]) socket.on('error', reject);
-    receiver.on('message', (bytes) => bytes.equals(token) && resolve(true));
-    again = setInterval(say, multicastProbeTimeoutMs / multicastProbeAttempts);
-    limit = setTimeout(() => resolve(false), multicastProbeTimeoutMs);
-    say();
-  });
-  return answer.finally(() => {
-    clearInterval(again);
-    clearTimeout(limit);
-  });
+  for (let attempt = 0; attempt < multicastProbeAttempts; attempt++) {
+    let limit: NodeJS.Timeout | undefined;
+    const arrives = new Promise<boolean>((resolve, reject) => {
+      for (const socket of [sender, receiver]) socket.on('error', reject);
+      receiver.on('message', (bytes) => bytes.equals(token) && resolve(true));
+      limit = setTimeout(() => resolve(false), multicastProbeIntervalMs);
+      sender.send(token, group.port, group.address, (error) => error && reject(error));
+    });
+    if (await arrives.finally(() => clearTimeout(limit))) return true;
+  }
+  return false;
 }
 
 function probeErrorReason(error: NodeJS.ErrnoException, place: string): string {

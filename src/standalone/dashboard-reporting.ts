@@ -196,8 +196,8 @@ export type DashboardLinkOptions = {
 /** Time between two searches for a dashboard. The jitter spreads out the searches of nodes that started together. */
 const searchIntervalMinMs = 800;
 const searchIntervalJitterMs = 400;
-/** Time limit for a starting node's first search for a dashboard. */
-const initialSearchTimeoutMs = 1_000;
+/** How long a starting node waits for a dashboard that it has found. On a busy machine, the answer takes seconds. */
+const initialSearchTimeoutMs = 5_000;
 const closeTimeoutMs = 500;
 /**
  * Maximum number of unsent bytes on the socket. Above this limit, records wait in the outbox. A full outbox drops
