@@ -25,7 +25,7 @@ const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsM
  */
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
 const withProcesses = {
-  setupFiles: ['test/cli/remove-temporary-folders.ts'],
+  setupFiles: ['test/cli/program-hooks.ts'],
   ...common,
   ...besideOthers,
   isolate: false,

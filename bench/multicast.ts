@@ -55,7 +55,7 @@ function cpuOf(pid: number): number {
 }
 
 async function measure(network: Network, loss: readonly string[]): Promise<Measure> {
-  const bench = openBench(network, values, join(root, 'course'));
+  const bench = await openBench(network, values, join(root, 'course'));
   try {
     const named = startAll(bench, loss);
     const learned = (): number =>

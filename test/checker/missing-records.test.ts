@@ -60,9 +60,7 @@ describe.each([
   ['replicas', ['trace=decisions']],
   ['multicast', ['trace=decisions']],
 ])('%s %j', (name, overrides) => {
-  test('no damage is a violation, and a missing tail is unknown', {
-    timeout: isLong ? 3_600_000 : 60_000,
-  }, async () => {
+  test('no damage is a violation, and a missing tail is unknown', async () => {
     const preset = await presetChanged(name, overrides);
     const wrong: string[] = [];
     for (let seed = 1; seed <= seeds; seed++) {

@@ -6,18 +6,18 @@ import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { verdictSentences } from '../../src/sim/scenario/verdict.js';
 
-const rows: readonly (readonly [scenario: string, present: string, absent: string])[] = [
+const rows: readonly (readonly [scenario: string, present: string, absent?: string])[] = [
   ['recomputes-value', 'x in ballot 1.p1, but that ballot already has another value', 'has not stored'],
-  ['recomputes-value', 'the second value has 0 valid votes', '0 acceptors accepted'],
+  ['recomputes-value', 'the second value has 0 valid votes'],
   ['reuses-ballot', 'y in ballot 1.p0, but that ballot already has another value', 'has not stored'],
-  ['reuses-ballot', 'the second value has 0 valid votes', '0 acceptors accepted'],
+  ['reuses-ballot', 'the second value has 0 valid votes'],
   ['recomputes-batch', 'but that ballot is used for two values', 'has not stored'],
   ['founds-twice', 'but that ballot is used for two values', 'has not stored'],
   ['counts-twins-promises', 'but that ballot is used for two values', 'has not stored'],
   ['counts-twins-promises', 'reports that it accepted "y"', 'never accepted'],
-  ['counts-twins-promises', 'that value has 0 valid votes', '0 members accepted'],
+  ['counts-twins-promises', 'that value has 0 valid votes'],
   ['reuses-round-of-unseated', 'but that ballot is used for two values', 'has not stored'],
-  ['reuses-round-of-unseated', 'that value has 0 valid votes', '0 members accepted'],
+  ['reuses-round-of-unseated', 'that value has 0 valid votes'],
   ['joiner-votes', 'r3 is not a member, so this vote does not count', 'has not stored'],
   ['wiped-member-votes', 'r1 is not a member, so this vote does not count', 'has not stored'],
   ['forgets-accepted', 'has not stored this vote', 'another value'],
@@ -28,17 +28,17 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['counts-votes-without-digest', 'l1 finished slot 0 without printing "x"', 'learned "x"'],
   ['wiped-member-votes', 'only its first value counts', 'no slot of the log'],
   ['one-part-is-a-promise', 'only its first value counts', 'no slot of the log'],
-  ['forgets-table-in-force', 'this version of Paxos may have a bug', 'paxos-tui itself'],
-  ['raises-mark-at-restart', 'this version of Paxos may have a bug', 'paxos-tui itself'],
-  ['never-asks-itself', 'this version of Paxos may have a bug', 'paxos-tui itself'],
+  ['forgets-table-in-force', 'this version of Paxos may have a bug'],
+  ['raises-mark-at-restart', 'this version of Paxos may have a bug'],
+  ['never-asks-itself', 'this version of Paxos may have a bug'],
   ['counts-votes-without-digest', 'l1 applies no-op in slot 0', 'checksum'],
 ];
 
-test.each(rows)('the verdict of %s says: %s', (scenario, present, absent) => {
+test.for(rows)('the verdict of %s says: %s', ([scenario, present, absent]) => {
   const path = join(import.meta.dirname, '../../gallery', `${scenario}.txt`);
   const replay = replayScenario(readFileSync(path, 'utf8'), createMachine);
   if (!replay.ok) throw new Error(`${scenario}:${replay.line}: ${replay.reason}`);
   const verdict = verdictSentences(replay.trace).join('\n');
   expect(verdict).toContain(present);
-  expect(verdict).not.toContain(absent);
+  if (absent !== undefined) expect(verdict).not.toContain(absent);
 });

@@ -13,8 +13,9 @@ const isLong = process.env.PAXOS_TUI_LONG === '1';
 const rounds = isLong ? 20 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
 
-/** The seed of the random kills. It is part of the title of each test that uses it. */
+/** The seed of the random kills, and of the first run. */
 const seed = Number(process.env.PAXOS_TUI_SEED ?? 1);
+let runs = 0;
 
 /** mulberry32: a seed gives the same numbers everywhere. */
 function draw(from: number, round: number, max: number): number {
@@ -25,7 +26,7 @@ function draw(from: number, round: number, max: number): number {
 }
 
 async function expectOneDecision(...words: string[]): Promise<Preset> {
-  const { code, stdout, stderr } = await run(...words, '--json');
+  const { code, stdout, stderr } = await run(...words, '--seed', String(seed + runs++), '--json');
   const records = recordsOf(stdout);
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');

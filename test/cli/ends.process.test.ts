@@ -88,7 +88,7 @@ describe('the exit code says how the run ended', () => {
     const kills = process.env.PAXOS_TUI_LONG === undefined ? 2 : 40;
     for (let each = 0; each < kills; each++) {
       const program = start([...endless, '--set', 'storage=disk']);
-      await program.untilSpawned(1 + Math.floor(Math.random() * 7));
+      await program.untilSpawned(1 + ((1 + 3 * each) % 7));
       program.kill('SIGKILL');
       expect(await program.exit).toMatchObject({ signal: 'SIGKILL' });
       // The guard process cleans up only registered workers. Any other worker notices the kill by itself after

@@ -2,21 +2,15 @@
  * Runs the built program as a child process with a separate temporary folder. Its descendants inherit the folder's path
  * in their environment, which lets tests find them.
  */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-
-/**
- * Time limit for the cleanup. It is long, since the guard process that cleans up may be slow on a busy machine. Only a
- * real leak should time out.
- */
-const leftMs = 60_000;
+import { endOf, until, within } from '../waiting.js';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
@@ -26,7 +20,7 @@ export type Program = {
   readonly stdout: () => string;
   readonly stderr: () => string;
   readonly exit: Promise<Exit>;
-  /** Resolves when stdout matches. Rejects if the program exits before that. */
+  /** Resolves when stdout matches. Rejects if the program exits before that, or after a minute. */
   waitFor(pattern: RegExp): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
   /** Resolves as soon as the trace shows `count` spawned workers, while the program is spawning the next one. */
@@ -38,10 +32,16 @@ export type Program = {
 };
 
 const temporaries: string[] = [];
+const running = new Map<ChildProcess, () => string>();
 
-/** Also removes the leftovers of tests that failed, or that did not stop their program gracefully. */
+/** Returns the command line and the latest output of each program that has not exited. */
+export const runningPrograms = (): string[] =>
+  [...running].map(([child, output]) => `still running: ${child.spawnargs.join(' ')}\n${endOf(output())}`);
+
+/** Also ends the programs of tests that failed, and removes what these have left. */
 export function removeTemporaryFolders(): void {
-  for (const folder of temporaries.splice(0)) rmSync(folder, { recursive: true, force: true });
+  for (const child of running.keys()) child.kill('SIGKILL');
+  for (const folder of temporaries.splice(0)) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
 export function start(
@@ -73,6 +73,9 @@ export function start(
     stderr += text;
   });
   const exit = new Promise<Exit>((resolve) => child.once('close', (code, signal) => resolve({ code, signal })));
+  const seen = (): string => stdout + stderr;
+  running.set(child, seen);
+  void exit.then(() => running.delete(child));
 
   const left = () => processesWith(`TMPDIR=${temporary}`);
   return {
@@ -86,11 +89,15 @@ export function start(
         if (folder === undefined || !existsSync(folder)) return 0;
         return readFileSync(folder, 'utf8').split('"spawned"').length - 1;
       };
-      while (child.exitCode === null && spawned() < count) await delay(1);
+      await until(() => child.exitCode !== null || spawned() >= count, {
+        wanted: `${count} workers`,
+        seen,
+        everyMs: 1,
+      });
     },
     left,
-    waitFor: (pattern) =>
-      new Promise((resolve, reject) => {
+    waitFor: (pattern) => {
+      const matched = new Promise<RegExpExecArray>((resolve, reject) => {
         const look = () => {
           const match = pattern.exec(stdout);
           if (match !== null) resolve(match);
@@ -98,13 +105,12 @@ export function start(
         listeners.add(look);
         look();
         void exit.then(() => reject(new Error(`ended without ${pattern}: ${stdout}${stderr}`)));
-      }),
+      });
+      return within(matched, { wanted: String(pattern), seen });
+    },
     nothingLeft: async () => {
-      const deadline = Date.now() + leftMs;
-      while (left().length > 0 || runFolders(temporary).length > 0) {
-        if (Date.now() > deadline) throw new Error(`left: ${[...left(), ...runFolders(temporary)].join(', ')}`);
-        await delay(20); // Polls: the processes are not our children, so we get no exit event.
-      }
+      const remains = () => [...left(), ...runFolders(temporary)];
+      await until(() => remains().length === 0, { wanted: 'the end of all processes and run folders', seen: remains });
       rmSync(temporary, { recursive: true });
     },
   };

@@ -32,4 +32,4 @@ test('the clock speeds up after the kill, and is back at its pace for the electi
     .flatMap((record) => (record.kind === 'clock' ? record.speed : []));
   expect(speeds).toContain(8);
   expect(speeds.at(-1)).toBe(1);
-}, 60_000);
+});

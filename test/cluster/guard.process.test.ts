@@ -8,7 +8,8 @@ import { type IPty, spawn as spawnTerminal } from '@lydell/node-pty';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { createBundler, guardPath } from './bundle.js';
 import { presetOf } from './preset-of.js';
-import { isGone, until } from './processes.js';
+import { isGone, untilGone } from './processes.js';
+import { until } from '../waiting.js';
 
 /** The JSON line that fixtures/owner.ts prints. */
 type Owned = { readonly pids: readonly number[]; readonly runFolder: string };
@@ -42,7 +43,7 @@ describe('when the main process is killed', () => {
     expect(pids).toHaveLength(6);
     expect(existsSync(runFolder)).toBe(true);
     main.kill('SIGKILL');
-    await until(() => pids.every(isGone) && !existsSync(runFolder));
+    await untilGone(pids, runFolder);
   });
 
   test.each([
@@ -51,18 +52,18 @@ describe('when the main process is killed', () => {
   ])('the guard restores the modes of %s', async (_name, mode) => {
     const terminal = await startInTerminal(mode);
     process.kill(terminal.pid, 'SIGKILL');
-    await until(() => terminal.screen().includes('COOKED'));
-    await until(() => !existsSync(terminal.runFolder));
+    await until(() => terminal.screen().includes('COOKED'), { wanted: 'COOKED', seen: terminal.screen });
+    await untilGone([], terminal.runFolder);
     for (const sequence of ['\x1b[?2026l', '\x1b[?1000l', '\x1b[?2004l', '\x1b[0m', '\x1b[?25h', '\x1b[?1049l']) {
       expect(terminal.screen()).toContain(sequence);
     }
-    await until(() => terminal.pids.every(isGone));
+    await untilGone(terminal.pids);
   });
 
   test('the guard leaves the terminal alone if exit handlers have already restored it', async () => {
     const terminal = await startInTerminal('terminal');
     process.kill(terminal.pid, 'SIGTERM');
-    await until(() => terminal.pids.every(isGone) && !existsSync(terminal.runFolder));
+    await untilGone(terminal.pids, terminal.runFolder);
     expect(terminal.screen()).not.toContain('\x1b');
   });
 });
@@ -73,7 +74,7 @@ describe('the guard alone', () => {
     const guard = startGuard();
     guard.stdin?.end(`add ${first.pid}\nadd ${second.pid}\nadd ${third.pid}\nremove ${second.pid}\nadd nonsense\n`);
     await exitOf(guard);
-    await until(() => isGone(first.pid ?? 0) && isGone(third.pid ?? 0));
+    await untilGone([first.pid ?? 0, third.pid ?? 0]);
     expect(isGone(second.pid ?? 0)).toBe(false);
   });
 

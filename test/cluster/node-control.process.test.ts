@@ -5,7 +5,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { createClusters } from './clusters.js';
 import { heardBy, hears } from './heard.js';
 import { processEvent } from './observer.js';
-import { until } from './processes.js';
+import { until } from '../waiting.js';
 
 const { startReady } = createClusters();
 
@@ -65,11 +65,11 @@ test('a worker that the user paused is stopped again when the shell resumes the 
   const isStopped = (): boolean =>
     /^T/.test(execFileSync('ps', ['-o', 'state=', '-p', String(pid)], { encoding: 'utf8' }));
   await cluster.request({ type: 'pause', node: nodeId(1) });
-  await until(isStopped);
+  await until(isStopped, { wanted: 'a stopped process', seen: () => 'one that runs' });
   process.kill(pid, 'SIGCONT');
-  await until(() => !isStopped());
+  await until(() => !isStopped(), { wanted: 'a running process', seen: () => 'one that is stopped' });
   process.emit('SIGCONT', 'SIGCONT');
-  await until(isStopped);
+  await until(isStopped, { wanted: 'a stopped process', seen: () => 'one that runs' });
 });
 
 describe('a restart', () => {

@@ -1,6 +1,7 @@
 /** Observes a session. It keeps the records, and lets a test wait for a certain record instead of a fixed time. */
 import type { Session } from '../../src/schema/session.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../src/schema/trace.js';
+import { within } from '../waiting.js';
 
 export type Observer = {
   readonly records: readonly TraceRecord[];
@@ -19,18 +20,21 @@ export function observe(session: Session): Observer {
     for (const check of [...waiting]) check();
   });
   const untilSome = (holds: (record: TraceRecord) => boolean): Promise<TraceRecord> =>
-    new Promise((resolve) => {
-      let checked = 0;
-      const check = (): void => {
-        const found = records.slice(checked).find(holds);
-        checked = records.length;
-        if (found === undefined) return;
-        waiting.delete(check);
-        resolve(found);
-      };
-      waiting.add(check);
-      check();
-    });
+    within(
+      new Promise<TraceRecord>((resolve) => {
+        let checked = 0;
+        const check = (): void => {
+          const found = records.slice(checked).find(holds);
+          checked = records.length;
+          if (found === undefined) return;
+          waiting.delete(check);
+          resolve(found);
+        };
+        waiting.add(check);
+        check();
+      }),
+      { wanted: `a record with ${holds}`, seen: () => records.slice(-20) },
+    );
   return {
     records,
     until: async <Found extends TraceRecord>(holds: (record: TraceRecord) => record is Found) =>

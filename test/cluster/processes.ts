@@ -1,6 +1,6 @@
 /** Checks whether processes have exited. */
-import { readFileSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
+import { existsSync, readFileSync } from 'node:fs';
+import { until } from '../waiting.js';
 
 /** A zombie counts as exited, since it no longer runs. Once its parent is dead, reaping it is not our job. */
 export function isGone(pid: number): boolean {
@@ -16,7 +16,8 @@ export function isGone(pid: number): boolean {
   }
 }
 
-/** Resolves once `holds` returns true. It polls, since we get no events from processes that are not our children. */
-export async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await delay(10);
+/** Resolves once the processes have exited, and the folders are removed. */
+export function untilGone(pids: readonly number[], ...folders: readonly string[]): Promise<void> {
+  const left = () => [...pids.filter((pid) => !isGone(pid)), ...folders.filter((folder) => existsSync(folder))];
+  return until(() => left().length === 0, { wanted: 'processes and folders to go', seen: left });
 }

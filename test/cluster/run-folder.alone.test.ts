@@ -26,6 +26,7 @@ import {
   removeStaleRunFolders,
   writeControlFile,
 } from '../../src/cluster/run/run-folder.js';
+import { until } from '../waiting.js';
 
 /** Simulates a container whose user id has no user name. */
 vi.mock('node:os', async (original) => ({
@@ -93,7 +94,7 @@ async function abandoned(): Promise<string> {
   mkdirSync(path);
   const lock = join(path, 'alive');
   const holder = spawn(process.execPath, ['-e', `require('net').createServer().listen(${JSON.stringify(lock)})`]);
-  while (!existsSync(lock)) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => existsSync(lock), { wanted: lock, seen: () => readdirSync(path) });
   holder.kill('SIGKILL');
   await once(holder, 'exit');
   return path;

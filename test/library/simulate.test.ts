@@ -55,3 +55,15 @@ test.each([
 ])('%o is refused in one sentence', (options, sentence) => {
   expect(() => simulate(options)).toThrow(sentence);
 });
+
+test('the invariants of a protocol see only the nodes that run', () => {
+  const counts: number[] = [];
+  const protocol = {
+    nodes: 3,
+    create: () => ({ start: () => [{ timer: 't', afterMs: 500 }], timer: () => [{ decide: 1 }] }),
+    invariants: { counts: (nodes: readonly unknown[]) => counts.push(nodes.length) > 0 },
+  };
+  simulate({ protocol, faults: [{ at: '100ms', kill: 'n0' }] });
+  expect(counts).toContain(3);
+  expect(counts.at(-1)).toBe(2);
+});

@@ -1,12 +1,13 @@
 /** Every way to end the program restores the terminal. If there is no dashboard, problems are printed. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { findFreePorts } from '../../src/cluster/network-checks.js';
-import { isGone, until } from '../cluster/processes.js';
+import { untilGone } from '../cluster/processes.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openInShell, openProgram } from './terminal.js';
+import { until } from '../waiting.js';
 
 const size = { columns: 80, rows: 24 };
 let open: Terminal | null = null;
@@ -105,7 +106,7 @@ describe('the terminal is restored', () => {
     expect(workers.length).toBeGreaterThan(0);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');
     await terminal.until(/^given back$/m);
-    await until(() => workers.every(isGone));
+    await untilGone(workers);
     expectRestored(terminal);
   });
 });
@@ -129,7 +130,10 @@ test.each([
     // The program may have noticed the closed terminal, and exited before the signal.
     expect(error).toMatchObject({ code: 'ESRCH' });
   }
-  await until(() => existsSync(path.join(folder, 'code')) && read('code') !== '');
+  await until(() => existsSync(path.join(folder, 'code')) && read('code') !== '', {
+    wanted: 'an exit code',
+    seen: () => readdirSync(folder),
+  });
   expect(read('code')).toBe('129\n');
   expect(read('said')).not.toMatch(/fault|Assertion/);
   rmSync(folder, { recursive: true });

@@ -10,6 +10,7 @@ import { Store } from '../../src/tui/store.js';
 import type { Screen } from '../../src/tui/terminal/screen.js';
 import { presetNamed, presetPlace } from './scene.js';
 import { createWorldSession } from './world-session.js';
+import { within } from '../waiting.js';
 
 const onError = (error: unknown): never => {
   throw error;
@@ -64,11 +65,14 @@ afterEach(() => store.close());
 
 /** Resolves once the condition holds. It is checked after each change of the store. */
 const until = (isThere: () => boolean): Promise<void> =>
-  new Promise((resolve) => {
-    const settle = (): void => void (isThere() && resolve());
-    store.subscribe(settle);
-    settle();
-  });
+  within(
+    new Promise<void>((resolve) => {
+      const settle = (): void => void (isThere() && resolve());
+      store.subscribe(settle);
+      settle();
+    }),
+    { wanted: String(isThere), seen: () => [store.state.screen, store.state.notice] },
+  );
 
 function press(...names: readonly string[]): void {
   store.handleKeyPresses(names.map((name) => ({ type: 'key', name, text: [...name].length === 1 ? name : null })));

@@ -33,7 +33,7 @@ test.skipIf(bridge === null)(`three hosts learn all values despite 10 % loss and
   const isKernel = hosts.every((host) => host.lose(0.1));
   const [first] = hosts;
   if (first === undefined) throw new RangeError('no host');
-  const bench = openBench(first, [drawValues(count, 11), drawValues(count, 12)]);
+  const bench = await openBench(first, [drawValues(count, 11), drawValues(count, 12)]);
   const startAt = (role: Role, id: number, host: Network = first) =>
     bench.start(role, id, ['--interface', host.address, ...(isKernel ? [] : ['--loss', '10%'])], { host });
   const learned = (): readonly number[] => [1, 2].map((id) => bench.lines(`learn${id}`).length);

@@ -10,7 +10,11 @@ import { ownPauses, type Pauses, play, type Scenario, scenarios } from './scenar
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const count = isLong ? 1_000 : 100;
 /** Short pauses, but more time to learn than the course's harness allows: other tests may keep the machine busy. */
-const shortPauses: Pauses = { shortMs: 150, longMs: 500, learnMs: 300_000 };
+const shortPauses: Pauses = {
+  shortMs: 150,
+  longMs: 500,
+  learnMs: process.env.PAXOS_TUI_LONG === undefined ? 60_000 : 300_000,
+};
 const hopeless: Pauses = { ...shortPauses, learnMs: 1_000 };
 
 function pausesOf({ acceptors }: Scenario): Pauses {

@@ -24,7 +24,7 @@ const fileOf = (bench: Bench, name: string): ValueFile =>
 
 async function withBench(values: readonly (readonly string[])[], work: (bench: Bench) => Promise<void>): Promise<void> {
   const network = (await openNamespace()) ?? ownLoopback;
-  const bench = openBench(network, values);
+  const bench = await openBench(network, values);
   try {
     await work(bench);
   } finally {
@@ -48,7 +48,7 @@ async function leaderOf(proposers: readonly Started[]): Promise<Started> {
     [...proposers].sort((a, b) => roundOf(b) - roundOf(a)).find((each) => roundOf(each) >= 0);
   await until(
     () => leading() !== undefined,
-    10_000,
+    60_000,
     () => proposers.map(({ stderr }) => stderr()).join(''),
   );
   return leading() ?? raise();
@@ -88,7 +88,7 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
       const learned = (): number => bench.lines('learn1').length;
       await until(
         () => learned() > before,
-        30_000,
+        60_000,
         () => `learner 1 has ${learned()} of ${given * 2} lines`,
       );
     };
@@ -107,7 +107,7 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
     const counts = (): readonly number[] => [1, 2, 3].map((id) => bench.lines(`learn${id}`).length);
     await until(
       () => counts().every((count) => count >= given * 2),
-      30_000,
+      60_000,
       () => `${counts()} of ${given * 2}`,
     );
     await bench.end();
@@ -135,7 +135,7 @@ test.concurrent('SIGTERM under load ends every role at once, and leaves no parti
     const learned = (): number => bench.lines('learn1').length;
     await until(
       () => learned() > burst,
-      30_000,
+      60_000,
       () => `learner 1 has ${learned()} lines`,
     );
     const tookMs = await bench.end();

@@ -10,6 +10,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { watchLateness } from '../../cluster/lateness.js';
 import type { Network } from './network.js';
+import { groupNames } from '../../../src/paxos/settings/groups.js';
+import { freeGroups } from '../../node/fixtures/free-group.js';
 
 const built = fileURLToPath(new URL('../../../course', import.meta.url));
 
@@ -42,23 +44,22 @@ export type Bench = {
   close(): void;
 };
 
-let groupsDrawn = 0;
-
 /** Returns a config file with the oddities of the course's file: double spaces, and no final newline. */
-function confOf(): string {
-  const number = process.pid * 8 + groupsDrawn++;
-  const group = `239.255.${Math.floor(number / 250) % 250}.${(number % 250) + 1}`;
-  const port = 20_000 + (number % 5_000) * 4;
-  const firstLines = `clients  ${group} ${port}\nproposers ${group}  ${port + 1}\n`;
-  return `${firstLines}acceptors ${group} ${port + 2}\nlearners ${group} ${port + 3}`;
+async function confOf(): Promise<string> {
+  const groups = await freeGroups();
+  return groupNames.map((name) => `${name}  ${groups[name].address} ${groups[name].port}`).join('\n');
 }
 
 /** `from` is the folder that is copied. The default is the built course folder. */
-export function openBench(network: Network, values: readonly (readonly string[])[], from = built): Bench {
+export async function openBench(
+  network: Network,
+  values: readonly (readonly string[])[],
+  from = built,
+): Promise<Bench> {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-course-'));
   const file = (name: string): string => path.join(folder, name);
   cpSync(from, file('impl'), { recursive: true });
-  writeFileSync(file('paxos.conf'), confOf());
+  writeFileSync(file('paxos.conf'), await confOf());
   for (const [index, own] of values.entries()) {
     writeFileSync(file(`prop${index + 1}`), own.map((value) => `${value}\n`).join(''));
   }

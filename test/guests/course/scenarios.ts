@@ -70,7 +70,7 @@ export async function play(
   from?: string,
 ): Promise<Outcome> {
   const values = [drawValues(count, 1 + count), drawValues(count, 7_919 + count)];
-  const bench = openBench(network, values, from);
+  const bench = await openBench(network, values, from);
   try {
     const inKernel = scenario.lossRatio > 0 && network.lose(scenario.lossRatio);
     // If the kernel cannot drop datagrams, each receiver drops them itself.

@@ -6,9 +6,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { shellQuoted } from '../../../src/views/words/words.js';
 import { mainPath, run, start } from '../../cli/program.js';
+import { until } from '../../waiting.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const hunt = (bin: string, ...words: string[]) => run('hunt', '--bin', fixture(bin), ...words);
@@ -90,7 +91,7 @@ test('an interrupted search leaves no program behind', async () => {
   const file = path.join(folder, 'interrupted.txt');
   const program = start(['hunt', '--bin', fixture('paxos.mjs'), '--out', file]);
   // The search has begun once there are more processes than the first cluster needs.
-  await vi.waitUntil(() => program.left().length > 8, { timeout: 120_000 });
+  await until(() => program.left().length > 8, { wanted: 'nine processes', seen: program.stderr });
   program.kill('SIGINT');
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();

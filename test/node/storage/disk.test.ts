@@ -8,6 +8,7 @@ import { type DiskOptions, openDisk } from '../../../src/node/storage/disk.js';
 import type { Storage, SyncStats } from '../../../src/node/storage/storage.js';
 import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
+import { encodeBatch, encodeDiskIdentity, readDisk } from '../../../src/node/storage/disk-file.js';
 
 /** Matches the error for a damaged write. `evidence` is how the node knows that the write was not merely torn. */
 const damaged = (offset: number, write: number, evidence = ''): Error =>
@@ -299,4 +300,14 @@ describe('data from another version is refused with that reason', () => {
 test('a folder that cannot be opened is reported in one sentence', () => {
   writeFileSync(join(folder, 'taken'), '');
   expect(() => open({ folder: join(folder, 'taken') })).toThrow(/^the disk file .*taken.* cannot be opened: /);
+});
+
+test('a sync marker counts only for its own log, not for the shorter log after a checkpoint', () => {
+  const diskId = '00000000000000d1';
+  const head = encodeDiskIdentity({ cluster: '00000000000000c1', diskId, node: nodeId(1) });
+  const batch = encodeBatch([{ type: 'log-round', round: 3 }], head.end);
+  const opensWith = (firstChecksum: number): boolean =>
+    readDisk(Buffer.concat([head.bytes, batch.bytes]), { diskId, batchCount: 2, firstChecksum }).ok;
+  expect(opensWith(batch.end.firstChecksum + 1)).toBe(true);
+  expect(opensWith(batch.end.firstChecksum)).toBe(false);
 });

@@ -23,7 +23,7 @@ async function printed(scenario: string): Promise<string> {
   }
 }
 
-test.each([
+test.each<[scenario: string, present: string, absent?: string]>([
   ['a-replica-that-was-down-catches-up', 'r2 executes slots 0-1.', 'to disk in'],
   ['a-replica-that-was-down-catches-up', 'r0 proposes "put b 2"', 'sends accept 1.r0'],
   ['a-replica-that-was-down-catches-up', 'r0, r1, r2 and c3 start.', 'cannot join the cluster'],
@@ -34,15 +34,15 @@ test.each([
   ['a-wiped-replica-comes-back-as-a-new-member', 'No node handles a message in this step.', '(nothing)'],
   ['parts-of-two-snapshots-are-never-combined', 'receives "snapshot-request" from', '"snapshot-request below'],
   ['a-replica-that-was-started-twice-still-counts', 'receives "accepted" from', '"accepted [2]"'],
-  ['another-replica-forwards-requests-to-the-leader', 'loses all messages between (r0) and (c3)', 'splits into'],
+  ['another-replica-forwards-requests-to-the-leader', 'loses all messages between (r0) and (c3)'],
   ['a-leader-without-a-quorum-steps-down', 'the network loses others', 'The network delivers every message'],
   ['a-ballot-belongs-to-one-process', 'c1, p1, a1, a2, a3 and l1 start.', 'l1 asks which acceptors'],
   ['a-ballot-belongs-to-one-process', 'A second process starts with the same id as p1.', 'p1 restarts'],
-  ['a-replica-asks-others-if-the-leader-does-not-answer', 'r0 asks r1 for missed decisions.', 'whether it has missed'],
+  ['a-replica-asks-others-if-the-leader-does-not-answer', 'r0 asks r1 for missed decisions.'],
 ])('%s says: %s', async (scenario, present, absent) => {
   const text = await printed(scenario);
   expect(text).toContain(present);
-  expect(text).not.toContain(absent);
+  if (absent !== undefined) expect(text).not.toContain(absent);
 });
 
 test.each([

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { mainPath, type Program, start } from '../../cli/program.js';
+import { within } from '../../waiting.js';
 
 let folder = '';
 const started: Program[] = [];
@@ -75,13 +76,16 @@ function client(...words: string[]): Client {
     ask: (...lines) => void child.stdin.write(lines.map((line) => `${line}\n`).join('')),
     end: () => void child.stdin.end(),
     printed: (lines) =>
-      new Promise((resolve, reject) => {
-        look = () => {
-          if (stdout.split('\n').length > lines) resolve();
-        };
-        look();
-        void code.then(() => reject(new Error(`ended before line ${lines}: ${stdout}${stderr}`)));
-      }),
+      within(
+        new Promise<void>((resolve, reject) => {
+          look = () => {
+            if (stdout.split('\n').length > lines) resolve();
+          };
+          look();
+          void code.then(() => reject(new Error(`ended before line ${lines}: ${stdout}${stderr}`)));
+        }),
+        { wanted: `${lines} lines`, seen: () => stdout + stderr },
+      ),
   };
 }
 

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { groupNames } from '../../../src/paxos/settings/groups.js';
 import { freeGroups } from '../../node/fixtures/free-group.js';
+import { within } from '../../waiting.js';
 
 export const courseFolder = fileURLToPath(new URL('../../../course', import.meta.url));
 
@@ -71,22 +72,25 @@ function programOf(child: ChildProcess): CourseProgram {
   const exit = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((resolve) => {
     child.once('close', (code, signal) => resolve({ code, signal }));
   });
-  const until = (heard: Heard, isThere: () => boolean): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const look = (): void => {
-        if (isThere()) resolve();
-      };
-      heard.listeners.add(look);
-      look();
-      void exit.then(() => reject(new Error(`ended too soon: ${heard.text()} ${err.text()}`)));
-    });
+  const until = (heard: Heard, wanted: string, isThere: () => boolean): Promise<void> =>
+    within(
+      new Promise<void>((resolve, reject) => {
+        const look = (): void => {
+          if (isThere()) resolve();
+        };
+        heard.listeners.add(look);
+        look();
+        void exit.then(() => reject(new Error(`ended too soon: ${heard.text()} ${err.text()}`)));
+      }),
+      { wanted, seen: () => out.text() + err.text() },
+    );
   return {
     pid: child.pid ?? 0,
     exit,
     out: out.text,
     err: err.text,
-    lines: (count) => until(out, () => out.lines() >= count),
-    says: (pattern) => until(err, () => pattern.test(err.text())),
+    lines: (count) => until(out, `${count} lines`, () => out.lines() >= count),
+    says: (pattern) => until(err, String(pattern), () => pattern.test(err.text())),
     write: (text) => void child.stdin?.write(text),
     end: () => void child.stdin?.end(),
     kill: (signal) => void child.kill(signal),

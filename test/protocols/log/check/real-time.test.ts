@@ -177,3 +177,14 @@ test('an operation that is reported very late does not erase what is known of dr
   expect(timeline.highestOperationBefore(5_000)?.logPosition).toBe(99);
   expect(timeline.highestOperationBefore(6)?.logPosition).toBe(1);
 });
+
+test('the highest of the dropped operations is remembered, even if it was not the first', () => {
+  const timeline = new OperationTimeline();
+  const add = (to: number, logPosition: number) =>
+    timeline.addOperation(Number.NEGATIVE_INFINITY, to, { logPosition } as OrderedOperation, () => {});
+  add(9, 1);
+  add(10, 99);
+  for (let to = 11; to < 5_000; to++) add(to, 1);
+  add(5, 1);
+  expect(timeline.highestOperationBefore(5_000)?.logPosition).toBe(99);
+});

@@ -146,3 +146,14 @@ describe('a leader’s report of which slots are decided', () => {
     expect(stand.sent('slot-rejected')).toMatchObject([{ to: [two] }]);
   });
 });
+
+test('an accept that begins among the compacted slots stores each later value in its own slot', () => {
+  const values = [1, 2, 3, 4, 5, 6, 7].map((sequence) => put(sequence));
+  const stand = new ReplicaStand(two, [founded], { snapshotEvery: 2 });
+  stand.hear(three, proposal(ballot(3, three), 0, values.slice(0, 6))).hear(three, heartbeat(ballot(3, three), 6));
+  const all = { applied: slot(6), durable: slot(6), endSlot: slot(6) };
+  stand.hear(three, { type: 'replica-status', ballot: ballot(3, three), nonce: 0, ...all });
+  stand.hear(one, proposal(ballot(5, one), 3, values.slice(3)));
+  expect(stand.of('persist')[0]?.record).toMatchObject({ type: 'log-accepted', first: 4, values: values.slice(4) });
+  expect(stand.sent('slot-accepted')).toMatchObject([{ message: { first: 4, count: 3 } }]);
+});

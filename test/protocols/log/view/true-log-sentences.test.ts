@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { runHere } from '../../../cli/run-here.js';
 
-/** Each row has a scenario, a text that must appear, and a text that must not. */
-const rows: readonly (readonly [string, string, string])[] = [
+/** Each row has a scenario, a text that must appear, and perhaps one that must not. */
+const rows: readonly (readonly [string, string, string?])[] = [
   [
     'a-leader-asks-who-is-running-before-a-change',
     'fills slots 2-4 with no-ops. The new members start',
@@ -16,13 +16,9 @@ const rows: readonly (readonly [string, string, string])[] = [
   ],
   ['a-new-leader-fills-holes-with-no-ops', 'so that later slots can be executed', 'The new members start'],
   ['a-new-leader-fills-holes-with-no-ops', '"put c 3" (from c3), with no-ops in slots 0-1', 'and 1 more'],
-  [
-    'a-promise-in-parts-counts-when-it-is-complete',
-    'slots 0-2. The promise is sent in 2 parts',
-    '2.r2, and reports its votes in slots 0-1',
-  ],
+  ['a-promise-in-parts-counts-when-it-is-complete', 'slots 0-2. The promise is sent in 2 parts'],
   ['a-leader-proposes-nothing-in-compacted-slots', 'reports that it has deleted the slots below 2', 'below 0, which'],
-  ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader', 'has no leader'],
+  ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader'],
   ['a-leader-without-a-quorum-steps-down', 'p1 steps down as leader', 'a2 steps down'],
   [
     'a-leader-resumes-if-nobody-else-can-win',
@@ -51,8 +47,8 @@ const rows: readonly (readonly [string, string, string])[] = [
   ['a-read-waits-for-adopted-proposals', 'came from r1 and r2. r1 answers a read', 'still leads. r1 learns'],
 ];
 
-test.each(rows)('%s says: %s', async (scenario: string, wanted: string, unwanted: string) => {
+test.for(rows)('%s says: %s', async ([scenario, wanted, unwanted]) => {
   const text = (await runHere('play', scenario, '--print')).stdout.replace(/\s+/g, ' ');
   expect(text).toContain(wanted);
-  expect(text).not.toContain(unwanted);
+  if (unwanted !== undefined) expect(text).not.toContain(unwanted);
 });

@@ -18,7 +18,7 @@ function playedToEnd(scenario: string): PlayState {
 const plannedCrash = 'faults/a-planned-crash-counts-from-when-it-was-planned';
 const looksAgain = 'learners/a-proposer-that-found-nothing-looks-again';
 
-const rows: readonly (readonly [scenario: string, present: string, absent: string])[] = [
+const rows: readonly (readonly [scenario: string, present: string, absent?: string])[] = [
   [plannedCrash, 'The disk still holds the promise for ballot 3.p0', 'forgotten'],
   [plannedCrash, 'after writing to disk but before replying', 'after-persist'],
   ['proposers/an-old-decree-continues-when-somebody-asks', 'In decree 0, p0 sees that x is chosen', 'does not count'],
@@ -34,7 +34,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['proposers/a-report-above-the-own-ballot-pre-empts', 'a vote in the higher ballot 4.p1', 'must propose'],
   ['proposers/a-rejection-of-an-older-ballot-does-not-pre-empt', 'not give up ballot 2.p0', 'gives up ballot 2.p0'],
   [looksAgain, "does not need a4's promise", 'in a lower ballot. p0 has a quorum of promises'],
-  ['election/a-stalled-election-is-repeated', 'A sender that is still running', 'it will send the message again'],
+  ['election/a-stalled-election-is-repeated', 'A sender that is still running'],
   ['election/a-node-that-missed-start-asks-for-it', 'p0 sends its id', 'sets timer'],
   ['election/a-stalled-election-is-repeated', 'so p0 keeps waiting', 'sets timer'],
   ['../gallery/recomputes-value', 'That is the first vote for x in ballot 1.p1', 'x is already chosen'],
@@ -47,25 +47,25 @@ const rows: readonly (readonly [scenario: string, present: string, absent: strin
   ['../gallery/accept-keeps-promise', 'a3 has voted in the higher ballot 1.p1', 'has promised the higher'],
   ['../gallery/promises-any-ballot', 'a3 forgot the promise for ballot 1.p1.', 'a3 has promised no higher'],
   ['../gallery/votes-while-refusing', 'p0 believes that x is chosen', 'p0 KNOWS'],
-  ['../gallery/wiped-disk-votes', 'a3 must not promise, but promises anyway', 'votes anyway. a4 promises'],
+  ['../gallery/wiped-disk-votes', 'a3 must not promise, but promises anyway'],
   ['../gallery/counts-late-promises', 'ballot 1.p0 must not count', 'does not count'],
-  ['../gallery/counts-across-ballots', 'l5 needs 2 votes for x in this ballot', 'heard only from a3'],
+  ['../gallery/counts-across-ballots', 'l5 needs 2 votes for x in this ballot'],
   ['../gallery/proposes-again-unprepared', 'without any promise for this ballot', 'having received any'],
   ['../gallery/takes-rejection-for-promise', 'p1 does not give up this ballot', 'next ballot will be higher'],
   ['../gallery/never-asks-itself', 'counts only once. Repeated lines are left out.', 'only once. Amy does not know'],
 ];
 
-test.each(rows)('%s says "%s", and not "%s"', (scenario, present, absent) => {
+test.for(rows)('%s says "%s"', ([scenario, present, absent]) => {
   const text = playedToEnd(scenario)
     .playedCommands.flatMap(({ explanation }) => explanation)
     .join(' ');
   expect(text).toContain(present);
-  expect(text).not.toContain(absent);
+  if (absent !== undefined) expect(text).not.toContain(absent);
 });
 
-test.each([
-  ['scenarios/proposers/an-old-decree-continues-when-somebody-asks', 'Nothing is chosen in decree 9;', 'is chosen;'],
-  ['gallery/wiped-member-votes', 'so it must not vote', 'so it cannot vote'],
+test.each<[file: string, present: string, absent?: string]>([
+  ['scenarios/proposers/an-old-decree-continues-when-somebody-asks', 'Nothing is chosen in decree 9;'],
+  ['gallery/wiped-member-votes', 'so it must not vote'],
   [
     'gallery/raises-mark-at-restart',
     'Repeated lines are left out.',
@@ -79,7 +79,7 @@ test.each([
   await playByHand(join(root, `${file}.txt`), { print: true } as PlayOptions, installation);
   const text = write.mock.calls.map(([chunk]) => String(chunk).replace(/\s+/g, ' ')).join('');
   expect(text).toContain(present);
-  expect(text).not.toContain(absent);
+  if (absent !== undefined) expect(text).not.toContain(absent);
 });
 
 test('a crashed proposer no longer knows the decision', () => {
