@@ -83,6 +83,7 @@ export const symbolHelp: readonly HelpLine[] = [
     keys: 'values',
     text: 'in a run of "paxos-tui host --course", this column counts each client\'s input and each learner\'s output',
   },
+  { keys: 'what it holds', text: 'the state of a node that runs your own protocol file' },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages were lost on their way to this node' },
   {

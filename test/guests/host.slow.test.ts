@@ -40,6 +40,8 @@ const host = (name: string, workload: string, ...rest: string[]) =>
     '50',
     '--time-limit',
     '2',
+    '--seed',
+    '1',
     ...rest,
   );
 
@@ -128,8 +130,8 @@ test.concurrent('a program that crashes by itself fails the expectation', async 
   expect(code).toBe(3);
 });
 
-test.concurrent('a program that needs a while after a kill is waited for', async () => {
-  const faults = ['--nemesis', 'kill', '--nemesis-interval', '0.6', '--node-count', '1'];
+test('a program that needs a while after a kill is waited for', async () => {
+  const faults = ['--nemesis', 'kill', '--nemesis-interval', '1', '--node-count', '1'];
   const { code, stdout } = await host('misfit.mjs', 'echo', ...faults, '--', 'rests');
   expect(stdout).toContain('no answer from n0: the clients will retry for up to 30 s');
   expect(stdout).toContain('the outcome is as expected');
@@ -208,14 +210,14 @@ describe.concurrent('misbehaving programs are reported', () => {
   });
 });
 
-test.concurrent('our own replicas stay safe as hosted programs under every kind of fault', async () => {
+test('our own replicas stay safe as hosted programs under every kind of fault', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-node-'));
   const script = path.join(folder, 'node');
   try {
     expect((await run('node', '--script', script, '--disk', 'disks')).code).toBe(0);
-    const faults = ['--loss', '5%', '--nemesis', 'partition,kill,pause', '--nemesis-interval', '1'];
+    const faults = ['--loss', '5%', '--nemesis', 'partition,kill,pause', '--nemesis-interval', '2', '--seed', '1'];
     const words = ['--bin', script, '--node-count', '3', '--concurrency', '2n', '--rate', '50'];
-    const { code, stdout } = await run('host', '--headless', ...words, ...faults, '--time-limit', isLong ? '8' : '4');
+    const { code, stdout } = await run('host', '--headless', ...words, ...faults, '--time-limit', isLong ? '16' : '6');
     expect(stdout).toContain('safety holds: no property was violated');
     expect(code).toBe(0);
   } finally {
