@@ -9,13 +9,17 @@ process.env.NODE_ENV = 'production';
 
 /** Tests that start programs, workers or terminals, or use all cores. */
 const processes = 'test/**/*.process.test.ts';
-/** Tests with processes that take too long for `npm test`. They try whole commands, such as `hunt`. */
+/** Those of them that `npm test` runs: a live decision, a terminal, replicas under a kill, and a recording's check. */
+const quickProcesses = ['cli/decisions', 'terminal/run2', 'cluster/replicas', 'cli/check'].map(
+  (name) => `test/${name}.process.test.ts`,
+);
+/** Tests with processes that take many seconds each. They try whole commands, such as `hunt`. */
 const slow = 'test/**/*.slow.test.ts';
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';
 
 /** Only what hangs takes so long: the full counts run for hours on a busy machine. */
-const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 600_000 : 14_400_000;
+const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 180_000 : 14_400_000;
 const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
 
 /**
@@ -45,8 +49,8 @@ export default defineConfig({
           isolate: false,
         },
       },
-      { test: { name: 'processes', include: [processes], ...withProcesses } },
-      { test: { name: 'slow', include: [slow], ...withProcesses } },
+      { test: { name: 'processes', include: quickProcesses, ...withProcesses } },
+      { test: { name: 'slow', include: [processes, slow], exclude: quickProcesses, ...withProcesses } },
       { test: { name: 'alone', include: [alone], ...common, ...besideOthers } },
     ],
   },

@@ -35,7 +35,7 @@ describe('the exit code says how the run ended', () => {
     // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why =
       '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|' +
-      'paxos-tui found no cause)|seed )';
+      'paxos-tui found no further cause)|seed )';
     expect(stdout).toMatch(new RegExp(`^the outcome is not as expected: after 1 s, .*\\n${why}`, 'm'));
   });
 

@@ -109,7 +109,7 @@ describe('check refuses with one sentence', () => {
     ],
     [['--proposed', prop1], 'missing --course: give the files that the learners wrote, as in --course learn1 learn2'],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
-    [['--course', folder, '--proposed', prop1], 'this is a folder; expected a file with one value in each line'],
+    [['--course', folder, '--proposed', prop1], 'cannot be read (it is a folder)'],
     [
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
       'learn1: this file is listed twice; expected one file for each client',
