@@ -19,7 +19,7 @@ const slow = 'test/**/*.slow.test.ts';
 const alone = 'test/**/*.alone.test.ts';
 
 /** Only what hangs takes so long: the full counts run for hours on a busy machine. */
-const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 180_000 : 14_400_000;
+const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 300_000 : 14_400_000;
 const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
 
 /**

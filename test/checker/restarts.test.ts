@@ -38,6 +38,14 @@ describe('restarts of acceptors', () => {
     ]);
   });
 
+  test('an acceptor that restarts with only an older promise is caught', () => {
+    const script = TraceScript.decided();
+    script.promises(a2, script.prepares('2.1', 'y'), '2.1', proposal('1.0', 'x'));
+    script.exits(a2);
+    script.restarts(a2, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
+    expect(verdictOf(script.records).violations).toMatchObject([{ property: 'promise-monotone' }]);
+  });
+
   test('an acceptor that forgot only its vote is caught when it starts', () => {
     const script = TraceScript.decided();
     script.exits(a2);

@@ -216,7 +216,7 @@ function withOtherDecision(record: TraceRecord): TraceRecord {
 
 describe('attach', () => {
   test('a second program watches the same run to its end', async () => {
-    const owner = start([...endless, '--json']);
+    const owner = start([...endless, '--set', 'expect.within=5m', '--json']);
     const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);
     const viewer = start(['attach', url, '--json']);
     await viewer.waitFor(/"kind":"run"/);
@@ -228,7 +228,7 @@ describe('attach', () => {
   });
 
   test('a viewer that loses its connection before the end of the run reports safety as unknown', async () => {
-    const owner = start([...endless, '--json']);
+    const owner = start([...endless, '--set', 'expect.within=5m', '--json']);
     const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);
     const viewer = start(['attach', url, '--headless']);
     await viewer.waitFor(/submits/);
@@ -241,7 +241,7 @@ describe('attach', () => {
   });
 
   test('a wrong token is refused', async () => {
-    const owner = start([...endless, '--json']);
+    const owner = start([...endless, '--set', 'expect.within=5m', '--json']);
     const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);
     const { code, stdout } = await run('attach', url.replace(/.{8}$/, '00000000'), '--json');
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

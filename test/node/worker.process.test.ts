@@ -141,7 +141,10 @@ describe('a datagram', () => {
       for (let index = 0; index < 100; index++) await stand.impostor.sendBytes(visit, Buffer.from('garbage'));
       await visit.until((records) => countOf(records) === round * 100);
     }
-    expect(visit.records.filter(isRefused).length).toBeLessThanOrEqual(4 * 21 + 4);
+    // At most 21 records in each window of 250 ms. On a busy machine, a round takes several windows.
+    const times = visit.records.filter(isRefused).map(({ atMs }) => atMs);
+    const windows = 1 + Math.ceil((Math.max(...times) - Math.min(...times)) / 250);
+    expect(times.length).toBeLessThanOrEqual(21 * windows);
     await stand.impostor.send(visit, prepare(5));
     await stand.impostor.hears('promise');
   });

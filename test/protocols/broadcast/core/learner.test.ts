@@ -177,3 +177,11 @@ test('a learner moves to the next configuration once a quorum has persisted it',
   const other = table(1, 'a', 'z', 'c');
   expect(joinsAfter([1, 'a', other, 0], [3, 'c', other, 0]), 'of another run').toEqual([0]);
 });
+
+test('a learner decides with the votes of a quorum, and counts a repeated vote once', () => {
+  const { hear } = createStand();
+  const votes = [0, 0, 1].map((index) => acceptors[index]);
+  hear({ ...proposed, first: zero });
+  const decides = votes.map((from) => hear({ ...voted, first: zero }, from).some(({ type }) => type === 'decide'));
+  expect(decides).toEqual([false, false, true]);
+});

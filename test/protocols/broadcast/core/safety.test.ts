@@ -217,3 +217,20 @@ test('a second acceptor with the same id does not hide the replies of the real m
 });
 
 type Four = [Process, Process, Process, Process];
+
+test('an acceptor does not promise a lower ballot of the same round', () => {
+  const { stage, p1, p2, a1, a2, a3 } = castOf(new Stage());
+  const everybody = [p1, p2, a1, a2, a3];
+  stage.start(...everybody);
+  stage.among([everybody], ({ type }) => type !== 'slot-prepare');
+  for (const proposer of [p1, p2]) stage.expire(proposer, 'acceptor-probe', 8);
+  const answers: string[] = [];
+  for (const proposer of [p2, p1]) {
+    stage.among([[proposer, a1]], (message, from) => {
+      if (from === a1 && 'ballot' in message) answers.push(`${message.type} ${message.ballot.round}`);
+      return from !== a1;
+    });
+    stage.expire(proposer, 'lead');
+  }
+  expect(answers).toEqual(['slot-promise 1', 'slot-rejected 1']);
+});

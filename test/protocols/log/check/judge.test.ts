@@ -140,6 +140,15 @@ const cases: readonly Case[] = [
       script.acts(r1, persist({ type: 'checkpoint', records: [{ type: 'log-promised', ballot: b('1.0') }] })),
   },
   {
+    property: 'promise-monotone',
+    rule: 'a checkpoint keeps only an older promise',
+    levels: ['steps'],
+    breaks: (script) => {
+      script.acts(r2, persist({ type: 'log-promised', ballot: b('5.1') }));
+      script.acts(r2, persist({ type: 'checkpoint', records: [{ type: 'log-promised', ballot: b('1.0') }] }));
+    },
+  },
+  {
     property: 'one-value-per-ballot',
     rule: 'a leader sends two values under one ballot',
     levels: both,

@@ -157,3 +157,18 @@ test('an accept that begins among the compacted slots stores each later value in
   expect(stand.of('persist')[0]?.record).toMatchObject({ type: 'log-accepted', first: 4, values: values.slice(4) });
   expect(stand.sent('slot-accepted')).toMatchObject([{ message: { first: 4, count: 3 } }]);
 });
+
+test('a late accept for an early slot does not lower the end of the log that the acceptor reports', () => {
+  const own = ballot(3, three);
+  const stand = new ReplicaStand(two).hear(three, proposal(own, 5, [put(6)])).hear(three, proposal(own, 0, [put(1)]));
+  expect(stand.hear(three, heartbeat(own)).sent('replica-status')).toMatchObject([{ message: { endSlot: 6 } }]);
+});
+
+test.each([
+  [2, 5],
+  [5, 2],
+])('after a restart, the highest promise on the disk holds: rounds %i and %i', (...rounds) => {
+  const promises = rounds.map((round) => ({ type: 'log-promised', ballot: ballot(round, one) }) as const);
+  const stand = new ReplicaStand(two, [founded, ...promises]).hear(three, proposal(ballot(4, three), 0, [put(1)]));
+  expect(stand.sent('slot-rejected')).toMatchObject([{ message: { promised: ballot(5, one) } }]);
+});

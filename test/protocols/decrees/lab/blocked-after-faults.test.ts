@@ -10,7 +10,7 @@ import type { Preset } from '../../../../src/schema/preset.js';
 import { createDecisionTracker } from '../../../../src/protocols/decrees/lab/schedule.js';
 import { isUp } from '../../../../src/sim/world/nodes.js';
 import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
-import { type Ending, goOnWithWhatIsMissing } from '../../../sim/missing.js';
+import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 5_000 : 60;
 

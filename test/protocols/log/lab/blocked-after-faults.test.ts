@@ -8,7 +8,7 @@ import { LogProgress } from '../../../../src/protocols/log/lab/schedule/progress
 import { isUp } from '../../../../src/sim/world/nodes.js';
 import { parseCluster } from '../../../../src/sim/scenario/cluster.js';
 import { pick } from '../../../../src/sim/schedules/faults.js';
-import { type Ending, goOnWithWhatIsMissing } from '../../../sim/missing.js';
+import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 30;
 /**

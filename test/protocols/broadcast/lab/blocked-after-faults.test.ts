@@ -9,7 +9,7 @@ import type { Preset } from '../../../../src/schema/preset.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { isUp } from '../../../../src/sim/world/nodes.js';
 import { parseCluster } from '../../../../src/sim/scenario/cluster.js';
-import { type Ending, goOnWithWhatIsMissing } from '../../../sim/missing.js';
+import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 10;
 /**
