@@ -124,6 +124,8 @@ export type ExpectationState = {
   readonly state: 'open' | 'held' | 'failed';
   /** Set if a hosted run failed for a reason other than slowness: a program exited, or answered with errors. */
   readonly cause?: 'crash' | 'refusals';
+  /** Set by a protocol that explains its failures itself. Null if it has no explanation. */
+  readonly why?: string | null;
   /** One sentence about the result so far. */
   readonly text: string;
 };

@@ -4,6 +4,11 @@ import { expect, test } from 'vitest';
 import { exampleProtocols } from '../../../src/cli/basics/example-protocols.js';
 import { installationAt } from '../../../src/cli/basics/installation.js';
 import { loadRun } from '../../../src/cli/basics/load-run.js';
+import { loadUserModule } from '../../../src/system/user-module.js';
+import { watchdog } from '../../../src/system/watchdog.js';
+import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
+import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
+import { runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createSimulatedSession } from '../../../src/sim/simulated-session.js';
@@ -27,8 +32,8 @@ test('any other file is loaded only if the command line names it', async () => {
   expect(await loadRun(file, { ...fromHome, isNamed: true }, installation)).toMatchObject({ ok: true });
 });
 
-test('a simulation that goes back in time takes the same steps again, and finds the same', async () => {
-  const loaded = await loadRun('examples/raft.mjs', { ...fromHome, seed: 1 }, installation);
+async function simulateRaft(overrides: readonly string[] = []) {
+  const loaded = await loadRun('examples/raft.mjs', { ...fromHome, overrides, seed: 1 }, installation);
   if (!loaded.ok) throw new Error(loaded.reason);
   const session = createSimulatedSession({
     ...{ preset: loaded.preset, seed: 1, createMachine, createUserCode: loaded.userProtocol?.createUserCode },
@@ -41,6 +46,19 @@ test('a simulation that goes back in time takes the same steps again, and finds 
     unsubscribe();
     return all;
   };
+  return { session, recordsUpTo };
+}
+
+test('at full speed, the dashboard takes the steps that `sim` takes with the same seed', async () => {
+  const { recordsUpTo } = await simulateRaft(['pace=full']);
+  const protocol = loadUserModule(`${installation.examplesFolder}/raft.mjs`) as UserProtocol;
+  const { records } = runProtocol({ protocol, name: 'raft', seed: 1, watchdog }, noFaults);
+  const firstSteps = (all: readonly TraceRecord[]) => all.filter(({ kind }) => kind === 'step').slice(0, 60);
+  expect(firstSteps(recordsUpTo(200))).toEqual(firstSteps(records));
+});
+
+test('a simulation that goes back in time takes the same steps again, and finds the same', async () => {
+  const { session, recordsUpTo } = await simulateRaft();
   const first = recordsUpTo(250);
   expect(first).toContainEqual(expect.objectContaining({ finding: { type: 'goal-reached' } }));
   session.clock.branchAt(20);

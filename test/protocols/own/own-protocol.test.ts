@@ -51,6 +51,7 @@ test.each([
   ['saves-a-map', starting('[{ save: { votes: new Map() } }]'), 1, '"votes" is a Map'],
   ['sends-a-set', starting('[{ send: new Set(), to: 0 }, { decide: 1 }]'), 0, 'does not arrive as it was sent'],
   ['misses-goal', starting('[{ decide: 1 }]', 'goal: () => false'), 1, 'VIOLATED progress'],
+  ['idles', '{ nodes: 1, create: () => ({}), goal: () => false }', 1, '10.000 s: the time for the goal was up'],
   ['floods', flooding, 4, 'limit of 300,000 messages and timers'],
 ])('%s: sim, simulate and check of the recording agree', async (name, text, code, words) => {
   const [file, recording] = [fileOf(name, text), join(folder, `${name}.ndjson`)];
@@ -61,6 +62,13 @@ test.each([
   expect(sim.stdout + sim.stderr).toContain(words);
   expect([sim.code, (await runHere('check', recording)).code]).toEqual([code, code]);
   expect([verdict.holds, verdict.violations.length > 0]).toEqual([code === 0, code === 1]);
+});
+
+test('a replay names the fault that kept the nodes from their work, as sim does', async () => {
+  const [file, recording] = [fileOf('hindered', starting("[{ timer: 't', afterMs: 9 }]")), join(folder, 'why.ndjson')];
+  const sim = await runHere('sim', file, '--set', 'faults=[{at: 1ms, kill: n0}]', '--record', recording);
+  const replay = await runHere('replay', recording, '--headless');
+  for (const { stdout } of [sim, replay]) expect(stdout).toContain('why: n0 stayed down, and the protocol could not');
 });
 
 test('a file that does not parse is refused with the line', async () => {

@@ -39,12 +39,14 @@ export function openProtocolFile(name: string, path: string, overrides: readonly
   const { preset } = made;
   const createMonitor: CreateRunMonitor = (output) => new ProtocolMonitor(protocol, runUserCode, output);
   const createUserCode: CreateUserCode = (output, virtualMs) => {
-    let starts = 0;
+    const startCounts = new Map<number, number>();
     const now = (): number => Math.floor(virtualMs() / paces[preset.pace].timeScale);
     return {
       monitor: createMonitor(output),
       createMachine({ self }) {
-        const random = seededRandom(hashNumbers(preset.seed, 0x5eed, self, starts++));
+        const start = (startCounts.get(self) ?? 0) + 1;
+        startCounts.set(self, start);
+        const random = seededRandom(hashNumbers(preset.seed, 0x5eed, self, start));
         const host = { now, random: () => random.next() / 2 ** 32 };
         return createGuardedMachine(protocol, self, { host, runUserCode, stop: output.cutOff });
       },

@@ -10,14 +10,14 @@ import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { shrinkFailure } from '../lab/search.js';
-import type { Obstacle } from '../lab/stage.js';
+import { hindranceText } from '../check/hindrance.js';
 import { createOwnTrafficWords } from '../lab/traffic-words.js';
 import { stateWords } from '../view/own-protocol-words.js';
 import { recordingLine } from '../../../schema/released-names.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { errorReason } from '../../../system/system-reason.js';
 import { watchdog } from '../../../system/watchdog.js';
-import { formatList, formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
+import { formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
 import type { RunOptions, SimOptions } from '../../../cli/basics/run-options.js';
 import { printNotice } from '../../../cli/basics/say.js';
 import { writeRecording } from '../../../cli/output/record-file.js';
@@ -69,25 +69,11 @@ export function printWarnings(file: string, warnings: Iterable<string>): void {
 
 export function resultOf(run: Pick<ProtocolRun, 'verdict' | 'outcome' | 'obstacles'>): RunResult {
   const { verdict, outcome, obstacles } = run;
-  const isHindered = verdict.state !== 'violated' && outcome.state === 'failed' && obstacles.length > 0;
+  const isHindered = verdict.state !== 'violated' && outcome.state === 'failed';
   return {
     expectation: outcome.state === 'open' ? { ...outcome, state: 'unknown' } : outcome,
-    stuck: isHindered ? `${formatList(obstacles.map(obstacleText))}, and the protocol could not get around that` : null,
+    stuck: isHindered ? hindranceText(obstacles) : null,
   };
-}
-
-function obstacleText(obstacle: Obstacle): string {
-  switch (obstacle.kind) {
-    case 'down':
-    case 'paused':
-      return `n${obstacle.node} stayed ${obstacle.kind}`;
-    case 'faulty-links':
-      return 'messages kept being lost or delayed';
-    case 'partition':
-      return 'the network stayed split';
-    case 'long-timeouts':
-      return 'some timeouts took seconds';
-  }
 }
 
 /**

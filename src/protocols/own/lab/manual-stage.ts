@@ -19,7 +19,8 @@ import {
 } from '../../../sim/world/nodes.js';
 import type { Datagram } from '../../../sim/world/process.js';
 import { loopbackPace } from '../../../sim/world/world.js';
-import type { Obstacle, Stage, StageOptions } from './stage.js';
+import type { Obstacle } from '../check/hindrance.js';
+import type { Stage, StageOptions } from './stage.js';
 
 /** Yields after each event that it causes. Once it returns, the faults are over. */
 export type Director = (stage: ManualStage) => Iterator<void, void>;

@@ -20,7 +20,8 @@ import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
-import { createTimedStage, type Obstacle, type Stage, type StageOptions } from './stage.js';
+import type { Obstacle } from '../check/hindrance.js';
+import { createTimedStage, type Stage, type StageOptions } from './stage.js';
 import { walkAtRandom } from './walk.js';
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
@@ -104,6 +105,8 @@ class ProtocolRunner {
   #latestTimerMs = 0;
   /** When the run ends; null until the nodes have done their work. */
   #afterWorkEndMs: number | null = null;
+  /** The time for the goal runs out even if the nodes have no event left before then. */
+  #idleUntilMs = 0;
   #cutOffReason: string | null = null;
   #verdictVersion: string | number | null = null;
   #isViolated = false;
@@ -173,8 +176,10 @@ class ProtocolRunner {
       if (this.#afterWorkEndMs !== null) this.#report({ type: 'ended-early', ...excess });
       else this.#cutOffReason = `${limitText(excess, this.#nowMs())}. Use fewer nodes, or let them send less`;
     }
-    if (this.#isRunning() && this.#outcome.isGoalOpen)
+    if (this.#isRunning() && this.#outcome.isGoalOpen) {
+      if (Number.isFinite(endMs)) this.#idleUntilMs = endMs;
       this.#report({ type: 'goal-missed', isHealed: stage.obstacles().length === 0 });
+    }
     this.#states = [...this.#states.keys()].map((id) =>
       isDown(stage.nodes, nodeId(id)) ? null : (this.#machines.get(nodeId(id))?.state() ?? null),
     );
@@ -269,7 +274,7 @@ class ProtocolRunner {
   }
 
   #nowMs(): number {
-    return this.#stage?.nowMs() ?? 0;
+    return Math.max(this.#stage?.nowMs() ?? 0, this.#idleUntilMs);
   }
 }
 

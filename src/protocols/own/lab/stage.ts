@@ -3,6 +3,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
 import type { SimulatedNodes, WorldOptions } from '../../../sim/world/nodes.js';
 import { createWorld, loopbackPace } from '../../../sim/world/world.js';
+import { networkObstacles, type Obstacle } from '../check/hindrance.js';
 import { lastFaultMsOf, type ProtocolFaults } from './protocol-faults.js';
 
 export type Stage = {
@@ -20,10 +21,6 @@ export type Stage = {
   /** Returns what still stands in the nodes' way. Only without any obstacle is a missed goal a violation. */
   obstacles(): readonly Obstacle[];
 };
-
-export type Obstacle =
-  | { readonly kind: 'down' | 'paused'; readonly node: NodeId }
-  | { readonly kind: 'faulty-links' | 'partition' | 'long-timeouts' };
 
 export type StageOptions = WorldOptions & {
   /** Whether the node has cancelled this timer. */
@@ -49,8 +46,7 @@ export function createTimedStage(options: StageOptions, faults: ProtocolFaults):
       ...[...world.nodes.byProcessKey.values()].flatMap(({ node, state }) =>
         state === 'up' ? [] : [{ kind: state, node }],
       ),
-      ...(world.faults().rules.length > 0 ? [{ kind: 'faulty-links' } as const] : []),
-      ...(world.faults().groups.length > 0 ? [{ kind: 'partition' } as const] : []),
+      ...networkObstacles(world.faults()),
     ],
   };
 }
