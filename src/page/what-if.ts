@@ -4,7 +4,7 @@
  * of the recording that the replay reproduces exactly.
  */
 import { createExpectation } from '../checker/expectation.js';
-import { createMachine } from '../protocols/machines.js';
+import { canRepeatSteps, createMachine } from '../protocols/machines.js';
 import type { SessionRequest } from '../schema/session.js';
 import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
 import { isDeepEqual } from '../sim/retrace.js';
@@ -36,12 +36,12 @@ const aftermathMs = 400;
 const recordsAfterChangeMax = 10_000;
 
 /**
- * Prepares what-if simulations of a recording. Returns null if the recording is not of a simulation, or if a replay
- * diverges right at the start (for example, because the protocol code has changed).
+ * Prepares what-if simulations of a recording. Returns null if the recording is not of a simulation, if it ran a user's
+ * code, or if a replay diverges right at the start (for example, because the protocol code has changed).
  */
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
-  if (run?.kind !== 'run' || run.program !== 'simulation') return null;
+  if (run?.kind !== 'run' || run.program !== 'simulation' || !canRepeatSteps(run.preset.configuration)) return null;
   // Version 0.1.0 of `sim` could run at one speed (`headlessPace`) and record another (`pace`). So we replay at both
   // speeds, and keep the one that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];

@@ -1,8 +1,10 @@
 /** The registry of machines (the step functions of nodes), for code that runs any protocol within one process. */
+import type { ClusterLayout } from '../paxos/layout.js';
 import type { CreateMachine } from '../paxos/machine-options.js';
 import { createBroadcastMachine } from './broadcast/core/machine.js';
 import { createSingleDecreeMachine } from './decrees/core/machine.js';
 import { type Protocol, protocolOf } from './layouts.js';
+import { hasCodeOf } from './log/core/apps/custom.js';
 import { createReplicaMachine } from './log/core/replica.js';
 
 const machineCreators: { readonly [Name in Protocol]?: CreateMachine } = {
@@ -17,3 +19,7 @@ export const createMachine: CreateMachine = (options) => {
     throw new RangeError('expected a cluster that runs the built-in Paxos, but this cluster runs user programs');
   return create(options);
 };
+
+/** Whether this process has the code that a recording ran. It lacks a user's program, protocol or unloaded app. */
+export const canRepeatSteps = (layout: ClusterLayout): boolean =>
+  protocolOf(layout) in machineCreators && (layout.log === undefined || hasCodeOf(layout.log.app));

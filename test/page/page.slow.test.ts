@@ -55,6 +55,7 @@ describe.skipIf(chromiumPath === null)(
         await browser.open(page);
         expect(await browser.evaluate(`${legend}.includes('promise')`)).toBe(name === 'run2');
       }
+      expect(browser.problems).toEqual([]);
     });
 
     test("a client's request spans the columns before its decision", async () => {

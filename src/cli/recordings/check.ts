@@ -1,11 +1,10 @@
 /** paxos-tui check FILE: checks all properties on a recording, and replays its steps. */
 import { createJudge } from '../../checker/judge.js';
-import { isHosted, allNodes } from '../../paxos/configuration.js';
-import type { ClusterLayout } from '../../paxos/layout.js';
+import { allNodes } from '../../paxos/configuration.js';
 import { notationOf } from '../../protocols/scenarios.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';
-import { createMachine } from '../../protocols/machines.js';
+import { canRepeatSteps, createMachine } from '../../protocols/machines.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { type ReplayCheckResult, ReplayChecker } from '../../sim/retrace.js';
 import { describeEffect } from '../../sim/scenario/notation/notation.js';
@@ -24,7 +23,6 @@ import { exitCodeOfVerdict } from '../output/verdict-lines.js';
 import { readWithProgress } from '../output/read-with-progress.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
-import { hasCodeOf } from '../../protocols/log/core/apps/custom.js';
 import { protocolOf } from '../../protocols/layouts.js';
 
 /** Checks a recording. Resolves to the exit code. */
@@ -96,13 +94,6 @@ class RecordingCheck {
     };
   }
 }
-
-/**
- * Whether the recorded steps can be replayed. False for the user's own programs (`paxos-tui host`), and for a custom
- * state machine that is not loaded.
- */
-const canRepeatSteps = (configuration: ClusterLayout): boolean =>
-  !isHosted(configuration) && (configuration.log === undefined || hasCodeOf(configuration.log.app));
 
 function replayFindingOf({ core, preset: { configuration } }: RunStartRecord, found: ReplayCheckResult): ReplayFinding {
   const { comparedSteps, skippedSteps, difference } = found;
