@@ -76,7 +76,9 @@ test('replicas started by hand are reached while a dashboard watches them', asyn
     shell: `TMPDIR=${folder} exec ${process.execPath} ${mainPath} attach ${words.join(' ')} --json`,
     cwd: folder,
   });
-  programs.push(watcher, ...[0, 1, 2].map((id) => start(['replica', ...words, '--id', `${id}`], { cwd: folder })));
+  // The folder holds the disks of another test's replicas.
+  const cwd = mkdtempSync(path.join(folder, 'watched-'));
+  programs.push(watcher, ...[0, 1, 2].map((id) => start(['replica', ...words, '--id', `${id}`], { cwd })));
   await watcher.waitFor(/"kind":"step"/);
   const client = await open({ config });
   await client.put('a', '1');

@@ -129,6 +129,9 @@ function endOf(terminal: Terminal): number | null {
 async function interrupt(terminal: Terminal): Promise<void> {
   if (endOf(terminal) !== null) return;
   terminal.press('\u0003');
+  // A dashboard with running processes asks first.
+  await terminal.until(/^/, () => endOf(terminal) !== null || terminal.screen().some((row) => row.includes('y/N')));
+  if (endOf(terminal) === null) terminal.press('\u0003');
   await terminal.until(/^/, () => endOf(terminal) !== null);
 }
 
