@@ -13,7 +13,7 @@ const processes = 'test/**/*.process.test.ts';
 const quickProcesses = ['cli/decisions', 'terminal/run2', 'cluster/replicas', 'cli/check'].map(
   (name) => `test/${name}.process.test.ts`,
 );
-/** Tests with processes that take many seconds each. They try whole commands, such as `hunt`. */
+/** Tests that take many seconds each. Most try whole commands, such as `hunt`. */
 const slow = 'test/**/*.slow.test.ts';
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';
@@ -29,7 +29,7 @@ const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsM
  */
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
 const withProcesses = {
-  setupFiles: ['test/cli/program-hooks.ts'],
+  setupFiles: ['test/seed-properties.ts', 'test/cli/program-hooks.ts'],
   ...common,
   ...besideOthers,
   isolate: false,
@@ -45,6 +45,8 @@ export default defineConfig({
           exclude: [processes, slow, alone],
           setupFiles: ['test/seed-properties.ts'],
           ...common,
+          // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
+          execArgv: ['--max-semi-space-size=128'],
           maxWorkers: availableParallelism(),
           isolate: false,
         },
