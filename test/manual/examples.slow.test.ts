@@ -3,7 +3,7 @@
  * commands into a terminal. A command runs to its end, unless it opens a screen, ends in `&`, or takes minutes; then it
  * must get under way.
  */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -12,13 +12,7 @@ import { mainPath } from '../cli/program.js';
 import { freeUdpPort } from '../free-port.js';
 import { openInShell, type Terminal } from '../terminal/terminal.js';
 import { examplesOf, outputPattern, type ShownCommand, type ShownFile } from './examples.js';
-
-const root = join(import.meta.dirname, '../..');
-const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-const pages = [
-  'README.md',
-  ...readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? `docs/${name}` : [])),
-];
+import { manualPages, read } from './pages.js';
 
 /** What a command that does not end soon prints once it has accepted its options and files. */
 const signsOfWork: readonly (readonly [command: RegExp, sign: RegExp])[] = [
@@ -142,7 +136,7 @@ function checkNpmCommand(line: string): void {
   if (!known.includes(line.split(' -- ')[0] ?? '')) throw new Error(`${line}: there is no such script`);
 }
 
-test.each(pages)('the examples of %s are true', (page) => follow(read(page)));
+test.each(manualPages)('the examples of %s are true', (page) => follow(read(page)));
 
 describe('a false example is rejected', () => {
   const block = (language: string, text: string): string => `\`\`\`${language}\n${text}\n\`\`\`\n`;

@@ -1,6 +1,6 @@
-/** The manual's tables match the program, and its links have targets. `npm run schemas` rewrites the tables. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+/** The manual's tables match the program. `npm run schemas` rewrites the tables. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listPresets } from '../../src/preset/list.js';
 import { commandUsage } from '../../src/tui/keys/command-line.js';
@@ -8,10 +8,8 @@ import { keyBindings } from '../../src/tui/keys/keymap.js';
 import { playKeys } from '../../src/tui/keys/play-keys.js';
 import { runHere } from '../cli/run-here.js';
 import { limitRows } from './limit-rows.js';
+import { read, root } from './pages.js';
 import { presetKeyTables } from './preset-key-tables.js';
-
-const root = join(import.meta.dirname, '../..');
-const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 const table = (left: string, right: string, rows: readonly (readonly [string, string])[]): string =>
   [[left, right], ['---', '---'], ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
@@ -109,43 +107,4 @@ test('the manual names every variable of ours that the program reads', () => {
   const code = sources.filter((name) => /\.tsx?$/.test(name)).map((name) => read(`src/${name}`));
   const variablesIn = (text: string) => new Set(text.match(/\bPAXOS_[A-Z_]+/g));
   expect(variablesIn(read('docs/environment.md'))).toEqual(variablesIn(code.join('\n')));
-});
-
-/** Returns a page's broken links: those whose target file or heading does not exist in the project. */
-function brokenLinks(page: string, text: string): string[] {
-  const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
-    const [file = '', heading] = link.split('#');
-    const path = file === '' ? join(root, page) : join(root, dirname(page), file);
-    if (!existsSync(path)) return true;
-    return heading !== undefined && !headingsOf(readFileSync(path, 'utf8')).includes(heading);
-  });
-}
-
-const headingsOf = (text: string): string[] =>
-  [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
-    title
-      .toLowerCase()
-      .replaceAll(/[^\w\s-]/g, '')
-      .replaceAll(' ', '-'),
-  );
-
-test('every link between the pages has a target, and README links to every page', () => {
-  const docs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
-  const pages = [
-    'README.md',
-    'ARCHITECTURE.md',
-    'CONTRIBUTING.md',
-    'CHANGELOG.md',
-    ...docs.map((name) => `docs/${name}`),
-    ...readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('README.md'))
-      .map((name) => `src/${name}`),
-  ];
-  for (const page of pages) expect({ page, broken: brokenLinks(page, read(page)) }).toEqual({ page, broken: [] });
-  for (const name of docs) expect(read('README.md')).toContain(`(docs/${name})`);
-  expect(brokenLinks('README.md', '[a](docs/none.md) [b](docs/play.md#none) [c](docs/play.md#paxos-by-hand)')).toEqual([
-    'docs/none.md',
-    'docs/play.md#none',
-  ]);
 });
