@@ -40,6 +40,26 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   const setExitCode = (exit: number): void => {
     code = exit;
   };
+  const program = defineCommands(installation, setExitCode);
+
+  // The words to complete may be anything, such as half an option. So they must not go through the parser.
+  if (words[0] === completionRequest) {
+    const { printCompletions } = await import('./help/completion.js');
+    return printCompletions(program, words.slice(1), installation);
+  }
+  try {
+    await program.parseAsync(words, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    return error.exitCode === 0
+      ? exitCodes.success
+      : exitWithUsageError(usageErrorText(error, program, words, installation));
+  }
+  return code;
+}
+
+/** Returns the parser of the command line, with every command and its action. */
+export function defineCommands(installation: Installation, setExitCode: (code: number) => void): Command {
   const program = createProgram(installation.version);
   program.hook('preAction', reportOptionsWithoutEffect);
   program.action(async (nameOrPath: string | undefined) => {
@@ -86,21 +106,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   program.commandsGroup('Help:');
   addHelpCommand(program, setExitCode);
   addCompletionCommand(program);
-
-  // The words to complete may be anything, such as half an option. So they must not go through the parser.
-  if (words[0] === completionRequest) {
-    const { printCompletions } = await import('./help/completion.js');
-    return printCompletions(program, words.slice(1), installation);
-  }
-  try {
-    await program.parseAsync(words, { from: 'user' });
-  } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    return error.exitCode === 0
-      ? exitCodes.success
-      : exitWithUsageError(usageErrorText(error, program, words, installation));
-  }
-  return code;
+  return program;
 }
 
 /** Returns an error message of the `commander` library as one line, without its prefix. */
