@@ -200,6 +200,20 @@ describe('the input line', () => {
     expect(actionForKey(paste, run, facts)).toMatchObject({ type: 'say' });
   });
 
+  test('a full line takes no more characters, and says so until it is edited', () => {
+    const pasted = (text: string): State => {
+      const typing = press(run, facts, 'f').state;
+      return reduce(typing, actionForKey({ type: 'paste', text }, typing, facts) ?? expect.fail(), facts).state;
+    };
+    const full = '😀'.repeat(1_000);
+    const refusal = { text: full, problem: expect.stringContaining('1000 characters') };
+    expect(pasted(full).overlay).toMatchObject({ text: full, problem: null });
+    expect(pasted(`${full}x`).overlay).toMatchObject(refusal);
+    expect(press(pasted(full), facts, 'home', 'x').state.overlay).toMatchObject(refusal);
+    const edited = press(pasted(`${full}x`), facts, 'backspace', 'y').state;
+    expect(edited.overlay).toMatchObject({ text: `${'😀'.repeat(999)}y`, problem: null });
+  });
+
   test('a filter stays until Esc', () => {
     const filtered = press(run, facts, 'f', 'a', '4', 'enter').state;
     expect(filtered.eventLog.filter).toBe('a4');
