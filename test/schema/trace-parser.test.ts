@@ -126,9 +126,10 @@ describe('records of a replicated log', () => {
     const preset: Preset = { ...run.preset, ...presetOfLog };
     expect(read({ ...run, preset })).toEqual({ ok: true, record: { ...run, preset } });
     const nobody = { ...preset, configuration: run.preset.configuration };
-    expect(read({ ...run, preset: { ...nobody, configuration: { ...nobody.configuration, acceptors: [] } } }).ok).toBe(
-      false,
-    );
+    expect(read({ ...run, preset: { ...nobody, configuration: { ...nobody.configuration, acceptors: [] } } })).toEqual({
+      ok: false,
+      reason: expect.stringMatching(/^preset\.configuration: the list "acceptors" is empty, but /),
+    });
   });
 });
 
@@ -140,7 +141,7 @@ describe('the parser refuses', () => {
     ['a value that is not an object', 7, /^the record: expected /],
     ['an unknown kind', { ...step, kind: 'leap' }, /^kind: expected .*got "leap"$/],
     ['a node that is no number', { ...step, node: 'p0' }, /^node: expected number, got "p0"$/],
-    ['a fractional node id', { ...step, node: 0.5 }, /^node: /],
+    ['a fractional node id', { ...step, node: 0.5 }, /^node: expected a whole number, got 0.5$/],
     ['a sequence below 0', { ...step, sequence: -1 }, /^sequence: expected >=0, got -1$/],
     ['an incarnation 0', { ...step, incarnation: 0 }, /^incarnation: /],
     ['a missing input', { ...step, input: undefined }, /^input: /],
