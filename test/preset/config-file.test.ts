@@ -8,6 +8,9 @@ import { loadPreset } from '../../src/preset/load.js';
 
 const config = 'localhost 21000\nlocalhost 21001\nlocalhost 21002\n';
 
+const replicaLines = (count: number): string =>
+  Array.from({ length: count }, (_, id) => `localhost ${21_000 + id}\n`).join('');
+
 let folder: string;
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -99,6 +102,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     1,
     ':3: port 21000 is already used in line 1; choose another port',
   ],
+  ['too many replicas', replicaLines(3_001), null, ':64: a file can list at most 63 replicas, and this one has more'],
   ['a port out of range', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
   [
     'a word too many',
@@ -126,6 +130,15 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
   ],
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];
+
+test('a file for --config may have 63 replicas and 64 KiB', async () => {
+  const full = replicaLines(63).padEnd(64 * 1024, '#');
+  expect(await byHand(full, null)).toMatchObject({ ok: true });
+  expect(await byHand(`${full}#`, null)).toEqual({
+    ok: false,
+    reason: 'config.txt: this file is too large (65537 bytes); the limit is 64 KiB',
+  });
+});
 
 describe('a mistake is reported in one sentence with its line number', () => {
   test.each(refusals)('%s', async (_, text, f, reason) => {

@@ -280,6 +280,14 @@ describe('hosts.txt gives the nodes, and its clients wait for a value', () => {
   });
 });
 
+const processLines = (count: number, kind: string, firstPort = 20_000): string =>
+  Array.from({ length: count }, (_, index) => `localhost ${firstPort + index} ${kind}\n`).join('');
+
+test('a hosts file may have 64 nodes of each role', async () => {
+  const text = `PROPOSERS 64\nACCEPTORS 64\nLEARNERS 64\n${processLines(192, 'con')}${processLines(64, 'cli', 30_000)}`;
+  expect(await load('hosts.txt', text)).toMatchObject({ ok: true, preset: { ports: { length: 256 } } });
+});
+
 const hostsRefusals: readonly [what: string, from: string, to: string, reason: string][] = [
   [
     'another machine',
@@ -320,6 +328,19 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
       'but the file lists 4 nodes for these roles. Write one line for each node, such as "localhost 10000 con"',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
+  ['too many acceptors', 'ACCEPTORS 1', 'ACCEPTORS 65', ':2: the number of ACCEPTORS can be at most 64, found 65'],
+  [
+    'too many clients',
+    'localhost 10003 cli',
+    processLines(40_000, 'cli'),
+    ':71: a file can list at most 64 clients, and this one has more',
+  ],
+  [
+    'too many nodes',
+    'localhost 10003 cli',
+    processLines(40_000, 'con'),
+    ':196: a file can list at most 64 nodes for each role, and this one has more',
+  ],
   [
     'a count twice',
     'ACCEPTORS 1',

@@ -48,6 +48,10 @@ export function parseReplicasConfig(
     const plain = line.replace(/#.*$/, '').trim();
     if (plain === '') continue;
     const replica = parseReplicaLine(plain);
+    if (replica !== null && lines.length === replicasMax) {
+      mistakes.push({ lineNumber, reason: `a file can list at most ${replicasMax} replicas, and this one has more` });
+      break;
+    }
     const reason =
       replica === null
         ? `${expectedLineMessage}, found "${plain}"`
@@ -142,7 +146,6 @@ function replicaCountMistake(count: number, f: number | null): string | null {
     const needed = `with f = ${f} it must list exactly ${2 * f + 1} (2f+1 replicas survive f failures)`;
     return `${found}, but ${needed}. ${count < 2 * f + 1 ? 'Add' : 'Remove'} replicas${fitting}`;
   }
-  if (count % 2 === 0)
-    return `${found}, but the number must be odd (2f+1 replicas survive f failures). Add or remove a replica`;
-  return count <= replicasMax ? null : `${found}, but at most ${replicasMax} are allowed`;
+  if (count % 2 === 1) return null;
+  return `${found}, but the number must be odd (2f+1 replicas survive f failures). Add or remove a replica`;
 }

@@ -4,6 +4,7 @@
  */
 
 import { formatQuantity } from '../../views/words/words.js';
+import { nodesPerRoleMax } from '../shapes/preset-faults.js';
 import type { Mistake } from '../shapes/problem.js';
 
 /** A line of hosts.txt. `lineNumber` is its number in the file, or in the script that writes the file. */
@@ -43,6 +44,9 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
     } else if (parseRoleName(words) === null) {
       addMistake(`expected the number of ${next.toLowerCase()}, as in "${next} 3", found "${words.join(' ')}"`);
     } else addMistake(addRoleCount(counts, next, words));
+    const surplus = surplusReason(processes);
+    addMistake(surplus);
+    if (surplus !== null) break;
   }
   const missing = roleNames.find((name) => !counts.has(name));
   if (mistakes.length === 0 && missing !== undefined) {
@@ -56,6 +60,14 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
   const hosts = { proposers, acceptors, learners, processes };
   const misfit = roleCountMistake(hosts);
   return misfit === null ? { ok: true, hosts } : { ok: false, mistakes: [misfit] };
+}
+
+/** Says that the list has too many clients, or more other nodes than the roles can have. Otherwise returns null. */
+function surplusReason(processes: readonly HostsProcess[]): string | null {
+  const clients = processes.filter(({ isClient }) => isClient).length;
+  if (clients > nodesPerRoleMax) return `a file can list at most ${nodesPerRoleMax} clients, and this one has more`;
+  if (processes.length - clients <= roleNames.length * nodesPerRoleMax) return null;
+  return `a file can list at most ${nodesPerRoleMax} nodes for each role, and this one has more`;
 }
 
 /**
@@ -102,6 +114,7 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected the number of ${role.toLowerCase()}, as in "${role} 3", found "${words.join(' ')}"`;
   }
+  if (Number(count) > nodesPerRoleMax) return `the number of ${role} can be at most ${nodesPerRoleMax}, found ${count}`;
   return Number(count) < 1 ? `the number of ${role} must be at least 1, found ${count}` : null;
 }
 
