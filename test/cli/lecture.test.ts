@@ -44,10 +44,11 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', async
   expect(steps.length).toBeGreaterThan(5);
   // The text of a step must fit into four rows of a terminal with 100 columns.
   expect(steps.filter(({ paragraphs }) => paragraphs.join(' ').length > 400)).toEqual([]);
-  expect(await writeFigures(path.join(folder, name), played.lecture)).toBeNull();
-  const figures = readdirSync(path.join(folder, name));
+  const slides = path.join(folder, name, 'slides');
+  expect(await writeFigures(slides, played.lecture)).toBeNull();
+  const figures = readdirSync(slides);
   expect(figures).toHaveLength(steps.length);
-  const texts = figures.map((file) => readFileSync(path.join(folder, name, file), 'utf8'));
+  const texts = figures.map((file) => readFileSync(path.join(slides, file), 'utf8'));
   for (const text of texts) {
     expect(text).toMatch(/^<svg xmlns="[^"]+" viewBox="0 0 1600 900"/);
     expect(text).not.toMatch(/…|left out/);
@@ -72,6 +73,7 @@ test.each([
   ['format 2\nrun case-1\n\nuntil 1.Amy\nAmy waits\nuntil Ben answers.', /^x.txt:6: .* indent it$/],
   ['format 3\nrun case-1', /^x.txt:1: this file has format 3/],
   ['run simulation\n\nuntil 1s\nStep.\n\n'.repeat(200), /^x.txt:251: a lecture can have 50 runs, and this one has 200/],
+  [`run run\n${'\nuntil event 9\n'.repeat(1_001)}`, /^x.txt:2003: a lecture can have 1,000 steps/],
 ])('refuses %j', async (text, reason) => {
   const file = path.join(folder, 'x.txt');
   writeFileSync(file, text);

@@ -3,7 +3,7 @@ import { pageRecordsMax } from '../../src/cli/output/export-page.js';
 import { participantsMax } from '../../src/cli/play/play-command.js';
 import { operationsMax as simulatedOperationsMax } from '../../src/cli/prove/sim.js';
 import { arrowsMax, shivizEventsMax } from '../../src/cli/recordings/export.js';
-import { eventsMax, runsMax } from '../../src/cli/scenarios/lecture.js';
+import { eventsMax, runsMax, stepsMax } from '../../src/cli/scenarios/lecture.js';
 import { delayMaxMs } from '../../src/faults/grammar/parse-fault.js';
 import { clientCountMax } from '../../src/guests/commands/host.js';
 import { testCountMax } from '../../src/guests/commands/maelstrom-options.js';
@@ -38,10 +38,11 @@ const limits = {
   '**Files**': '',
   'a preset': `${size('preset')}, nested ${nestingMax} deep`,
   '`run.sh`': `${size('preset')}; ${count(commandsMax)} commands; ${count(wordLengthMax)} characters in a word`,
-  'the file of `--config`': `${size('clusterFile')}; ${replicasMax} replicas`,
+  '`hosts.txt`': `${size('preset')}; ${nodesPerRoleMax} nodes of each role`,
+  'the file of `--config` or `hosts`': `${size('clusterFile')}; ${replicasMax} replicas`,
   'the file of `--key`': size('key'),
   'a scenario': `${size('scenario')}; ${namedNodesMax} names of friends`,
-  'a lecture': `${size('scenario')}; ${runsMax} runs with ${count(eventsMax)} events in all`,
+  'a lecture': `${size('scenario')}; ${count(stepsMax)} steps; ${runsMax} runs with ${count(eventsMax)} events in all`,
   'a state machine or a protocol': size('module'),
   'a schedule of `hunt --replay`': size('schedule'),
   'the file of `--nodes-file`': size('nodeNames'),

@@ -1,5 +1,6 @@
 /** The command `lecture`: shows a lecture to a class, or writes its figures and pages. */
 import type { Command } from 'commander';
+import { formatQuantity } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';
@@ -119,7 +120,7 @@ async function writeLecture(
     (figures === undefined ? null : await writeFigures(figures, lecture)) ??
     (handout === undefined ? null : await writeHandout(handout, lecture, installation));
   if (problem !== null) return exitWithUsageError(problem);
-  if (figures !== undefined) printNotice(`wrote ${lecture.steps.length} figures to ${figures}`);
+  if (figures !== undefined) printNotice(`wrote ${formatQuantity(lecture.steps.length, 'figure')} to ${figures}`);
   if (handout !== undefined)
     printNotice(`wrote the handout to the folder "${handout}"; students should open index.html`);
   return exitCodes.success;

@@ -90,11 +90,17 @@ export async function writeHandout(
 
 async function writeFiles(folder: string, files: readonly (readonly [string, string])[]): Promise<string | null> {
   try {
-    // We avoid the `recursive` option, because it makes `mkdir` hang on a path under /proc.
-    if (!existsSync(folder)) await mkdir(folder);
+    await makeFolders(path.resolve(folder));
     for (const [name, text] of files) await writeFile(path.join(folder, name), text);
     return null;
   } catch (error) {
     return `${folder}: cannot be written (${errorReason(error)})`;
   }
+}
+
+/** Creates a folder and its missing parents. With its option `recursive`, `mkdir` hangs on a path under /proc. */
+async function makeFolders(folder: string): Promise<void> {
+  if (existsSync(folder)) return;
+  await makeFolders(path.dirname(folder));
+  await mkdir(folder);
 }
