@@ -4,6 +4,9 @@ import { defineConfig } from 'vitest/config';
 // Node.js reads these certificates whenever it starts, which takes longer than the rest of its start.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
+// The temporary folder of macOS lies behind a symbolic link, and with a test's folder in it, it is too long for a socket.
+if (process.platform === 'darwin') process.env.TMPDIR = '/private/tmp';
+
 // React as in the built program: its development build takes twice as long to draw.
 process.env.NODE_ENV = 'production';
 

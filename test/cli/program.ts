@@ -2,7 +2,7 @@
  * Runs the built program as a child process with a separate temporary folder. Its descendants inherit the folder's path
  * in their environment, which lets tests find them.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -145,8 +145,15 @@ export function decisionsOf(records: readonly TraceRecord[]): Map<NodeId, Set<st
   return decisions;
 }
 
-/** Returns the ids of processes with this environment entry. On Linux, users can inspect their own processes. */
+/** Returns the ids of processes with this environment entry. Users can inspect their own processes. */
 export function processesWith(variable: string): number[] {
+  if (process.platform !== 'linux') {
+    // With "e", ps prints the environment after the command line.
+    return execFileSync('ps', ['axeww', '-o', 'pid=,command='], { encoding: 'utf8', maxBuffer: 2 ** 28 })
+      .split('\n')
+      .filter((line) => `${line} `.includes(` ${variable} `))
+      .map((line) => Number.parseInt(line, 10));
+  }
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .map(Number)

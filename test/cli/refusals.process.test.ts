@@ -1,7 +1,7 @@
 /** The program under unusual conditions: a full disk, a port in use, no terminal, and a reader that has exited. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -10,7 +10,9 @@ import { mainPath, run, start } from './program.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.each(['gallery', 'presets', 'sim run2'])('%s fails if its output goes to a full disk', async (words) => {
+const withFullDisk = test.runIf(existsSync('/dev/full'));
+
+withFullDisk.each(['gallery', 'presets', 'sim run2'])('%s fails if its output goes to a full disk', async (words) => {
   const program = start([], { shell: `'${process.execPath}' '${mainPath}' ${words} > /dev/full` });
   const { code } = await program.exit;
   const stderr = program.stderr();

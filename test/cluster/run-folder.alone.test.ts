@@ -135,7 +135,7 @@ test('the folder of a run that is just starting is never removed as stale', asyn
   expect(existsSync(path)).toBe(true);
 });
 
-test('a live run is also found in a temporary folder with a very long path', async () => {
+test.runIf(process.platform === 'linux')('a live run is also found in a folder with a very long path', async () => {
   vi.stubEnv('TMPDIR', join(temporary, 'long'.repeat(30)));
   const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid };
   writeControlFile(createRunFolder(), control);

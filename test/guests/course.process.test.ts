@@ -125,7 +125,8 @@ test('the relay uses the port sharing options that the platform supports', () =>
   expect(portSharingOptions('darwin')).toEqual({ reuseAddr: true, reusePort: false });
 });
 
-describe.concurrent('child processes of hosted programs are cleaned up', () => {
+// Only Linux finds children that have left their process group.
+describe.runIf(process.platform === 'linux').concurrent('child processes of hosted programs are cleaned up', () => {
   test('when the run is over', async () => {
     expect((await host(folderOf('leaves'))).code).toBe(0); // `run` checks for leftover processes.
   });

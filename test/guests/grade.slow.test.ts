@@ -38,7 +38,10 @@ function submissions(...ways: string[]): string[] {
   });
 }
 
-test.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a recording', async () => {
+// Only Linux finds the child that the submission "leaves" starts.
+const onLinux = test.runIf(process.platform === 'linux');
+
+onLinux.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a recording', async () => {
   const [csv, junit, recordings] = ['grades.csv', 'grades.xml', 'kept'].map((name) => path.join(folder, name));
   const words = ['--only', 'run,1-acceptor', '--csv', `${csv}`, '--junit', `${junit}`, '--recordings', `${recordings}`];
   const { code, stdout } = await run('grade', ...submissions('bytes', 'ends', 'leaves'), 'package.json', ...words);

@@ -268,7 +268,8 @@ test.concurrent('a missing program is reported by name', async () => {
   expect(code).toBe(2);
 });
 
-describe.concurrent('child processes of hosted programs are cleaned up', () => {
+// Only Linux finds children that have left their process group.
+describe.runIf(process.platform === 'linux').concurrent('child processes of hosted programs are cleaned up', () => {
   test('when the run is over', async () => {
     expect((await host('misfit.mjs', 'echo', '--', 'forks')).code).toBe(0); // `run` checks for leftovers.
   });

@@ -1,4 +1,5 @@
 /** `startCluster` with other protocols, and in programs that end without `stop()`. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -75,7 +76,8 @@ test('if the owner of the cluster is killed, calls fail and nothing is left', as
     await cluster.client.get('a').catch((error) => console.log(error.mayHaveHappened));
     await cluster.stop().catch((error) => console.log(error.message));`);
   await program.waitFor(/started/);
-  const owner = program.left().find((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('cluster-owner'));
+  const commandOf = (pid: number) => spawnSync('ps', ['-ww', '-o', 'command=', '-p', `${pid}`]).stdout;
+  const owner = program.left().find((pid) => commandOf(pid).includes('cluster-owner'));
   process.kill(Number(owner), 'SIGKILL');
   await program.exit;
   expect(program.stdout()).toBe('started\ntrue\nstop(): the process that runs the cluster has ended (SIGKILL)\n');

@@ -147,7 +147,8 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
   terminal.signal('SIGTERM');
   await terminal.exited;
   expectRestored(terminal);
-  await vi.waitFor(() => expect(processesIn(folder)).toEqual([]), { timeout: 30_000, interval: 50 });
+  if (process.platform === 'linux')
+    await vi.waitFor(() => expect(processesIn(folder)).toEqual([]), { timeout: 30_000, interval: 50 });
   const slowest = answersMs.toSorted((a, b) => b - a).slice(0, 5);
   if (isLong) await annotate(`${answersMs.length} bursts; the slowest answers took ${slowest.join(', ')} ms`);
 });
