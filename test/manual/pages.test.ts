@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listPresets } from '../../src/preset/list.js';
+import { usageByApp } from '../../src/protocols/log/view/app-usage.js';
 import { commandUsage } from '../../src/tui/keys/command-line.js';
 import { keyBindings } from '../../src/tui/keys/keymap.js';
 import { playKeys } from '../../src/tui/keys/play-keys.js';
@@ -20,6 +21,15 @@ async function presetTable(): Promise<string> {
     'preset',
     'title',
     presets.map(({ name, title }) => [`\`${name}\``, title]),
+  );
+}
+
+function appTable(): string {
+  const apps = Object.entries(usageByApp).filter(([, usage]) => usage.length > 0);
+  return table(
+    'app',
+    'commands',
+    apps.map(([app, usage]) => [`\`${app}\``, usage.map(({ syntax }) => `\`${syntax}\``).join(', ')]),
   );
 }
 
@@ -75,10 +85,11 @@ function withSection(text: string, name: string, content: string): string {
   return `${text.slice(0, from)}${begin}${content}\n${text.slice(to)}`;
 }
 
-test('the manual lists the commands, presets, keys and limits that there are', async () => {
+test('the manual lists the commands, presets, apps, keys and limits that there are', async () => {
   const sectionsByPage = {
     commands: { commands: await commandTable() },
     presets: { presets: await presetTable() },
+    replicas: { apps: appTable() },
     'preset-keys': { 'preset keys': presetKeyTables() },
     keys: { 'dashboard keys': keyTables(ofDashboard), 'playground keys': keyTables(ofPlayground) },
     limits: { limits: limitRows() },
