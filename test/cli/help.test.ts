@@ -33,9 +33,10 @@ describe('the help', () => {
 });
 
 test.each<readonly [line: string, offers: readonly string[]]>([
-  ['ru', ['run', 'run2', 'run3', ':files']],
-  ['repl', ['replicas', 'replay', 'replica', ':files']],
-  ['--pace fast tou', ['tour', ':files']],
+  ['ru', ['run', 'run2', 'run3']],
+  ['run.', [':files']],
+  ['repl', ['replicas', 'replay', 'replica']],
+  ['--pace fast tou', ['tour']],
   ['run2 --pa', ['--pace']],
   ['run2 --pace f', ['fast', 'full']],
   ['run2 --pace=f', ['--pace=fast', '--pace=full']],

@@ -45,13 +45,14 @@ _paxos_tui() {
 }
 if [[ $funcstack[1] == _paxos-tui ]]; then _paxos_tui; else compdef _paxos_tui paxos-tui; fi
 `,
+  // For an unknown command, fish completes file names, also after "~/" and "--option=", and with escaped spaces.
   fish: `function __paxos_tui
   set -l words (commandline -opc)
   set -e words[1]
   set -l typed (commandline -ct)
   for line in (paxos-tui ${completionRequest} $words "$typed" 2>/dev/null)
     if test "$line" = :files
-      __fish_complete_path "$typed"
+      complete -C "__paxos_tui_files $typed"
     else
       printf '%s\\n' $line
     end

@@ -62,8 +62,9 @@ async function completionsOf(
   if (argument === undefined) return { offers: optionOffers(command, program), takesFiles: false };
   const values = await valuesOf(argument);
   if (command !== program) return values;
-  // An empty first word lists no files, which would bury the commands.
-  return { offers: [...values.offers, ...commandOffers(program)], takesFiles: typed !== '' };
+  // Files would bury the commands, and beside a folder named "gallery", bash would complete the command as "gallery/".
+  const offers = [...values.offers, ...commandOffers(program)];
+  return { offers, takesFiles: !offers.some(({ word }) => word.startsWith(typed)) };
 }
 
 const commandOffers = ({ commands }: Command): readonly Offer[] =>
