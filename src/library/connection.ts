@@ -10,6 +10,7 @@ import {
   broadcastClusterId,
   loadClusterWithKey,
   loadPaxosConf,
+  loadStandaloneCluster,
   startStandaloneBroadcastNode,
 } from '../standalone/standalone.js';
 import { attachSession, isLostRequest } from '../cluster/attached-session.js';
@@ -19,6 +20,7 @@ import type { AppName } from '../paxos/settings/app.js';
 import { bytesOfText } from '../paxos/encoding/value-bytes.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import { idsPerGroup, nodeInGroup } from '../paxos/settings/groups.js';
+import { hasPresetExtension } from '../preset/foreign/file-kind.js';
 import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';
 import { requestAccepted, type SessionAnswer } from '../schema/session.js';
@@ -66,8 +68,14 @@ export async function openConnection(
   if (config === undefined)
     return attachToOnly(
       running,
-      'you have no running cluster. To start an example cluster, run "paxos-tui run2" in another terminal',
+      'you have no running cluster. To start an example cluster, run "paxos-tui run2" in another terminal. ' +
+        'For nodes that you started by hand, give their file as the option "config"',
       listener,
+    );
+  if (await listsOtherHosts(config))
+    throw new PaxosError(
+      `${config}: replicas on other hosts need the option "key", the file with their secret key`,
+      false,
     );
   const described = describeCluster(config, presetsFolder);
   // A dashboard that only watches nodes started by hand has no client to lend.
@@ -76,9 +84,18 @@ export async function openConnection(
       !isWatcher && (preset.name === config || file === realPathOf(config) || hasSameAddresses(preset, described)),
   );
   if (matching.length > 0) return attachToOnly(matching, '', listener);
-  if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
-  if (described.configuration.log !== undefined) return openLogClient(config, key, app, listener);
+  // Nobody starts the nodes of a preset by hand.
+  if (existsSync(config) && !hasPresetExtension(config)) {
+    if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
+    if (described.configuration.log !== undefined) return openLogClient(config, key, app, listener);
+  }
   throw new PaxosError(`${config}: this cluster is not running; start it with "paxos-tui ${config}"`, false);
+}
+
+async function listsOtherHosts(config: string): Promise<boolean> {
+  const options = { toleratedFailures: null, app: 'chat', skipSlot: null, allowsRemoteHosts: true } as const;
+  const loaded = await loadStandaloneCluster(config, options);
+  return loaded.ok && loaded.cluster.hosts !== null;
 }
 
 function describeCluster(config: string, presetsFolder: string): Preset {

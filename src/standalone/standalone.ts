@@ -12,6 +12,7 @@
 import type { AttachStandaloneOptions, DashboardContext } from './open-session.js';
 
 // Exports for a replicated log: loading the cluster's file and secret key, and starting replicas and clients.
+export { loadStandaloneCluster } from './cluster-file.js';
 export { type LoadedCluster, loadClusterWithKey } from './cluster-key.js';
 export { awaitRunningApp, findRunningApp, recordRunningApp } from './local-app.js';
 export {

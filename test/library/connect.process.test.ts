@@ -109,6 +109,7 @@ test.skipIf(process.platform !== 'linux')('replicas on several hosts are reached
   writeKeyFile(key);
   const words = ['replica', '--config', config, '--key', key, '--app', 'kv', '--storage', 'memory', '--id'];
   programs.push(...[0, 1, 2].map((id) => start([...words, `${id}`], { cwd: folder })));
+  expect((await errorOf(connect({ config }))).message).toContain('need the option "key"');
   const client = await open({ config, key, app: 'kv' });
   await client.put('a', '1');
   expect(await client.get('a')).toBe('1');
@@ -156,9 +157,7 @@ test('propose() returns the decided value, which may be an earlier one', async (
   );
   await cluster.close();
   expect(await undecided).toMatchObject({ mayHaveHappened: true });
-  expect((await errorOf(connect())).message).toBe(
-    'you have no running cluster. To start an example cluster, run "paxos-tui run2" in another terminal',
-  );
+  expect((await errorOf(connect())).message).toMatch(/^you have no running cluster\. .* the option "config"$/);
 });
 
 test('a submitted value is learned by all learners of a broadcast', async () => {
@@ -176,6 +175,9 @@ test('a submitted value is learned by all learners of a broadcast', async () => 
 
 test.each([
   [{ config: 'run3' }, 'run3: this cluster is not running; start it with "paxos-tui run3"'],
+  [{ config: 'replicas' }, 'replicas: this cluster is not running'],
+  [{ config: 'multicast' }, 'multicast: this cluster is not running'],
+  [{ config: 'presets/replicas.yaml' }, 'presets/replicas.yaml: this cluster is not running'],
   [{ config: 'none.txt' }, 'none.txt: there is no such preset or file'],
 ])('%o is refused', async (options, sentence) => {
   expect((await errorOf(connect(options))).message).toContain(sentence);

@@ -128,6 +128,7 @@ describe('a file that is given to nodes that are started by hand', () => {
       config,
       /^hosts.txt: wrong kind of file for this command. The file lists the nodes of .*: paxos-tui hosts.txt$/,
     ],
+    ['my.yaml', 'title: Mine\nf: 1\n', config, /^my.yaml: wrong kind .* is a preset\. .*: paxos-tui my.yaml$/],
     ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],

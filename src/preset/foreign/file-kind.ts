@@ -12,11 +12,13 @@ type FileKind = 'yaml' | 'run script' | 'hosts' | 'config' | 'groups';
 /** The kind of a file. For an unsupported file, `reason` is the error message, which begins with the file's name. */
 type RecognisedFile = { readonly kind: FileKind } | { readonly kind: 'other'; readonly reason: string };
 
+export const hasPresetExtension = (file: string): boolean => /\.(?:ya?ml|json)$/i.test(file);
+
 /** Recognises a file by its content and its name. */
 export function recogniseFile(file: string, text: string): RecognisedFile {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return { kind: 'other', reason: stranger };
-  if (/\.(?:ya?ml|json)$/i.test(file)) return { kind: 'yaml' };
+  if (hasPresetExtension(file)) return { kind: 'yaml' };
   const kind = fileKindByContent(text);
   if (/\.sh$/i.test(file) || kind === 'run script') return { kind: 'run script' };
   if (kind !== null) return { kind };
@@ -28,13 +30,14 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;
-  const kind = fileKindByContent(text);
+  const kind = fileKindByContent(text) ?? (/^title\s*:/m.test(text) ? 'yaml' : null);
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
     config: `lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
     groups: `lists multicast addresses. To start a node that uses them, run: paxos-tui course acceptor 1 ${name}`,
     hosts: `lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
+    yaml: `is a preset. To start its whole cluster, run: paxos-tui ${name}`,
     'run script': `is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
   };
   return `${file}: wrong kind of file for this command. The file ${what[kind]}`;
