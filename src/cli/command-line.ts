@@ -31,6 +31,7 @@ import { addTourCommand } from './play/tour-command.js';
 import { paceNames } from '../faults/pace.js';
 import { otherSystemAdvice } from '../preset/foreign/other-commands.js';
 import { type AppName, appNames } from '../paxos/settings/app.js';
+import { isSeedText, seedMax } from '../system/seed.js';
 import { loadStateMachine } from '../system/user-module.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
 
@@ -235,6 +236,6 @@ function parseApp(text: string): AppName {
 }
 
 function parseSeed(text: string): string {
-  if (/^\d{1,10}$/.test(text) && Number(text) <= 4_294_967_295) return text;
-  throw new InvalidArgumentError('expected a whole number from 0 to 4294967295');
+  if (isSeedText(text)) return text;
+  throw new InvalidArgumentError(`expected a whole number from 0 to ${seedMax}`);
 }

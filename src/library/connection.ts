@@ -3,7 +3,6 @@
  * - paxos-tui started the cluster: we send requests through one of the cluster's client nodes.
  * - The user started the nodes by hand: we run our own client node.
  */
-import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -30,6 +29,7 @@ import { PaxosError } from './paxos-error.js';
 import { readPreset } from './preset.js';
 import { endSessionCommand } from '../protocols/log/core/service.js';
 import { createBroadcastMachine } from '../protocols/broadcast/core/service.js';
+import { drawSeed } from '../system/seed.js';
 
 export type Connection = {
   readonly configuration: ClusterLayout;
@@ -233,7 +233,7 @@ async function openBroadcastClient(config: string, { onRecord }: ConnectionListe
     ...{ node: clientNode, configuration, cluster: broadcastClusterId(configuration.multicast) },
     machine: createBroadcastMachine({ configuration, self: clientNode, client }, configuration.multicast),
     ...{
-      seed: randomBytes(4).readUInt32LE(),
+      seed: drawSeed(),
       rules: [],
       report: onRecord,
       note: () => {},

@@ -4,7 +4,6 @@
  * The app is part of a cluster's id, so replicas refuse a client that expects another app. If the caller names none and
  * no replica runs on this host yet, we begin with the default app, and start over once a replica here runs another.
  */
-import { randomBytes } from 'node:crypto';
 import {
   awaitRunningApp,
   clientNodeOptions,
@@ -14,6 +13,7 @@ import {
 } from '../standalone/standalone.js';
 import type { AppName } from '../paxos/settings/app.js';
 import type { TraceRecord } from '../schema/trace.js';
+import { drawSeed } from '../system/seed.js';
 
 export type ConnectionListener = {
   onRecord(record: TraceRecord): void;
@@ -43,7 +43,7 @@ export async function startLogClient(
   const start = (appName: AppName) =>
     startStandaloneNode({
       ...clientNodeOptions({ ...cluster, logSettings: { ...logSettings, app: appName } }),
-      ...{ seed: randomBytes(4).readUInt32LE(), rules: [], note: () => {} },
+      ...{ seed: drawSeed(), rules: [], note: () => {} },
       report(record) {
         // Only a replica with the same app gets a message through.
         if (record.kind === 'step' && record.input.type === 'message') settle(appName);

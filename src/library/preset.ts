@@ -13,6 +13,7 @@ import { applyOverrides } from '../preset/overrides.js';
 import { formatPath, type UncheckedPreset, type UncheckedPresetResult } from '../preset/shapes/problem.js';
 import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
+import { seedMax } from '../system/seed.js';
 import { fileBytesMax, readUserFile } from '../system/user-file.js';
 import { didYouMean } from '../views/words/nearest.js';
 
@@ -83,8 +84,6 @@ export function readFaults(faults: unknown, nodeCount: number): readonly TimedEv
   const [{ path = [], message }] = read.issues;
   throw new TypeError(`faults${formatPath(path.map(({ key }) => key as string | number))}: ${message}`);
 }
-
-export const seedMax = 2 ** 32 - 1;
 
 export function checkSeed(seed: number): void {
   if (!Number.isInteger(seed) || seed < 0 || seed > seedMax)

@@ -8,7 +8,6 @@ import { delayMaxMs } from '../../src/faults/grammar/parse-fault.js';
 import { clientCountMax } from '../../src/guests/commands/host.js';
 import { testCountMax } from '../../src/guests/commands/maelstrom-options.js';
 import { lineMebibytesMax } from '../../src/guests/programs/program.js';
-import { seedMax } from '../../src/library/preset.js';
 import { operationLengthMax } from '../../src/paxos/encoding/command.js';
 import { replicasMax } from '../../src/preset/foreign/config-file.js';
 import { commandsMax } from '../../src/preset/foreign/run-script.js';
@@ -26,6 +25,7 @@ import { lineLengthMax } from '../../src/recording/read.js';
 import { nodeCountMax } from '../../src/schema/hosted-settings.js';
 import { traceRecordsMax } from '../../src/schema/trace.js';
 import { valueBytesMax } from '../../src/schema/wire/messages.js';
+import { seedMax } from '../../src/system/seed.js';
 import { bytesLimitText, fileBytesMax } from '../../src/system/user-file.js';
 import { inputLengthMax } from '../../src/tui/keys/input-keys.js';
 

@@ -1,8 +1,8 @@
 /** Loads what the command line asks to run: a preset, or a file with a user's own protocol. */
-import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { loadPreset } from '../../preset/load.js';
+import { drawSeed } from '../../system/seed.js';
 import { exampleProtocols } from './example-protocols.js';
 import type { Installation } from './installation.js';
 import { isProtocolFile } from './run-options.js';
@@ -21,7 +21,7 @@ export async function loadRun(name: string, options: LoadOptions, installation: 
     return { ok: false, reason: `${name} is a program. To run it, name it on the command line` };
   const path = options.isNamed ? protocolPathOf(name, installation) : examplePathOf(name, installation);
   const { openProtocolFile } = await import('../../protocols/own/commands/protocol-file.js');
-  return openProtocolFile(name, path, options.overrides, options.seed ?? randomInt(2 ** 32));
+  return openProtocolFile(name, path, options.overrides, options.seed ?? drawSeed());
 }
 
 /** A name such as examples/raft.mjs stands for our example, if the user has no such file. */

@@ -5,6 +5,7 @@
 import { loadRun } from '../basics/load-run.js';
 import type { RunToStart } from '../basics/run-to-start.js';
 import { openRecording } from '../../recording/open.js';
+import { drawSeed } from '../../system/seed.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/runner.js';
 import type { Installation } from '../basics/installation.js';
@@ -99,7 +100,7 @@ export function createTargetOpener(
     // Uses the fast pace, so that the student sees the first election soon.
     if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });
     const { possibleBugs = [] } = setup;
-    const riddle = possibleBugs[Math.floor(Math.random() * possibleBugs.length)] ?? null;
+    const riddle = possibleBugs[drawSeed() % possibleBugs.length] ?? null;
     const commands = setup.commands.map((command) => command.replaceAll(defaultFilm, film ?? defaultFilm));
     return { ok: true, playground: createTourPlayground(commands, riddle) };
   };

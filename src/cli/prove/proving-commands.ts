@@ -7,6 +7,7 @@ import type { RunOptions, SeedRange, Shard, SimOptions } from '../basics/run-opt
 import type { ScenarioOptions } from './scenario.js';
 import { checkedDecreeProperties, singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
 import { logBoundsMax, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
+import { seedMax } from '../../system/seed.js';
 
 const simHelpText = `
 This command simulates a cluster. The preset describes the cluster. The seed
@@ -232,8 +233,6 @@ export function addScenarioCommand(
 }
 
 const appendValue = (name: string, before: readonly string[] = []): readonly string[] => [...before, name];
-
-const seedMax = 4_294_967_295;
 
 function parseRange(text: string): SeedRange {
   const [, from, to] = /^(\d{1,10})\.\.(\d{1,10})$/.exec(text) ?? [];

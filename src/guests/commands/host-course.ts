@@ -1,5 +1,4 @@
 /** paxos-tui host --course: turns the options into a `CoursePlan`, which says how to run a course submission. */
-import { randomBytes } from 'node:crypto';
 import {
   type CoursePlan,
   harnessClusterPlan,
@@ -11,6 +10,7 @@ import { isHeadless } from '../../cli/basics/output-mode.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError } from '../../cli/basics/say.js';
+import { drawSeed } from '../../system/seed.js';
 import { type HostOptions, networkFaultRules } from './host.js';
 import { runHostedCluster } from './run-cluster.js';
 
@@ -38,7 +38,7 @@ export async function hostCourseFolder(
   const folder = readCourseFolder(own.course, own.config ?? null);
   if (!folder.ok) return exitWithUsageError(folder.reason);
   const hasNoDashboard = isHeadless(options);
-  const seed = options.seed === undefined ? randomBytes(4).readUInt32LE() : Number(options.seed);
+  const seed = options.seed === undefined ? drawSeed() : Number(options.seed);
   const limitS = own.timeLimit ?? (hasNoDashboard ? headlessTimeLimitS : null);
   const plan: CoursePlan = {
     ...folder,

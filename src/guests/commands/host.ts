@@ -2,7 +2,6 @@
  * paxos-tui host --bin: turns the options into a `HostedRunPlan`, which says how to run the user's program as a
  * cluster.
  */
-import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { noFault } from '../../faults/settings.js';
@@ -18,6 +17,7 @@ import type { Installation } from '../../cli/basics/installation.js';
 import { isHeadless } from '../../cli/basics/output-mode.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError } from '../../cli/basics/say.js';
+import { drawSeed } from '../../system/seed.js';
 import { harderTestLines, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
 
@@ -111,7 +111,7 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
       writesPerKeyMax: own.maxWritesPerKey,
     },
     ...(own.availability === undefined ? {} : { availability: own.availability }),
-    seed: options.seed === undefined ? randomBytes(4).readUInt32LE() : Number(options.seed),
+    seed: options.seed === undefined ? drawSeed() : Number(options.seed),
   };
 }
 

@@ -3,7 +3,6 @@
  * reads JSON lines from standard input and serves the `lin-kv` workload (a linearizable key-value store). Messages
  * between replicas also pass through the harness.
  */
-import { randomInt } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import {
@@ -29,6 +28,7 @@ import { exitCodes } from '../../cli/basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { otherValue, parseWords, quoteWord, createLogClient, stepLogClient } from '../../protocols/log/core/service.js';
 import { defaultLogSettings } from '../../paxos/settings/log-settings.js';
+import { drawSeed } from '../../system/seed.js';
 
 export type HostedNodeOptions = {
   /**
@@ -125,7 +125,7 @@ async function startHostedReplica(
     node: nodeId(place),
     machine: createMachine({ configuration: standaloneLayout(log), self: nodeId(place), client: null }),
     diskFolder: disk === null ? null : path.resolve(disk, self),
-    seed: randomInt(2 ** 32),
+    seed: drawSeed(),
     report: () => {},
     openSocket: () => sockets.open(place + 1),
   });
@@ -165,7 +165,7 @@ async function startVirtualClient(
     node: self,
     machine: { step: (input) => stepLogClient(client, input) },
     diskFolder: null,
-    seed: randomInt(2 ** 32),
+    seed: drawSeed(),
     report(record: NodeRecord) {
       if (record.kind !== 'step') return;
       for (const effect of record.effects) {

@@ -1,11 +1,11 @@
 /** Turns the options of `startCluster` into a preset. Runs in the owner, so that the test's process loads no app. */
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import type { PaceName } from '../../faults/pace.js';
 import { appNames } from '../../paxos/settings/app.js';
 import { errorMessageOf } from '../../paxos/user-error.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { Preset } from '../../schema/preset.js';
+import { drawSeed } from '../../system/seed.js';
 import { loadStateMachine } from '../../system/user-module.js';
 import { readPreset } from '../preset.js';
 import type { ClusterPlan } from './calls.js';
@@ -13,7 +13,7 @@ import type { ClusterPlan } from './calls.js';
 /** Throws a one-sentence TypeError if the plan is invalid. */
 export function readPlan(plan: ClusterPlan): { readonly preset: Preset; readonly pace: PaceName } {
   const overrides = [...settingsOfApp(plan.app), ...plan.overrides];
-  const preset = readPreset(plan.preset, join(plan.packageFolder, 'presets'), randomInt(2 ** 32), {}, overrides);
+  const preset = readPreset(plan.preset, join(plan.packageFolder, 'presets'), drawSeed(), {}, overrides);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
   return { preset, pace: isPaced ? preset.pace : (preset.headlessPace ?? 'full') };
 }

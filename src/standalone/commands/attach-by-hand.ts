@@ -1,11 +1,11 @@
 /** paxos-tui attach --config FILE: opens a dashboard for replicas and clients that users started in terminals. */
-import { randomInt } from 'node:crypto';
 import { isHeadless } from '../../cli/basics/output-mode.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import { exitCodeWithRecording } from '../../cli/output/record-file.js';
 import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { drawSeed } from '../../system/seed.js';
 import { type AttachStandaloneOptions, openDashboardSession } from '../standalone.js';
 
 /** Opens the dashboard. Resolves to the exit code. */
@@ -18,7 +18,7 @@ export async function attachToStandaloneCluster(
   const problem = whyNotWritable('--record', options.record);
   if (problem !== null) return exitWithUsageError(problem);
   const { guardPath, version: programVersion } = installation;
-  const seed = options.seed === undefined ? randomInt(2 ** 32) : Number(options.seed);
+  const seed = options.seed === undefined ? drawSeed() : Number(options.seed);
   const opened = await openDashboardSession(byHand, { guardPath, programVersion, seed, note: printNotice });
   if (!opened.ok) return exitWithUsageError(opened.reason);
   const { session, standaloneSession } = opened;

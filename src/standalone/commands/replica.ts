@@ -1,5 +1,4 @@
 /** paxos-tui replica: a hand-started replica of a log. */
-import { randomInt } from 'node:crypto';
 import path from 'node:path';
 import { noFault } from '../../faults/settings.js';
 import {
@@ -23,6 +22,7 @@ import { reportInterruption, watchForInterruption } from '../../cli/basics/inter
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { createReplicaOutput, historyLineLegend, rejoinAdvice } from '../../protocols/log/view/replica-output.js';
+import { drawSeed } from '../../system/seed.js';
 
 /** Options from the command line; undefined if not given. */
 export type ReplicaOptions = {
@@ -110,7 +110,7 @@ function startReplica(
     machine: createMachine({ configuration: standaloneLayout(logSettings), self: node, client: null }),
     diskFolder,
     logFolder: logSettings.app === 'chat' ? logFolder : null,
-    seed: seed === undefined ? randomInt(2 ** 32) : Number(seed),
+    seed: seed === undefined ? drawSeed() : Number(seed),
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     report(record) {
       if (record.kind === 'step') print(lines.formatStep(record.input, record.effects));

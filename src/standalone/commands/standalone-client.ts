@@ -1,5 +1,4 @@
 /** A client that the user started by hand: its node and its requests. */
-import { randomBytes } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { noFault } from '../../faults/settings.js';
 import {
@@ -21,6 +20,7 @@ import type { Effect, Input } from '../../paxos/effect.js';
 import type { DatagramRefusalReason, NodeRecord, RefusedDatagramRecord } from '../../schema/trace.js';
 import { plainIgnoredReason } from '../../views/words/recorded-words.js';
 import { endSessionCommand, startApp } from '../../protocols/log/core/service.js';
+import { drawSeed } from '../../system/seed.js';
 
 export type ClientOptions = {
   readonly config?: string | undefined;
@@ -154,7 +154,7 @@ function nodeOptionsOf(
 ): StandaloneNodeOptions {
   return {
     ...clientNodeOptions(cluster),
-    seed: seed === undefined ? randomBytes(4).readUInt32LE() : Number(seed),
+    seed: seed === undefined ? drawSeed() : Number(seed),
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     ownPort: port,
     report,

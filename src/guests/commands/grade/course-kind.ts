@@ -2,7 +2,6 @@
  * Grades student submissions for the course assignment on atomic broadcast. Runs the six tests of the course's own
  * harness, then harder tests that require real consensus. All tests check the properties in src/guests/check/course.
  */
-import { randomBytes } from 'node:crypto';
 import { noFault } from '../../../faults/settings.js';
 import {
   type CoursePlan,
@@ -12,6 +11,7 @@ import {
   readCourseFolder,
 } from '../../course/course.js';
 import type { Installation } from '../../../cli/basics/installation.js';
+import { drawSeed } from '../../../system/seed.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type CourseTest = {
@@ -128,7 +128,7 @@ export function createCourseSubmissionKind(
           const clientStartDelayMs = startupDelaysMs[attempt];
           const { values, planOverrides }: CourseTest = courseTests[name as CourseTestName];
           if (clientStartDelayMs === undefined) return null;
-          const seed = givenSeed ?? randomBytes(4).readUInt32LE();
+          const seed = givenSeed ?? drawSeed();
           const plan: CoursePlan = {
             ...folder,
             ...harnessClusterPlan,

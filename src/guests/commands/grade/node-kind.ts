@@ -1,11 +1,11 @@
 /** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
-import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { noFault } from '../../../faults/settings.js';
 import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
+import { drawSeed } from '../../../system/seed.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
@@ -69,7 +69,7 @@ export function createNodeSubmissionKind(
             nemesis: [],
             nemesisIntervalMs: 2_000,
             topology: 'grid',
-            seed: seed ?? randomBytes(4).readUInt32LE(),
+            seed: seed ?? drawSeed(),
             ...planOverrides,
           };
           return hostPrograms(plan, { guardPath, programVersion });

@@ -2,7 +2,6 @@
  * Runs one node of an atomic broadcast. The course's harness passes the arguments ROLE ID CONFIG. Clients read values
  * from standard input, and learners print them to standard output.
  */
-import { randomBytes } from 'node:crypto';
 import { noFault } from '../../../faults/settings.js';
 import {
   broadcastClusterId,
@@ -41,6 +40,7 @@ import type { Message } from '../../../paxos/message.js';
 import { printable } from '../../../views/words/printable.js';
 import { datagramRefusalWords, ignoredReasonWords } from '../../../views/words/message-words.js';
 import { createBroadcastMachine, valueLengthMax } from '../../../protocols/broadcast/core/service.js';
+import { drawSeed } from '../../../system/seed.js';
 
 // Reads the values of a course client from standard input. Reading pauses while too many values are undecided.
 
@@ -422,7 +422,7 @@ function startNode(
     configuration,
     machine: createBroadcastMachine({ configuration, self: node, client }, configuration.multicast),
     cluster: broadcastClusterId(configuration.multicast, runName),
-    seed: wishedSeed ?? randomBytes(4).readUInt32LE(),
+    seed: wishedSeed ?? drawSeed(),
     rules: lossRatio === 0 ? [] : [{ ...noFault, lossRatio }],
     report(record) {
       if (record.kind === 'step') roleHandler.handleEffects(record.effects);
