@@ -39,10 +39,10 @@ async function presetOfMany(): Promise<Preset> {
   return { ...preset, clients };
 }
 
-/** Writes the recording and returns its size in bytes. */
-async function record(file: string): Promise<number> {
+/** Writes the recording and returns its size, and a whole second in its middle. */
+async function record(file: string): Promise<{ readonly bytes: number; readonly middleSecond: number }> {
   const output = openSync(file, 'w');
-  let [bytes, lines] = [0, [] as string[]];
+  let [bytes, lastMs, lines] = [0, 0, [] as string[]];
   const flush = (): void => {
     bytes += writeSync(output, lines.join(''));
     lines = [];
@@ -54,6 +54,7 @@ async function record(file: string): Promise<number> {
     createMachine,
     pace: loopbackPace,
     onRecord: (told) => {
+      lastMs = told.atMs;
       lines.push(`${recordingLine(told)}\n`);
       if (lines.length === 1_000) flush();
     },
@@ -61,7 +62,7 @@ async function record(file: string): Promise<number> {
   while (bytes < megabytes * 1e6) if (!world.advance()) throw new Error('the clients ran out of messages');
   flush();
   closeSync(output);
-  return bytes;
+  return { bytes, middleSecond: Math.floor(lastMs / 2_000) };
 }
 
 type Usage = { readonly seconds: number; readonly memory: number };
@@ -102,8 +103,11 @@ function timeInTerminal(args: readonly string[], mark: string | null): Promise<n
   });
 }
 
-/** Replays the whole file in the dashboard, jumps to the time 100 s, and quits. */
-async function replayed(file: string): Promise<Usage & { readonly shownMs: number; readonly jumpMs: number }> {
+/** Replays the whole file in the dashboard, jumps to this second, and quits. */
+async function replayed(
+  file: string,
+  second: number,
+): Promise<Usage & { readonly shownMs: number; readonly jumpMs: number }> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   const startedAt = performance.now();
   const args = [...tells, join(root, 'dist', 'main.js'), 'replay', file];
@@ -128,7 +132,7 @@ async function replayed(file: string): Promise<Usage & { readonly shownMs: numbe
   await shown('Thirty clients');
   const shownMs = performance.now() - startedAt;
   await shown('the recording is cut short');
-  child.write(':time 100s\r');
+  child.write(`:time ${second}s\r`);
   const jumpMs = await shown('E: go to');
   child.write('q');
   await ended;
@@ -138,7 +142,7 @@ async function replayed(file: string): Promise<Usage & { readonly shownMs: numbe
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
 try {
   const file = join(folder, 'long.ndjson');
-  const bytes = await record(file);
+  const { bytes, middleSecond } = await record(file);
   const [ours, bare]: [Usage[], Usage[]] = [[], []];
   const [words, starts]: [number[], number[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
@@ -155,12 +159,12 @@ try {
     `check of ${formatThousands(Math.round(bytes / 1e6))} MB: ${told(ours)} (aims ` +
       `${aim.megabytesASecond} and ${aim.memory})`,
   );
-  const window = ['export', file, '--as', 'text', '--from', '20s', '--to', '20.1s'];
+  const window = ['export', file, '--as', 'text', '--from', `${middleSecond}s`, '--to', `${middleSecond}.1s`];
   const [replay, drawn] = [['replay', file, '--headless'], window].map((words) =>
     usageOf([join(root, 'dist', 'main.js'), ...words]),
   );
   print(`memory of replay --headless ${replay?.memory} MB, of a window by export ${drawn?.memory} MB`);
-  const { seconds, memory, shownMs, jumpMs } = await replayed(file);
+  const { seconds, memory, shownMs, jumpMs } = await replayed(file, middleSecond);
   print(
     `replay in the dashboard: the run is on the screen after ${shownMs.toFixed(0)} ms (aim ${aim.firstWordMs}); ` +
       `${memory} MB of memory at most (aim ${aim.memory}), ${(bytes / 1e6 / seconds).toFixed(1)} MB a second of ` +
