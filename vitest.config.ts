@@ -10,6 +10,9 @@ if (process.platform === 'darwin') process.env.TMPDIR = '/private/tmp';
 // React as in the built program: its development build takes twice as long to draw.
 process.env.NODE_ENV = 'production';
 
+// Every program that a test starts has a seed. `test:long` tries new ones.
+if (process.env.PAXOS_TUI_LONG === undefined) process.env.PAXOS_SEED ??= '1';
+
 /** Tests that start programs, workers or terminals, or use all cores. */
 const processes = 'test/**/*.process.test.ts';
 /** Those of them that `npm test` runs: a live decision, a terminal, replicas under a kill, and a recording's check. */

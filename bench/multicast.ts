@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Network, openNamespace, ownLoopback } from '../test/guests/course/network.js';
-import { type Bench, openBench, until } from '../test/guests/course/program.js';
+import { type Bench, openBench } from '../test/guests/course/program.js';
+import { until } from '../test/waiting.js';
 import { bareMulticastRate } from './bare-multicast.js';
 import { median, print } from './figures.js';
 
@@ -60,11 +61,7 @@ async function measure(network: Network, loss: readonly string[]): Promise<Measu
     const named = startAll(bench, loss);
     const learned = (): number =>
       Math.min(...[1, 2].map((id) => statSync(bench.file(`learn${id}`)).size)) / (valueBytes + 1);
-    await until(
-      () => learned() > 0,
-      60_000,
-      () => 'nothing was learned',
-    );
+    await until(() => learned() > 0, { wanted: 'a learned value', seen: () => 'nothing was learned' });
     await delay(warmUpMs);
     const pids = named.map(([name, { process: child }]) => [name, child.pid ?? 0] as const);
     const [, first = 0] = pids[0] ?? [];

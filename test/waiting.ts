@@ -26,6 +26,10 @@ export function within<Value>(promise: Promise<Value>, { wanted, seen, withinMs 
   });
 }
 
+/** Waits for the end of a process. With the full counts of `test:long`, a program may work for hours. */
+export const exitOf = <Exit>(exit: Promise<Exit>, name: string, seen: () => unknown): Promise<Exit> =>
+  process.env.PAXOS_TUI_LONG === undefined ? within(exit, { wanted: `the end of ${name}`, seen }) : exit;
+
 /** Polls until `holds` returns true. This is for what sends no event, such as a file or another's process. */
 export async function until(holds: () => boolean, wait: Wait & { readonly everyMs?: number }): Promise<void> {
   let isOver = false;

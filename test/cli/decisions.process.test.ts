@@ -14,7 +14,7 @@ const rounds = isLong ? 20 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
 
 /** The seed of the random kills, and of the first run. */
-const seed = Number(process.env.PAXOS_TUI_SEED ?? 1);
+const seed = Number(process.env.PAXOS_SEED ?? 1);
 let runs = 0;
 
 /** mulberry32: a seed gives the same numbers everywhere. */

@@ -1,5 +1,6 @@
 /** `paxos-tui host` with programs that misbehave, and our own replicas as hosted programs. */
 import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -7,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { mainPath, run, start } from '../cli/program.js';
+import { exitOf, within } from '../waiting.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 
@@ -244,7 +246,8 @@ test.concurrent('our node accepts any JSON as key or value, and refuses unknown 
   let id = 0;
   const ask = async (body: object): Promise<object> => {
     node.stdin.write(`${JSON.stringify({ src: 'c1', dest: 'n1', body: { ...body, msg_id: ++id } })}\n`);
-    const { in_reply_to: answered, ...answer } = JSON.parse((await lines.next()).value).body;
+    const line = await within(lines.next(), { wanted: `the answer to ${JSON.stringify(body)}`, seen: () => '' });
+    const { in_reply_to: answered, ...answer } = JSON.parse(line.value).body;
     expect(answered).toBe(id);
     return answer;
   };
@@ -259,7 +262,7 @@ test.concurrent('our node accepts any JSON as key or value, and refuses unknown 
   expect(await ask({ type: 'read', key })).toEqual({ type: 'read_ok', value: null });
   expect(await ask({ type: 'txn' })).toMatchObject({ type: 'error', code: 10 });
   node.stdin.end();
-  expect(await new Promise((resolve) => node.once('exit', resolve))).toBe(0);
+  expect(await exitOf(once(node, 'exit'), 'the node', () => '')).toEqual([0, null]);
 });
 
 test.concurrent('a missing program is reported by name', async () => {

@@ -4,12 +4,12 @@
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createSocket } from 'node:dgram';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { installNodeReleases, nodeReleases } from '../cli/node-releases.js';
 import { mainPath, type Program, start } from '../cli/program.js';
+import { freeUdpPort } from '../free-port.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -60,20 +60,10 @@ test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs', 'search.mj
 });
 
 async function startReplicas(): Promise<void> {
-  const ports = await Promise.all([0, 1, 2].map(freePort));
+  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
   const words = ['replica', '--config', 'config.txt', '--app', 'kv', '--storage', 'memory', '--id'];
   programs.push(...[0, 1, 2].map((id) => start([...words, `${id}`], { cwd: folder })));
-}
-
-function freePort(): Promise<number> {
-  const socket = createSocket('udp4');
-  return new Promise((resolve) => {
-    socket.bind(0, '127.0.0.1', () => {
-      const { port } = socket.address();
-      socket.close(() => resolve(port));
-    });
-  });
 }
 
 test('client.mjs', async () => {
@@ -105,7 +95,7 @@ test('cluster.test.mjs passes under vitest, with threads and with forks, and und
 
 test('set-value.mjs', async () => {
   const hosts = ['PROPOSERS 1', 'ACCEPTORS 1', 'LEARNERS 1'];
-  for (const kind of ['con', 'con', 'con', 'cli']) hosts.push(`localhost ${await freePort()} ${kind}`);
+  for (const kind of ['con', 'con', 'con', 'cli']) hosts.push(`localhost ${await freeUdpPort()} ${kind}`);
   writeFileSync(path.join(folder, 'hosts.txt'), `${hosts.join('\n')}\n`);
   // The cluster's own client also has a value, but proposes it much later.
   const settings = ['clients.0.value=55', 'clients.0.after=500s', 'expect.within=600s'];

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import WebSocket from 'ws';
+import { within } from '../waiting.js';
 
 export const chromiumPath: string | null =
   ['chromium', 'chromium-browser', 'google-chrome']
@@ -40,8 +41,8 @@ export async function startChromium(program: string): Promise<Browser> {
   });
   // 'close' also waits for Chromium's child processes, which share its stderr and keep writing to the profile.
   const exit = once(child, 'close');
-  const address = await new Promise<string>((resolve, reject) => {
-    let told = '';
+  let told = '';
+  const listening = new Promise<string>((resolve, reject) => {
     child.stderr.on('data', (chunk) => {
       told += chunk;
       const [, host] = /ws:\/\/([\d.]+:\d+)\//.exec(told) ?? [];
@@ -49,6 +50,7 @@ export async function startChromium(program: string): Promise<Browser> {
     });
     void exit.then(() => reject(new Error(`Chromium ended: ${told}`)));
   });
+  const address = await within(listening, { wanted: "Chromium's address", seen: () => told });
   const targets = (await (await fetch(`http://${address}/json`)).json()) as readonly Record<string, string>[];
   const socket = new WebSocket(targets.find(({ type }) => type === 'page')?.webSocketDebuggerUrl ?? '');
   await once(socket, 'open');
@@ -61,10 +63,13 @@ export async function startChromium(program: string): Promise<Browser> {
     if (method === 'Runtime.exceptionThrown' || method === 'Log.entryAdded') problems.push(JSON.stringify(params));
   });
   const send = <Result>(method: string, params: object = {}): Promise<Result> =>
-    new Promise((resolve) => {
-      replies.set(++requests, resolve as (result: unknown) => void);
-      socket.send(JSON.stringify({ id: requests, method, params }));
-    });
+    within(
+      new Promise((resolve) => {
+        replies.set(++requests, resolve as (result: unknown) => void);
+        socket.send(JSON.stringify({ id: requests, method, params }));
+      }),
+      { wanted: `the reply to ${method} ${JSON.stringify(params).slice(0, 200)}`, seen: () => problems },
+    );
   for (const domain of ['Runtime', 'Log', 'Page']) await send(`${domain}.enable`);
   const evaluate = async (expression: string): Promise<unknown> => {
     const options = { expression, awaitPromise: true, returnByValue: true };

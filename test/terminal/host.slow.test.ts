@@ -2,11 +2,11 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { processesWith } from '../cli/program.js';
+import { until } from '../waiting.js';
 import { openProgram } from './terminal.js';
 
 const course = fileURLToPath(new URL('../../course', import.meta.url));
@@ -86,7 +86,6 @@ test('the error of a program that fails to start stays on the screen', async () 
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const misfit = fileURLToPath(new URL('../guests/fixtures/misfit.mjs', import.meta.url));
-const leftMs = 30_000;
 
 test.runIf(process.platform === 'linux')(
   'killing the dashboard at any time leaves no hosted program or child process running',
@@ -99,11 +98,10 @@ test.runIf(process.platform === 'linux')(
       // There are 12 processes: three programs with two children each, the dashboard and two guards. The dashboard is
       // killed while the others start, or afterwards.
       const there = random.between(3, 12);
-      while (processesWith(`TMPDIR=${folder}`).length < there) await delay(1);
+      const seen = () => processesWith(`TMPDIR=${folder}`);
+      await until(() => seen().length >= there, { wanted: `${there} processes`, seen, everyMs: 1 });
       await terminal.close();
-      for (const sinceMs = performance.now(); processesWith(`TMPDIR=${folder}`).length > 0; await delay(20)) {
-        if (performance.now() - sinceMs > leftMs) expect.fail(`round ${round}: something is left, killed at ${there}`);
-      }
+      await until(() => seen().length === 0, { wanted: `the end of all processes, killed at ${there}`, seen });
       expect(readdirSync(folder, { recursive: true }).filter((name) => /run-\d+-/.test(String(name)))).toEqual([]);
       rmSync(folder, { recursive: true });
     }

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import * as pty from '@lydell/node-pty';
 import xterm from '@xterm/headless';
 import { expect } from 'vitest';
+import { exitOf } from '../waiting.js';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 /** The timeout of each wait. Only a program that hangs takes this long. */
@@ -90,7 +91,9 @@ function openTerminal(
   return {
     pid: child.pid,
     emulator,
-    exited,
+    get exited() {
+      return exitOf(exited, args.join(' '), () => screen().join('\n'));
+    },
     screen,
     until: (what, rest = () => true) => until(() => holds(what) && rest(), `the screen never held ${what}`),
     untilNot: (what) => until(() => !holds(what), `the screen still held ${what}`),
@@ -127,7 +130,7 @@ function rowsOf(emulator: InstanceType<typeof xterm.Terminal>): readonly string[
 
 /** Returns the environment of a normal user shell, without the variables that test runners and CI set. */
 function plainEnv(): { [name: string]: string } {
-  const kept = ['PATH', 'HOME', 'TMPDIR', 'XDG_RUNTIME_DIR', 'USER'];
+  const kept = ['PATH', 'HOME', 'TMPDIR', 'XDG_RUNTIME_DIR', 'USER', 'PAXOS_SEED'];
   const env: { [name: string]: string } = { LANG: 'C.UTF-8' };
   for (const name of kept) {
     const value = process.env[name];

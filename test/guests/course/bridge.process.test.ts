@@ -5,8 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { hasPassed, runCourseChecks, parseValueFile } from '../../../src/guests/check/course/checks.js';
+import { until } from '../../waiting.js';
 import { type Network, openBridge } from './network.js';
-import { openBench, type Role, until } from './program.js';
+import { openBench, type Role } from './program.js';
 import { drawValues } from './scenarios.js';
 
 const count = process.env.PAXOS_TUI_LONG === undefined ? 200 : 5_000;
@@ -38,11 +39,10 @@ test.skipIf(bridge === null)(`three hosts learn all values despite 10 % loss and
     bench.start(role, id, ['--interface', host.address, ...(isKernel ? [] : ['--loss', '10%'])], { host });
   const learned = (): readonly number[] => [1, 2].map((id) => bench.lines(`learn${id}`).length);
   const untilLearned = (lines: number): Promise<void> =>
-    until(
-      () => learned().every((each) => each >= lines),
-      60_000,
-      () => `learned ${learned()} of ${lines}`,
-    );
+    until(() => learned().every((each) => each >= lines), {
+      wanted: 'both learners',
+      seen: () => `learned ${learned()} of ${lines}`,
+    });
   try {
     const all = seats.map(([role, id, host]) => startAt(role, id, hosts[host]));
     all.push(startAt('client', 1, hosts[0]));
@@ -50,11 +50,10 @@ test.skipIf(bridge === null)(`three hosts learn all values despite 10 % loss and
     // Disconnects an acceptor, a learner and a proposer until the other learner has all remaining values.
     bridge.plug(2, false);
     all.push(startAt('client', 2, hosts[1]));
-    await until(
-      () => (learned()[0] ?? 0) >= count * 2,
-      60_000,
-      () => `learned ${learned()} of ${count * 2}`,
-    );
+    await until(() => (learned()[0] ?? 0) >= count * 2, {
+      wanted: 'the first learner',
+      seen: () => `learned ${learned()} of ${count * 2}`,
+    });
     expect(learned()[1]).toBe(count);
     bridge.plug(2, true);
     await untilLearned(count * 2);

@@ -11,8 +11,9 @@ import {
   parseValueFile,
   type ValueFile,
 } from '../../../src/guests/check/course/checks.js';
+import { until } from '../../waiting.js';
 import { openNamespace, ownLoopback } from './network.js';
-import { type Bench, openBench, type Started, until } from './program.js';
+import { type Bench, openBench, type Started } from './program.js';
 import { drawValues } from './scenarios.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
@@ -46,11 +47,10 @@ async function leaderOf(proposers: readonly Started[]): Promise<Started> {
     Math.max(-1, ...[...stderr().matchAll(/ leads with ballot (\d+)\./g)].map(([, round]) => Number(round)));
   const leading = (): Started | undefined =>
     [...proposers].sort((a, b) => roundOf(b) - roundOf(a)).find((each) => roundOf(each) >= 0);
-  await until(
-    () => leading() !== undefined,
-    60_000,
-    () => proposers.map(({ stderr }) => stderr()).join(''),
-  );
+  await until(() => leading() !== undefined, {
+    wanted: 'a leader',
+    seen: () => proposers.map(({ stderr }) => stderr()).join(''),
+  });
   return leading() ?? raise();
 }
 
@@ -86,11 +86,10 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
       const before = given * 2;
       given += burst;
       const learned = (): number => bench.lines('learn1').length;
-      await until(
-        () => learned() > before,
-        60_000,
-        () => `learner 1 has ${learned()} of ${given * 2} lines`,
-      );
+      await until(() => learned() > before, {
+        wanted: 'a new line',
+        seen: () => `learner 1 has ${learned()} of ${given * 2} lines`,
+      });
     };
     await flow();
     await kill(acceptors[2]);
@@ -105,11 +104,10 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
     await flow();
     await flow();
     const counts = (): readonly number[] => [1, 2, 3].map((id) => bench.lines(`learn${id}`).length);
-    await until(
-      () => counts().every((count) => count >= given * 2),
-      60_000,
-      () => `${counts()} of ${given * 2}`,
-    );
+    await until(() => counts().every((count) => count >= given * 2), {
+      wanted: 'all lines at both learners',
+      seen: () => `${counts()} of ${given * 2}`,
+    });
     await bench.end();
     const checks = runCourseChecks({
       learnedFiles: ['learn1', 'learn2', 'learn3'].map((name) => fileOf(bench, name)),
@@ -133,11 +131,10 @@ test.concurrent('SIGTERM under load ends every role at once, and leaves no parti
     ];
     all.push(...[1, 2].map((id) => bench.start('client', id)));
     const learned = (): number => bench.lines('learn1').length;
-    await until(
-      () => learned() > burst,
-      60_000,
-      () => `learner 1 has ${learned()} lines`,
-    );
+    await until(() => learned() > burst, {
+      wanted: 'a line after the burst',
+      seen: () => `learner 1 has ${learned()} lines`,
+    });
     const tookMs = await bench.end();
     if (isLong) expect(tookMs).toBeLessThan(1_000);
     const exits = await Promise.all(all.map(({ exit }) => exit));

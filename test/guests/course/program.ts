@@ -6,12 +6,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { watchLateness } from '../../cluster/lateness.js';
 import type { Network } from './network.js';
 import { groupNames } from '../../../src/paxos/settings/groups.js';
 import { freeGroups } from '../../node/fixtures/free-group.js';
+import { exitOf } from '../../waiting.js';
 
 const built = fileURLToPath(new URL('../../../course', import.meta.url));
 
@@ -112,14 +112,11 @@ function startIn(
   const exit = new Promise<Awaited<Started['exit']>>((resolve) => {
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });
-  return { process: child, stderr: () => stderr, exit };
-}
-
-/** Polls until `isSo` returns true. After `withinMs`, rejects with the text from `seen`. */
-export async function until(isSo: () => boolean, withinMs: number, seen: () => string): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  while (!isSo()) {
-    if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${seen()}`);
-    await delay(20);
-  }
+  return {
+    process: child,
+    stderr: () => stderr,
+    get exit() {
+      return exitOf(exit, `${role} ${id}`, () => stderr);
+    },
+  };
 }

@@ -10,9 +10,10 @@ import {
   runCourseChecks,
   parseValueFile,
 } from '../../../src/guests/check/course/checks.js';
+import { until } from '../../waiting.js';
 import { readFileSync } from 'node:fs';
 import type { Network } from './network.js';
-import { type Bench, openBench, until } from './program.js';
+import { type Bench, openBench } from './program.js';
 
 export type Pauses = {
   /** The pause after starting the acceptors, and after starting the learners. */
@@ -146,10 +147,10 @@ async function learned(
     return performance.now() - sinceMs;
   }
   const lines = (): readonly number[] => [1, 2].map((id) => bench.lines(`learn${id}`).length);
-  await until(
-    () => lines().every((each) => each >= count),
+  await until(() => lines().every((each) => each >= count), {
+    wanted: 'both learners',
+    seen: () => `learned ${lines()} of ${count}`,
     withinMs,
-    () => `learned ${lines()} of ${count}`,
-  );
+  });
   return performance.now() - sinceMs;
 }

@@ -1,12 +1,12 @@
 /** Replicas and clients that are started by hand, as real processes. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createSocket } from 'node:dgram';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { mainPath, type Program, start } from '../../cli/program.js';
-import { within } from '../../waiting.js';
+import { freeUdpPort } from '../../free-port.js';
+import { exitOf, within } from '../../waiting.js';
 
 let folder = '';
 const started: Program[] = [];
@@ -14,7 +14,7 @@ const clients: { readonly kill: () => void; readonly code: Promise<number | null
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-by-hand-'));
-  const ports = await Promise.all([0, 1, 2].map(freePort));
+  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
 });
 
@@ -24,16 +24,6 @@ afterEach(async () => {
   await Promise.all([...started.splice(0).map(({ exit }) => exit), ...clients.splice(0).map(({ code }) => code)]);
   rmSync(folder, { recursive: true });
 });
-
-function freePort(): Promise<number> {
-  const socket = createSocket('udp4');
-  return new Promise((resolve) => {
-    socket.bind(0, '127.0.0.1', () => {
-      const { port } = socket.address();
-      socket.close(() => resolve(port));
-    });
-  });
-}
 
 function startHere(words: readonly string[]): Program {
   const program = start(words, { cwd: folder });
@@ -72,7 +62,9 @@ function client(...words: string[]): Client {
   return {
     stdout: () => stdout,
     stderr: () => stderr,
-    code,
+    get code() {
+      return exitOf(code, 'the client', () => stdout + stderr);
+    },
     ask: (...lines) => void child.stdin.write(lines.map((line) => `${line}\n`).join('')),
     end: () => void child.stdin.end(),
     printed: (lines) =>

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { groupNames } from '../../../src/paxos/settings/groups.js';
 import { freeGroups } from '../../node/fixtures/free-group.js';
-import { within } from '../../waiting.js';
+import { exitOf, within } from '../../waiting.js';
 
 export const courseFolder = fileURLToPath(new URL('../../../course', import.meta.url));
 
@@ -86,7 +86,9 @@ function programOf(child: ChildProcess): CourseProgram {
     );
   return {
     pid: child.pid ?? 0,
-    exit,
+    get exit() {
+      return exitOf(exit, child.spawnargs.join(' '), () => out.text() + err.text());
+    },
     out: out.text,
     err: err.text,
     lines: (count) => until(out, `${count} lines`, () => out.lines() >= count),
