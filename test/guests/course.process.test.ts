@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { portSharingOptions } from '../../src/guests/course/relay-main.js';
+import { portSharingOptions } from '../../src/guests/course/port-sharing.js';
 import { run, start } from '../cli/program.js';
 
 const student = fileURLToPath(new URL('fixtures/course', import.meta.url));

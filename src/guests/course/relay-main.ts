@@ -19,6 +19,7 @@ import {
   type RelayEvent,
   textFrame,
 } from './frames.js';
+import { portSharingOptions } from './port-sharing.js';
 import { update } from '../../collections/update.js';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
@@ -297,14 +298,6 @@ type UdpListener = {
   readonly waitingBytes: number;
   readonly droppedDatagramCount: number;
 };
-
-/**
- * Options for sharing a port with a program's socket. The program may use SO_REUSEADDR or SO_REUSEPORT, and our socket
- * must match. So we set both where we can.
- *
- * Node.js supports `reusePort` only from 22.12, and not on macOS. `inheritedSockets` works around this gap.
- */
-export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 
 /**
  * Returns all UDP sockets, or null on systems other than Linux. IPv6 sockets are included, since Java uses them even to
