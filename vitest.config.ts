@@ -26,7 +26,8 @@ const alone = 'test/**/*.alone.test.ts';
 
 /** Only what hangs takes so long: the full counts run for hours on a busy machine. */
 const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 300_000 : 14_400_000;
-const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
+const setupFiles = ['test/seed-properties.ts', 'test/long-tests.ts'];
+const common = { setupFiles, testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
 
 /**
  * Pure tests come first, one file on each core (left to itself, vitest spares a core: one of two). Then come tests with
@@ -35,8 +36,8 @@ const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsM
  */
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
 const withProcesses = {
-  setupFiles: ['test/seed-properties.ts', 'test/cli/program-hooks.ts'],
   ...common,
+  setupFiles: [...setupFiles, 'test/cli/program-hooks.ts'],
   ...besideOthers,
   isolate: false,
 };
@@ -49,7 +50,6 @@ export default defineConfig({
           name: 'pure',
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [processes, slow, alone],
-          setupFiles: ['test/seed-properties.ts'],
           ...common,
           // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
           execArgv: ['--max-semi-space-size=128'],

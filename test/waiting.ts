@@ -3,7 +3,7 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** Only what hangs takes so long, even on a busy machine. */
-const deadlineMs = 60_000;
+export const deadlineMs = 60_000;
 const seenCharactersMax = 4_000;
 
 type Wait = {
@@ -26,9 +26,8 @@ export function within<Value>(promise: Promise<Value>, { wanted, seen, withinMs 
   });
 }
 
-/** Waits for the end of a process. With the full counts of `test:long`, a program may work for hours. */
 export const exitOf = <Exit>(exit: Promise<Exit>, name: string, seen: () => unknown): Promise<Exit> =>
-  process.env.PAXOS_TUI_LONG === undefined ? within(exit, { wanted: `the end of ${name}`, seen }) : exit;
+  within(exit, { wanted: `the end of ${name}`, seen });
 
 /** Polls until `holds` returns true. This is for what sends no event, such as a file or another's process. */
 export async function until(holds: () => boolean, wait: Wait & { readonly everyMs?: number }): Promise<void> {

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { endOf, exitOf, until, within } from '../waiting.js';
+import { endOf, until, within } from '../waiting.js';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
@@ -19,7 +19,7 @@ type Exit = { readonly code: number | null; readonly signal: NodeJS.Signals | nu
 export type Program = {
   readonly stdout: () => string;
   readonly stderr: () => string;
-  /** Rejects a minute after it was asked for. */
+  /** Has no deadline of its own, since a search may work for minutes. See test/long-tests.ts. */
   readonly exit: Promise<Exit>;
   /** Resolves when stdout matches. Rejects if the program exits before that, or after a minute. */
   waitFor(pattern: RegExp): Promise<RegExpExecArray>;
@@ -82,9 +82,7 @@ export function start(
   return {
     stdout: () => stdout,
     stderr: () => stderr,
-    get exit() {
-      return exitOf(exit, child.spawnargs.join(' '), seen);
-    },
+    exit,
     kill: (signal) => void (isGroup ? process.kill(-Number(child.pid), signal) : child.kill(signal)),
     untilSpawned: async (count) => {
       const spawned = (): number => {

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startApp } from '../../src/protocols/log/core/state-machine.js';
 import { parseMembershipChange } from '../../src/protocols/log/core/membership/membership.js';
 import { listPresets } from '../../src/preset/list.js';
@@ -111,9 +111,10 @@ test('a preset that the build has parsed is used only if the file’s text is un
   await rm(path.dirname(parsedPresetsFile), { recursive: true });
 });
 
-test('two loads of a preset without a seed draw two seeds', async () => {
-  const seeds = new Set((await Promise.all(Array.from({ length: 4 }, () => preset('run')))).map(({ seed }) => seed));
-  expect(seeds.size).toBeGreaterThan(1);
+test('a preset without a seed gets a drawn one', async () => {
+  vi.stubEnv('PAXOS_SEED', '77');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect((await preset('run')).seed).toBe(77);
 });
 
 test('every preset names the schema for editors', async () => {
