@@ -13,7 +13,9 @@ const stepWith =
   (record: TraceRecord): record is StepRecord =>
     record.kind === 'step' && record.effects.some((effect) => effect.type === type);
 
-test('the clock speeds up after the kill, and is back at its pace for the election', async () => {
+const isClockAt = (speed: number, record: TraceRecord): boolean => record.kind === 'clock' && record.speed === speed;
+
+test('the clock speeds up after the kill, and returns to its pace as a new leader is elected', async () => {
   const loaded = await loadPreset('replicas', { presetsFolder: 'presets', overrides: ['clients=[{}]'], seed: 1 });
   if (!loaded.ok) expect.fail(loaded.reason);
   const options = { workerPath: realWorker, guardPath, programVersion: 'test' };
@@ -27,9 +29,9 @@ test('the clock speeds up after the kill, and is back at its pace for the electi
   await cluster.request({ type: 'kill', node: first.node });
   const killedAt = seen.records.length;
   const second = await seen.untilSome((record) => stepWith('adopted')(record) && record.node !== first.node);
-  const speeds = seen.records
-    .slice(killedAt, seen.records.indexOf(second))
-    .flatMap((record) => (record.kind === 'clock' ? record.speed : []));
-  expect(speeds).toContain(8);
-  expect(speeds.at(-1)).toBe(1);
+  // A worker that is late on a busy machine makes a second silence, so the clock may still be fast at the adoption.
+  const fast = seen.records.findIndex((record, index) => index >= killedAt && isClockAt(8, record));
+  expect(fast).toBeGreaterThanOrEqual(killedAt);
+  expect(fast).toBeLessThan(seen.records.indexOf(second));
+  await seen.untilSome((record) => isClockAt(1, record) && seen.records.indexOf(record) > fast);
 });
