@@ -74,6 +74,12 @@ test('a command line of Maelstrom works, and says what it ignores', async () => 
   expect(code).toBe(0);
 });
 
+test('the runs of a repeated test have different seeds, also without --seed', async () => {
+  const words = '-w g-set --node-count 1 --time-limit 1 --test-count 2 -- g-set none';
+  const { stdout } = await run('test', '--headless', '--bin', bin, ...words.split(' '));
+  expect(new Set(stdout.match(/^seed \d+/gm)).size).toBe(2);
+});
+
 test('a repeated test stops at the first run that fails', async () => {
   const { code, stderr } = await host('g-set', 'refuses-but-acts', '--test-count', '3');
   expect(stderr.match(/run \d of 3/g)).toEqual(['run 1 of 3']);

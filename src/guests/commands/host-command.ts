@@ -27,6 +27,7 @@ import { parseAcceptors, parseRatio, parseSeconds, wholeNumberParser } from '../
 import { parseRatioText } from '../../cli/basics/ratio.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { drawSeed } from '../../system/seed.js';
 
 /** Explains the values of -w and --consistency-models. The help of `hunt` and `grade` includes it too. */
 export const workloadsHelpText = `Workloads (-w), and what your nodes must do in each:
@@ -314,16 +315,16 @@ export function addHostCommand(
   addMaelstromOptions(hostCommand);
 }
 
-/** Runs the test until a run does not pass. With --seed, each further run takes the next seed. */
+/** Runs the test until a run does not pass. Each further run takes the next seed. */
 async function repeatTest(
   count: number,
   options: RunOptions,
   run: (options: RunOptions) => Promise<number>,
 ): Promise<number> {
+  const firstSeed = options.seed === undefined ? drawSeed() : Number(options.seed);
   for (let done = 0; done < count; done++) {
     if (count > 1) printNotice(`run ${done + 1} of ${count}`);
-    const seed = options.seed === undefined ? {} : { seed: String((Number(options.seed) + done) % 2 ** 32) };
-    const code = await run({ ...options, ...seed });
+    const code = await run({ ...options, seed: String((firstSeed + done) % 2 ** 32) });
     if (code !== exitCodes.success) return code;
   }
   return exitCodes.success;
