@@ -5,7 +5,6 @@
  */
 import { fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { randomClientId, standaloneLayout, startStandaloneNode } from '../src/standalone/standalone-node.js';
@@ -13,6 +12,7 @@ import { nodeId } from '../src/paxos/ballot.js';
 import { createMachine } from '../src/protocols/machines.js';
 import { createLogClient, stepLogClient } from '../src/protocols/log/core/client/client.js';
 import { majorityQuorums } from '../src/paxos/quorum.js';
+import { freeUdpPort } from '../test/free-port.js';
 import { median, print } from './figures.js';
 import { batchMax } from './loaded-cluster.js';
 
@@ -71,18 +71,10 @@ async function runNode(id: number | null, { ports: numbers, key }: Settings): Pr
   process.send?.('ready');
 }
 
-async function freePort(): Promise<number> {
-  const socket = createSocket('udp4').bind(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const { port } = socket.address();
-  socket.close();
-  return port;
-}
-
 const delay = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 async function rate(key: string | null): Promise<Rate> {
-  const ports = [await freePort(), await freePort(), await freePort()];
+  const ports = [await freeUdpPort(), await freeUdpPort(), await freeUdpPort()];
   const text = JSON.stringify({ ports, key } satisfies Settings);
   const nodes = ['0', '1', '2', 'client'].map((name) =>
     fork(script, [root, name, text], { env: { ...process.env, XDG_RUNTIME_DIR: tmpdir() } }),

@@ -1,6 +1,5 @@
 /** A node that is started by hand: its port, its disk, and how it answers clients not in its config file. */
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
@@ -15,6 +14,7 @@ import { type Effect, type Input, send } from '../../src/paxos/effect.js';
 import type { Machine } from '../../src/paxos/machine-options.js';
 import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import type { NodeRecord } from '../../src/schema/trace.js';
+import { freeUdpPort } from '../free-port.js';
 
 const open: { close(): void }[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-by-hand-'));
@@ -92,16 +92,6 @@ async function startOne(
   return { node, heard };
 }
 
-/** A port that was free a moment ago. */
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0));
-    });
-  });
-}
-
 const answers =
   (text: string) =>
   (record: NodeRecord): boolean =>
@@ -111,7 +101,7 @@ const answers =
     record.input.message.answers === text;
 
 test('a replica learns the ports of clients from their datagrams, and answers each at its own port', async () => {
-  const port = await freePort();
+  const port = await freeUdpPort();
   const replica = await startOne(port, { node: nodeId(0) });
   expect(replica.node.port).toBe(port);
   const clients = await Promise.all([1, 2, 3].map(() => startOne(port, { node: randomClientId(), machine: asker() })));
@@ -121,7 +111,7 @@ test('a replica learns the ports of clients from their datagrams, and answers ea
 });
 
 test('a replica refuses a client of another app, and both report the refusal', async () => {
-  const port = await freePort();
+  const port = await freeUdpPort();
   const replica = await startOne(port, { node: nodeId(0) });
   const client = await startOne(port, { node: randomClientId(), machine: asker(), logSettings: log('chat') });
   client.node.propose('history', null);
@@ -133,7 +123,7 @@ test('a replica refuses a client of another app, and both report the refusal', a
 });
 
 test('a node whose port is in use fails to start, and says so in one sentence', async () => {
-  const port = await freePort();
+  const port = await freeUdpPort();
   await startOne(port, { node: nodeId(0) });
   await expect(startOne(port, { node: nodeId(0) })).rejects.toThrow(
     `UDP port ${port} of 127.0.0.1 is not available: it is in use`,
@@ -141,7 +131,7 @@ test('a node whose port is in use fails to start, and says so in one sentence', 
 });
 
 test('a restart keeps the disk id and increments the incarnation; another cluster refuses the disk', async () => {
-  const port = await freePort();
+  const port = await freeUdpPort();
   const first = await startOne(port, { node: nodeId(0), diskFolder: folder });
   first.node.close();
   open.length = 0;
