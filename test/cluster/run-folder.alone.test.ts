@@ -118,6 +118,14 @@ test('removeStaleRunFolders() removes abandoned run folders and no others', asyn
   expect(isThere).toEqual([true, true, true, true, false, false]);
 });
 
+test('a run that ends while its folder is examined causes no error', async () => {
+  const { path } = planRunFolder();
+  mkdirSync(path);
+  const removal = removeStaleRunFolders();
+  rmSync(path, { recursive: true });
+  await expect(removal).resolves.toBeUndefined();
+});
+
 test('the folder of a run that is just starting is never removed as stale', async () => {
   const { listen } = Server.prototype;
   const seen: (readonly string[])[] = [];

@@ -194,10 +194,16 @@ async function runOwnerState(runtimeFolder: string, name: string): Promise<'aliv
 }
 
 function isAbandonedFolder(path: string): boolean {
-  const changedMs = [path, ...readdirSync(path).map((name) => join(path, name))].map(
-    (each) => lstatSync(each, { throwIfNoEntry: false })?.mtimeMs ?? 0,
-  );
-  return Date.now() - Math.max(...changedMs) > abandonedFolderAgeMs;
+  try {
+    const changedMs = [path, ...readdirSync(path).map((name) => join(path, name))].map(
+      (each) => lstatSync(each).mtimeMs,
+    );
+    return Date.now() - Math.max(...changedMs) > abandonedFolderAgeMs;
+  } catch (error) {
+    // Another process is removing the folder: its own run as it ends, or one that starts.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw error;
+  }
 }
 
 /** Simulates the loss of a node's disk by emptying its folder. The node creates a fresh disk at its next start. */
