@@ -7,6 +7,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runtimeFolderPath } from '../../src/cluster/run/run-folder.js';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
@@ -86,9 +87,9 @@ export function start(
     kill: (signal) => void (isGroup ? process.kill(-Number(child.pid), signal) : child.kill(signal)),
     untilSpawned: async (count) => {
       const spawned = (): number => {
-        const [folder] = runFolders(temporary).map((name) => path.join(temporary, name, 'trace.ndjson'));
-        if (folder === undefined || !existsSync(folder)) return 0;
-        return readFileSync(folder, 'utf8').split('"spawned"').length - 1;
+        const [trace] = runFolders(temporary).map((folder) => path.join(folder, 'trace.ndjson'));
+        if (trace === undefined || !existsSync(trace)) return 0;
+        return readFileSync(trace, 'utf8').split('"spawned"').length - 1;
       };
       await until(() => child.exitCode !== null || spawned() >= count, {
         wanted: `${count} workers`,
@@ -109,12 +110,15 @@ export function start(
       });
       return within(matched, { wanted: String(pattern), seen });
     },
-    nothingLeft: async () => {
-      const remains = () => [...left(), ...runFolders(temporary)];
-      await until(() => remains().length === 0, { wanted: 'the end of all processes and run folders', seen: remains });
-      rmSync(temporary, { recursive: true });
-    },
+    nothingLeft: () => untilNothingLeft(temporary),
   };
+}
+
+/** Waits until no process has `temporary` as its TMPDIR and no run folder lies in it. Then removes it. */
+export async function untilNothingLeft(temporary: string): Promise<void> {
+  const seen = () => [...processesWith(`TMPDIR=${temporary}`), ...runFolders(temporary)];
+  await until(() => seen().length === 0, { wanted: 'the end of all processes and run folders', seen });
+  rmSync(temporary, { recursive: true });
 }
 
 /** Runs the program until it exits, and checks that it leaves no process or run folder behind. */
@@ -167,6 +171,14 @@ export function processesWith(variable: string): number[] {
     });
 }
 
+/**
+ * Returns the run folders of programs whose TMPDIR is `temporary`. It does not look inside them, since they may be
+ * removed at any moment.
+ */
 function runFolders(temporary: string): string[] {
-  return readdirSync(temporary, { recursive: true, encoding: 'utf8' }).filter((name) => /run-\d+-[\w-]+$/.test(name));
+  const runtimeFolder = path.join(temporary, path.basename(runtimeFolderPath()));
+  if (!existsSync(runtimeFolder)) return [];
+  return readdirSync(runtimeFolder)
+    .filter((name) => name.startsWith('run-'))
+    .map((name) => path.join(runtimeFolder, name));
 }

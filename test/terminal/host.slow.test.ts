@@ -1,11 +1,11 @@
 /** The dashboard for hosted programs, in a real terminal. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
-import { processesWith } from '../cli/program.js';
+import { processesWith, untilNothingLeft } from '../cli/program.js';
 import { until } from '../waiting.js';
 import { openProgram } from './terminal.js';
 
@@ -101,9 +101,7 @@ test.runIf(process.platform === 'linux')(
       const seen = () => processesWith(`TMPDIR=${folder}`);
       await until(() => seen().length >= there, { wanted: `${there} processes`, seen, everyMs: 1 });
       await terminal.close();
-      await until(() => seen().length === 0, { wanted: `the end of all processes, killed at ${there}`, seen });
-      expect(readdirSync(folder, { recursive: true }).filter((name) => /run-\d+-/.test(String(name)))).toEqual([]);
-      rmSync(folder, { recursive: true });
+      await untilNothingLeft(folder);
     }
   },
 );
