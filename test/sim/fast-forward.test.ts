@@ -11,13 +11,15 @@ import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { createHandClock } from './hand-clock.js';
 
+type Seen = { readonly record: TraceRecord; readonly wallMs: number };
+
 async function open(name: string, seed: number, overrides: readonly string[] = [], isRunning = true) {
   const loaded = await loadPreset(name, { presetsFolder: 'presets', overrides, seed });
   if (!loaded.ok) expect.fail(loaded.reason);
   const wallClock = createHandClock();
   const session = createSimulatedSession({ preset: loaded.preset, seed, createMachine, wallClock, isRunning });
   const cluster = createClusterView();
-  const seen: { readonly record: TraceRecord; readonly wallMs: number }[] = [];
+  const seen: Seen[] = [];
   session.subscribe((records) => {
     for (const record of records) {
       cluster.fold(record);
@@ -34,6 +36,17 @@ async function open(name: string, seed: number, overrides: readonly string[] = [
     return { passedMs, fastMs };
   };
   return { session, cluster, seen, pass };
+}
+
+/** Returns the speed of the clock during the travel of each message that is no background message. */
+function travelSpeedsOf(seen: readonly Seen[]): number[] {
+  const steps = seen.flatMap(({ record, wallMs }) => (record.kind === 'step' ? [{ ...record, wallMs }] : []));
+  return steps.flatMap(({ input, cause, atMs, wallMs }) => {
+    if (input.type !== 'message' || isBackgroundMessage(input.message.type)) return [];
+    const sent = steps.find(({ node, sequence }) => node === cause?.from && sequence === cause.step);
+    const isTravelling = sent !== undefined && atMs - sent.atMs >= paces.normal.baseDelayMinMs;
+    return isTravelling ? [(atMs - sent.atMs) / (wallMs - sent.wallMs)] : [];
+  });
 }
 
 const seeds = [1, 2, 3];
@@ -80,6 +93,20 @@ describe('a silence passes quickly', () => {
     expect(median(waitsMs)).toBeLessThan(6_000);
   });
 
+  test.each(['replicas', 'multicast'])('but the election that follows in %s runs in slow motion', async (name) => {
+    for (const seed of seeds) {
+      const { session, cluster, seen, pass } = await open(name, seed);
+      pass(30_000);
+      const node = cluster.leader ?? expect.fail('no leader');
+      await session.request({ type: 'kill', node });
+      const killedAt = seen.length;
+      expect(pass(60_000, () => cluster.leader !== null && cluster.leader !== node).fastMs).toBeGreaterThan(0);
+      const speeds = travelSpeedsOf(seen.slice(killedAt));
+      expect(speeds.length).toBeGreaterThanOrEqual(2);
+      expect(Math.max(...speeds)).toBeLessThan(1.05);
+    }
+  });
+
   test('if the leader is cut off', async () => {
     const { session, cluster, pass } = await open('replicas', 1);
     pass(30_000);
@@ -113,13 +140,7 @@ describe.each(['run2', 'replicas', 'multicast'])('%s with loss', (name) => {
     const recordsOf = ({ seen }: typeof played) => seen.slice(0, played.seen.length).map(({ record }) => record);
     expect(recordsOf(played)).toEqual(recordsOf(stepped));
 
-    const steps = played.seen.flatMap(({ record, wallMs }) => (record.kind === 'step' ? [{ ...record, wallMs }] : []));
-    const speeds = steps.flatMap(({ input, cause, atMs, wallMs }) => {
-      if (input.type !== 'message' || isBackgroundMessage(input.message.type)) return [];
-      const sent = steps.find(({ node, sequence }) => node === cause?.from && sequence === cause.step);
-      const isTravelling = sent !== undefined && atMs - sent.atMs >= paces.normal.baseDelayMinMs;
-      return isTravelling ? [(atMs - sent.atMs) / (wallMs - sent.wallMs)] : [];
-    });
+    const speeds = travelSpeedsOf(played.seen);
     expect(speeds.length).toBeGreaterThan(10);
     expect(Math.max(...speeds)).toBeLessThan(1.05);
   });
