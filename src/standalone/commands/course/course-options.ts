@@ -2,6 +2,7 @@
 import { idsPerGroup } from '../../../paxos/settings/groups.js';
 import { isIpv4 } from '../../../preset/foreign/paxos-conf.js';
 import { quote } from '../../../preset/shapes/problem.js';
+import { seedMax } from '../../../system/seed.js';
 import { didYouMean } from '../../../views/words/nearest.js';
 import { sentenceLevels } from '../../../views/sentences/sentence.js';
 import { parseRatioText } from '../../../cli/basics/ratio.js';
@@ -53,7 +54,6 @@ const isWholeNumber = (from: number, to: number) => (text: string) =>
   /^\d{1,10}$/.test(text) && Number(text) >= from && Number(text) <= to;
 
 const idMax = idsPerGroup - 1;
-const uint32Max = 4_294_967_295;
 
 const courseFlags = {
   'log-level': {
@@ -95,8 +95,8 @@ const courseFlags = {
     environmentVariable: 'PAXOS_SEED',
     placeholder: 'NUMBER',
     about: 'seed for the random numbers that decide message loss and timeouts',
-    expected: `a whole number from 0 to ${uint32Max}`,
-    isValid: isWholeNumber(0, uint32Max),
+    expected: `a whole number from 0 to ${seedMax}`,
+    isValid: isWholeNumber(0, seedMax),
   },
   run: {
     environmentVariable: 'PAXOS_RUN',
