@@ -6,6 +6,7 @@ import { WorkerFailure } from '../node/process/exit-codes.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';
 import { datagramRefusalWords } from '../views/words/message-words.js';
+import { plainIgnoredReason } from '../views/words/recorded-words.js';
 import { type Connection, openConnection } from './connection.js';
 import type { Client, ConnectOptions, ProposeOptions, RequestOptions } from './paxos-tui.js';
 import { PaxosError } from './paxos-error.js';
@@ -253,7 +254,7 @@ class AnswerFinder {
     const { requestId = null, value, decree } = input;
     const refusal = effects.find((effect) => effect.type === 'ignored');
     if (refusal?.type === 'ignored') {
-      if (requestId !== null) this.listener.onRefused(requestId, refusal.reason);
+      if (requestId !== null) this.listener.onRefused(requestId, plainIgnoredReason(refusal.reason));
     } else if (effects.some((effect) => effect.type === 'submit')) {
       if (requestId !== null) this.#awaitDecision(decree, requestId);
     } else this.#waiting = [...this.#waiting, { client, operation: value.trim(), requestId }];

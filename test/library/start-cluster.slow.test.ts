@@ -20,6 +20,7 @@ test('decrees and a broadcast run side by side', async () => {
     expect(await decrees.client.propose('red')).toBe('red');
     await broadcast.kill(await broadcast.leader());
     expect(await broadcast.client.submit('zwölf')).toBe('');
+    await expect(broadcast.client.submit('ö'.repeat(9_000))).rejects.toThrow(/too long: 18000 bytes/);
   } finally {
     const runs = await Promise.all([decrees.stop(), broadcast.stop()]);
     expect(runs.map(({ verdict }) => verdict.text)).toEqual(Array(2).fill('no property was violated'));

@@ -184,6 +184,7 @@ const ignoredSentences: Sentences<IgnoredReason> = {
     sentenceOf(snapshotSentences, snapshotProblems.read(problem)) ?? `${unreadable} (${problem})`,
   'not-a-read': ({ sequence, operation }) =>
     `request ${sequence} is marked as read-only, but its command "${operation}" is not a read`,
+  'value-too-long': ({ length, lengthMax }) => `the value is too long: ${length} bytes, the limit is ${lengthMax}`,
   'session-ended': () =>
     'this client has signed off from the cluster, so it sends no more operations; restart the client',
   'unknown-replica': ({ replica }) =>

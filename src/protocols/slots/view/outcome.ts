@@ -2,6 +2,7 @@
 import { type DecidingRun, type Outcome, labelIn, type TypedOutcome } from '../../../views/cluster/outcome.js';
 import { type ShownRun, ballotText, logViewOf } from '../../../views/cluster/node-cells.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
+import { plainIgnoredReason } from '../../../views/words/recorded-words.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { isAlive, pendingConfigurations } from '../../../views/trace/node-view.js';
 
@@ -34,7 +35,8 @@ export function membershipOutcome(run: ShownRun): readonly Outcome[] {
 export function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): TypedOutcome {
   const { slot, isDecided, refusal, isForgotten } = typed;
   const client = labelIn(run, typed.client);
-  if (refusal !== null) return { text: `${client} did not send ${what}: ${refusal}.`, tone: 'warn' };
+  if (refusal !== null)
+    return { text: `${client} did not send ${what}: ${plainIgnoredReason(refusal)}.`, tone: 'warn' };
   if (isDecided) return { text: `${what} is decided in slot ${slot}.`, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (isForgotten || node === undefined || !isAlive(node))
