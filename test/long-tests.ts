@@ -4,7 +4,7 @@
  */
 import { clearTimeout, setTimeout } from 'node:timers';
 import { beforeEach } from 'vitest';
-import { runningPrograms } from './cli/program.js';
+import { runningPrograms } from './cli/running-programs.js';
 import { deadlineMs } from './waiting.js';
 
 beforeEach(({ task, onTestFinished }) => {

@@ -3,7 +3,8 @@
  * so a hook in program.ts would be registered only once.
  */
 import { afterAll, afterEach } from 'vitest';
-import { removeTemporaryFolders, runningPrograms } from './program.js';
+import { removeTemporaryFolders } from './program.js';
+import { runningPrograms } from './running-programs.js';
 
 // A test that times out while it waits for a program's exit shows what that program has printed.
 afterEach(({ task }) => {

@@ -2,7 +2,7 @@
  * Runs the built program as a child process with a separate temporary folder. Its descendants inherit the folder's path
  * in their environment, which lets tests find them.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -11,7 +11,8 @@ import { runtimeFolderPath } from '../../src/cluster/run/run-folder.js';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { endOf, until, within } from '../waiting.js';
+import { until, within } from '../waiting.js';
+import { running } from './running-programs.js';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
@@ -34,11 +35,6 @@ export type Program = {
 };
 
 const temporaries: string[] = [];
-const running = new Map<ChildProcess, () => string>();
-
-/** Returns the command line and the latest output of each program that has not exited. */
-export const runningPrograms = (): string[] =>
-  [...running].map(([child, output]) => `still running: ${child.spawnargs.join(' ')}\n${endOf(output())}`);
 
 /** Also ends the programs of tests that failed, and removes what these have left. */
 export function removeTemporaryFolders(): void {
