@@ -10,7 +10,7 @@ import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetChanged, verdictAlone } from '../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seeds, triesPerKind] = isLong ? [Number(process.env.PAXOS_SEEDS ?? 60), 8] : [1, 2];
+const [seeds, triesPerKind] = isLong ? [Number(process.env.PAXOS_TUI_SEEDS ?? 60), 8] : [1, 2];
 
 type Records = readonly TraceRecord[];
 
