@@ -2,7 +2,7 @@
 import { idsPerGroup } from '../../../paxos/settings/groups.js';
 import { isIpv4 } from '../../../preset/foreign/paxos-conf.js';
 import { quote } from '../../../preset/shapes/problem.js';
-import { seedMax } from '../../../system/seed.js';
+import { isSeedText, seedMax } from '../../../system/seed.js';
 import { didYouMean } from '../../../views/words/nearest.js';
 import { sentenceLevels } from '../../../views/sentences/sentence.js';
 import { parseRatioText } from '../../../cli/basics/ratio.js';
@@ -96,7 +96,7 @@ const courseFlags = {
     placeholder: 'NUMBER',
     about: 'seed for the random numbers that decide message loss and timeouts',
     expected: `a whole number from 0 to ${seedMax}`,
-    isValid: isWholeNumber(0, seedMax),
+    isValid: isSeedText,
   },
   run: {
     environmentVariable: 'PAXOS_RUN',
