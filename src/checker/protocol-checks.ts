@@ -5,14 +5,19 @@ import type { Preset } from '../schema/preset.js';
 import type { NodeRecord, RunStartRecord, TraceRecord } from '../schema/trace.js';
 import type { ClusterView } from '../views/trace/node-view.js';
 import type { BatchedCall, LatestDecrees, VoterSet } from './certificate/decree-events.js';
-import type { Obstacle, Stall } from './verdict/obstacle.js';
+import type { Work } from './progress/work.js';
+import type { Obstacle } from './verdict/obstacle.js';
 import type { ExpectationState, PropertyName, PropertySentences } from './verdict/verdict.js';
 import type { Violations } from './verdict/violations.js';
 
 export type ProtocolChecks = {
   readonly properties: PropertySentences;
   createChecker(violations: Violations, run: RunStartRecord): RunChecker;
-  /** Absent if we cannot tell what blocks the nodes. Their stalls are then not judged. */
+  /** Absent if the protocol's progress is not judged. */
+  createWork?(run: RunStartRecord): Work;
+  /** Set if the judge of progress runs beside the nodes, and writes a stall into the trace. */
+  readonly areStallsInTrace?: true;
+  /** Absent if we cannot tell what blocks the nodes. */
   createObstacleFinder?(): ObstacleFinder;
   /** Absent if we cannot explain why a value was chosen. */
   readonly certificates?: ProtocolCertificates;
@@ -42,16 +47,20 @@ export type RunChecker = {
 /** Finds out what keeps the nodes of one protocol from deciding. */
 export type ObstacleFinder = {
   fork(): ObstacleFinder;
-  /** Processes a record. `view` already includes this record. */
-  fold(record: TraceRecord, view: ClusterView): void;
-  /** Returns what blocks the cluster, or null. `held()` finds the messages that an injected fault is holding back. */
-  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null;
-  /** Returns the nodes that wait for an answer or a decision. Returns null if no node waits. */
-  wait(view: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null;
+  fold(record: TraceRecord): void;
+  /** Returns what blocks the cluster, or null. */
+  obstacle(view: ClusterView, context: ObstacleContext): Obstacle | null;
   /** Says why a learner stays behind the others, if `obstacle` does not cover that. Returns null if none does. */
   laggingLearner?(view: ClusterView): Obstacle | null;
-  /** Increases when a node starts to wait, gets an answer, or learns a decision. */
-  readonly activityCount: number;
+};
+
+export type ObstacleContext = {
+  /** What `createWork` of the same protocol has returned. */
+  readonly work: Work;
+  /** The running clients that wait for an answer. */
+  readonly clients: readonly NodeId[];
+  /** Finds the messages that an injected fault is holding back. */
+  held(): Obstacle | null;
 };
 
 type ProtocolCertificates = {

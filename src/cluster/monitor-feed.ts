@@ -40,6 +40,10 @@ export class MonitorFeed {
     }, intervalMs);
   }
 
+  get hasTimeLeft(): boolean {
+    return this.#monitor.hasTimeLeft;
+  }
+
   /** Call it when all workers have exited. */
   async finish(): Promise<void> {
     clearInterval(this.#timer);

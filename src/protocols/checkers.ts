@@ -1,5 +1,7 @@
 /** The registry of checkers. */
 import type { ProtocolChecks } from '../checker/protocol-checks.js';
+import type { Work } from '../checker/progress/work.js';
+import type { RunStartRecord } from '../schema/trace.js';
 import { courseChecks, guestsChecks } from '../guests/check/checks.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import { broadcastChecks } from './broadcast/check/checks.js';
@@ -19,6 +21,9 @@ const protocolChecks: { readonly [Name in Protocol]: ProtocolChecks } = {
 };
 
 export const protocolChecksOf = (layout: ClusterLayout): ProtocolChecks => protocolChecks[protocolOf(layout)];
+
+export const workOf = (run: RunStartRecord): Work | null =>
+  protocolChecksOf(run.preset.configuration).createWork?.(run) ?? null;
 
 export const propertySentenceOf = (protocol: Protocol, property: PropertyName): string =>
   protocolChecks[protocol].properties[property] ?? property;

@@ -55,5 +55,5 @@ export type GoalExcuse = (typeof goalExcuses)[number];
 export const runSizeUnits = ['events', 'messages and timers', 'characters'] as const;
 export type RunSizeUnit = (typeof runSizeUnits)[number];
 
-/** How long the nodes have after the last fault to decide, to answer, and to reach their goal. */
+/** How long the nodes have for each step forward: a decision, an answer, or their goal. */
 export const goalWithinMs = 10_000;

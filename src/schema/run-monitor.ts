@@ -10,6 +10,8 @@ export type RunMonitor = {
   advance(records: readonly TraceRecord[], nowMs: number): void;
   /** When `advance` is due even if no record comes, on the clock of the records; null if there is no such time. */
   readonly dueAtMs: number | null;
+  /** Whether work is undone, and has moved forward too recently to be given up. */
+  readonly hasTimeLeft: boolean;
   /** Judges what is left. Call it before the last record of the run is written. */
   finish(): void;
 };

@@ -221,6 +221,7 @@ const isSameVerdict = (one: Verdict, other: Verdict): boolean =>
   one.violationCount === other.violationCount &&
   one.state === other.state &&
   one.isOnlyUnwatched === other.isOnlyUnwatched &&
+  one.progress?.state === other.progress?.state &&
   one.checked === other.checked &&
   one.notChecked === other.notChecked &&
   one.unknown.length === other.unknown.length &&

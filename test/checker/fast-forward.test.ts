@@ -1,6 +1,6 @@
 /** The checker measures a live run on the clock that drives its timers. */
 import { expect, test } from 'vitest';
-import { FaultFreeTime } from '../../src/protocols/slots/check/slot-run-checker.js';
+import { ProgressClock } from '../../src/checker/progress/progress-clock.js';
 import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 
@@ -10,9 +10,12 @@ const clock = (atMs: number, speed: number): TraceRecord => ({
 });
 
 test('a second of fast-forward counts as eight seconds of waiting', () => {
-  const time = new FaultFreeTime({ rules: [], groups: [], pace: 'normal' }, () => false);
-  const records = [clock(1_000, 8), clock(2_000, 1), clock(3_000, 8)];
-  expect(records.map((record) => time.fold(record))).toEqual([1_000, 8_000, 1_000]);
+  const time = new ProgressClock(Number.POSITIVE_INFINITY);
+  const timesMs = [clock(1_000, 8), clock(2_000, 1), clock(3_000, 8)].map((record) => {
+    time.fold(record);
+    return time.nowMs;
+  });
+  expect(timesMs).toEqual([1_000, 9_000, 10_000]);
 });
 
 test('a recording may speed up the clock, but not stop it', () => {

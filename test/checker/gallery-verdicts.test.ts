@@ -28,9 +28,9 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['counts-votes-without-digest', 'l1 finished slot 0 without printing "x"', 'learned "x"'],
   ['wiped-member-votes', 'only its first value counts', 'no slot of the log'],
   ['one-part-is-a-promise', 'only its first value counts', 'no slot of the log'],
-  ['forgets-table-in-force', 'this version of Paxos may have a bug'],
-  ['raises-mark-at-restart', 'this version of Paxos may have a bug'],
-  ['never-asks-itself', 'this version of Paxos may have a bug'],
+  ['forgets-table-in-force', 'although the needed nodes ran and no fault cut them off'],
+  ['raises-mark-at-restart', 'although the needed nodes ran and no fault cut them off'],
+  ['never-asks-itself', 'although the needed nodes ran and no fault cut them off'],
   ['counts-votes-without-digest', 'l1 applies no-op in slot 0', 'checksum'],
 ];
 

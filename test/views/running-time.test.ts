@@ -2,16 +2,12 @@
 import { expect, test } from 'vitest';
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { GoalWatch } from '../../src/protocols/own/check/goal-watch.js';
-import { FaultFreeTime } from '../../src/protocols/slots/check/slot-run-checker.js';
-import type { ProtocolFinding } from '../../src/schema/protocol-finding.js';
 import type { PauseRecord, TraceRecord } from '../../src/schema/trace.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { currentWaits } from '../../src/views/cluster/waits.js';
 import { Activity } from '../../src/views/trace/activity.js';
 import { flightProgress } from '../../src/views/trace/flights.js';
 import { createTrafficView } from '../../src/views/trace/traffic.js';
-import { presetOf } from '../cluster/preset-of.js';
 import { recordsOf } from '../tui/picture/runs.js';
 
 const hourMs = 3_600_000;
@@ -44,14 +40,8 @@ function folded<View extends { fold(record: TraceRecord): unknown }>(
 
 test.each([true, false])('an hour is a stall only if it is no pause (paused: %s)', async (isPaused) => {
   const records = withHour(await recordsOf('run3', { untilMs: 2_500 }), 2_500, isPaused);
-  expect(folded(new BlockedReason(), records).isOverdue).toBe(!isPaused);
-
-  const time = new FaultFreeTime(presetOf({}), () => false);
-  expect(records.reduce((sum, record) => sum + time.fold(record), 0) > time.clientWaitMaxMs).toBe(!isPaused);
-
-  const findings: ProtocolFinding[] = [];
-  folded(new GoalWatch((finding) => findings.push(finding)), records).noteTime(2_500 + hourMs);
-  expect(findings.map(({ type }) => type)).toEqual(isPaused ? [] : ['goal-missed']);
+  const { progress } = folded(new BlockedReason(), records);
+  expect(progress.stalls.length).toBe(isPaused ? 0 : 1);
 });
 
 test('latencies and rates are those of the run without its pause', async () => {

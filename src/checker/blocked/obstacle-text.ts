@@ -8,6 +8,7 @@ import {
   memberChangeBlockedText,
   memberChangeIncompleteText,
 } from '../../views/words/words.js';
+import { waitText } from '../progress/progress-text.js';
 import type { Barrier, CutOff, Obstacle, Reach, Unavailability, UnavailableNode } from '../verdict/obstacle.js';
 
 type ObstacleOf<Kind extends Obstacle['kind']> = Extract<Obstacle, { kind: Kind }>;
@@ -18,14 +19,10 @@ export const obstacleText = (obstacle: Obstacle): string =>
 
 const allLostText = 'all messages are lost (loss 100 %)';
 
-/** What was seen in a stall, without a guess at its cause. */
-export const stallText = ({ waiting, awaited, forMs }: ObstacleOf<'stall'>): string =>
-  `${formatList(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for ` +
-  (awaited === 'answer' ? 'an answer' : 'a decision') +
-  `, and nothing has happened for ${Math.round(forMs / 1000)} s`;
-
 const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<Kind>) => string } = {
-  stall: (stall) => `${stallText(stall)}; no known fault explains this wait, so this version of Paxos may have a bug`,
+  stall: (stall) =>
+    `${waitText(stall.waiting, stall)}, and nothing has moved forward for ${Math.round(stall.forMs / 1000)} s, ` +
+    'although the needed nodes ran and no fault cut them off',
   'all-lost': () => allLostText,
   held: ({ count, from, to }) =>
     count === 1

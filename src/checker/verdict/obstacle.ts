@@ -38,11 +38,12 @@ type Separation = {
 /** Running nodes that the network separates from `from`. */
 export type CutOff = { readonly barrier: Barrier; readonly from: string; readonly nodes: Labels };
 
-/** Nodes have waited longer than the protocol needs to recover, and no fault explains it. */
+/** Nodes have waited longer than the protocol needs to recover, although no fault was in their way. */
 export type Stall = {
   readonly kind: 'stall';
   readonly waiting: Labels;
-  readonly awaited: 'decision' | 'answer';
+  readonly awaited: 'decision' | 'answer' | 'goal';
+  readonly slot?: number;
   readonly forMs: number;
 };
 

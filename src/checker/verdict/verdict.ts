@@ -1,6 +1,7 @@
 /** The verdict on a run: the violated properties with their evidence, and whether the run went as expected. */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Obstacle } from './obstacle.js';
+import type { Progress } from './progress.js';
 
 /**
  * The names of all properties. They are listed in one place, because programs read them in our reports. What a name
@@ -109,6 +110,8 @@ export type Verdict = {
   readonly obstacle: Obstacle | null;
   /** `obstacle` in one sentence. */
   readonly stuck: string | null;
+  /** Present once the run has ended, if `progress` is checked and not violated. It does not affect `state`. */
+  readonly progress?: Progress;
   /** The checked properties, in the order in which the output lists them. */
   readonly checked: readonly PropertyName[];
   /** Properties that cannot be checked at this trace level or for this app. */

@@ -179,14 +179,7 @@ export class Violations {
    * Reports that the nodes labelled `waiting` have waited too long, from `sinceMs` until `second`. A missing record may
    * have ended the wait, or may show a fault that explains it.
    */
-  addStall(
-    property: PropertyName,
-    waiting: readonly string[],
-    text: string,
-    first: Evidence,
-    second: Evidence,
-    sinceMs = first.atMs,
-  ): void {
+  addStall(waiting: readonly string[], text: string, first: Evidence, second: Evidence, sinceMs: number): void {
     // A waiting node keeps asking. If its records stop instead, the one that ended its wait may be missing.
     const halfwayMs = (sinceMs + second.atMs) / 2;
     if (![...this.#lastReportsAtMs].some(([node, atMs]) => atMs >= halfwayMs && waiting.includes(this.label(node)))) {
@@ -194,7 +187,7 @@ export class Violations {
       return;
     }
     const before = this.violations;
-    this.addMissingEvent(property, text, first, second);
+    this.addMissingEvent('progress', text, first, second);
     this.#stalls = [...this.#stalls, ...this.violations.slice(before.length)];
   }
 

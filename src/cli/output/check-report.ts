@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { maxOf } from '../../collections/long-lists.js';
 import type { PropertyName, Verdict, Violation } from '../../checker/verdict/verdict.js';
+import type { Progress } from '../../checker/verdict/progress.js';
 import { propertySentenceOf } from '../../protocols/checkers.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import type { TraceLevel } from '../../schema/preset.js';
@@ -15,8 +16,8 @@ import type { TextOf } from '../../paxos/encoding/value-bytes.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
-  readonly state: Verdict['state'] | 'not checked';
-  /** One sentence about the property. */
+  readonly state: Verdict['state'] | 'not checked' | Progress['state'];
+  /** One sentence about the property. If progress is blocked or not judged, it says who waits, and why. */
   readonly text: string;
   readonly violations: readonly Violation[];
 };
@@ -83,7 +84,7 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
   core?.isSame === true && core.difference !== null;
 
 export function propertyFindings(verdict: Verdict, protocol: Protocol): readonly PropertyFinding[] {
-  const { checked, notChecked } = verdict;
+  const { checked, notChecked, progress } = verdict;
   // The state of each property that has no entry in `verdict.violations`. That list is capped, but it always keeps the
   // first violation of every property. So no violated property is overlooked.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
@@ -91,6 +92,8 @@ export function propertyFindings(verdict: Verdict, protocol: Protocol): readonly
   const judged = checked.map((property): PropertyFinding => {
     const violations = verdict.violations.filter((violation) => violation.property === property);
     const state = violations.length > 0 ? 'violated' : stateOfOthers;
+    if (property === 'progress' && state === 'holds' && progress !== undefined && progress.state !== 'holds')
+      return { property, ...progress, violations };
     return { property, state, text: sentenceOf(property), violations };
   });
   const others = notChecked.map(
@@ -136,6 +139,8 @@ function propertyFindingLines(
   const name = property.padEnd(width);
   if (state === 'holds') return [`holds     ${name}  ${text}`];
   if (state === 'unknown') return [`unknown   ${name}  ${text}`];
+  if (state === 'blocked') return [`blocked   ${name}  ${text}`];
+  if (state === 'not judged') return [`unchecked ${name}  not judged: ${text}`];
   if (state === 'not checked') return [`unchecked ${name}  ${text}`];
   return violations.flatMap((violation) => [`VIOLATED  ${name}  ${violation.text}`, ...evidenceLines(violation)]);
 }
@@ -207,13 +212,14 @@ export function checkReportJunit(
   const count = (state: PropertyFinding['state']): number =>
     properties.filter((finding) => finding.state === state).length;
   const others = hasReplayMismatch(core) ? [coreTestCase(core)] : [];
+  const skipped = count('not checked') + count('blocked') + count('not judged');
   const tests = properties.length + others.length;
   const totals = `tests="${tests}" failures="${count('violated')}" errors="${count('unknown') + others.length}"`;
   const cases = [...properties.map((finding) => propertyTestCase(finding, unknown)), ...others];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="paxos-tui ${command}" ${totals}>`,
-    `  <testsuite name="${escapeXml(file)}" ${totals} skipped="${count('not checked')}">`,
+    `  <testsuite name="${escapeXml(file)}" ${totals} skipped="${skipped}">`,
     ...(cost === null ? [] : costProperties(cost)),
     ...cases,
     '  </testsuite>',
@@ -243,10 +249,12 @@ function coreTestCase(core: ReplayFinding): string {
   return `    <testcase classname="paxos-tui" name="core">\n      ${error}\n    </testcase>`;
 }
 
-function propertyTestCase({ property, state, violations }: PropertyFinding, unknown: readonly string[]): string {
+function propertyTestCase({ property, state, text, violations }: PropertyFinding, unknown: readonly string[]): string {
   const opening = `    <testcase classname="paxos-tui" name="${property}"`;
   if (state === 'holds') return `${opening}/>`;
   if (state === 'not checked') return `${opening}><skipped/></testcase>`;
+  if (state === 'blocked' || state === 'not judged')
+    return `${opening}><skipped message="${escapeXml(`${state}: ${text}`)}"/></testcase>`;
   const isViolated = state === 'violated';
   const element = isViolated ? 'failure' : 'error';
   const message = escapeXml((isViolated ? violations[0]?.text : unknown[0]) ?? '');

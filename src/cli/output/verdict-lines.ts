@@ -27,7 +27,8 @@ export function printExpectation(result: RunResult): void {
 
 /** Prints the final verdict. It is the last output, so `tail` shows it. */
 export function printResult(verdict: Verdict, result: RunResult, seedText: string, options: RunOptions): void {
-  const { checked, notChecked } = verdict;
+  const { notChecked, progress = { state: 'holds' } } = verdict;
+  const checked = verdict.checked.filter((name) => name !== 'progress' || progress.state === 'holds');
   const safety = {
     holds: 'safety holds: no property was violated',
     violated: violatedText(verdict.violations, verdict.violationCount),
@@ -50,6 +51,9 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...violations,
       ...(verdict.state === 'holds' ? [`checked: ${checked.join(', ')}`] : []),
       safety,
+      ...(progress.state === 'holds' || verdict.state !== 'holds'
+        ? []
+        : [`progress is ${progress.state}: ${progress.text}`]),
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),

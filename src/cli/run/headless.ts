@@ -61,6 +61,8 @@ type HeadlessRun = {
 
 /** A node that a user wrote may still change its mind after it has done its work. */
 const afterWorkMs = 1_000;
+/** Nodes that decide slot after slot may never reach their goal. */
+const overtimeMaxMs = 600_000;
 
 async function judgeCluster(
   cluster: OwnedClusterSession,
@@ -82,7 +84,15 @@ async function judgeCluster(
   });
   const { timeScale } = paces[pace];
   let readyAtMs: number | null = null;
-  const elapsedMs = () => (readyAtMs === null ? 0 : (cluster.runningMs() - readyAtMs) / timeScale);
+  const { withinMs } = preset.expect;
+  let overtimeMs = 0;
+  /** The time limit stays ahead of a user's protocol as long as that moves forward. */
+  const elapsedMs = (): number => {
+    const ms = readyAtMs === null ? 0 : (cluster.runningMs() - readyAtMs) / timeScale;
+    const wantedMs = Math.min(ms + afterWorkMs - withinMs, overtimeMaxMs);
+    if (watchesOn && wantedMs > overtimeMs && cluster.hasTimeLeft()) overtimeMs = wantedMs;
+    return ms - overtimeMs;
+  };
   let keptPath: string | null = null;
   let settle: () => void = () => {};
   const over = new Promise<void>((resolve) => {
@@ -101,14 +111,18 @@ async function judgeCluster(
     } else if (isViolated || !watchesOn) settle();
     else {
       const untilLastFaultMs = Math.max(0, (preset.events.at(-1)?.atMs ?? 0) - elapsedMs());
-      cancelLastWatch ??= afterRunningFor(cluster, (untilLastFaultMs + afterWorkMs) * timeScale, settle);
+      cancelLastWatch ??= afterRunningFor(
+        () => cluster.runningMs(),
+        (untilLastFaultMs + afterWorkMs) * timeScale,
+        settle,
+      );
     }
   });
 
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   if (hasClusterStarted(start)) {
     readyAtMs = cluster.runningMs();
-    const cancelLimit = afterRunningFor(cluster, preset.expect.withinMs * timeScale + 1, settle);
+    const cancelLimit = afterRunningFor(() => elapsedMs() * timeScale, withinMs * timeScale + 1, settle);
     await Promise.race([over, cluster.ended, interruption.firstSignal]);
     cancelLimit();
   }
@@ -150,11 +164,11 @@ async function judgeCluster(
 /** Looking more often whether a paused cluster has gone on would be a waste. */
 const pausedCheckIntervalMs = 50;
 
-/** A timer that stands still while an attached dashboard pauses the cluster. Returns a function that cancels it. */
-function afterRunningFor(cluster: OwnedClusterSession, ms: number, call: () => void): () => void {
-  const dueAtMs = cluster.runningMs() + ms;
+/** A timer that follows `runningMs`, which stands still in a pause or a freeze. Returns a function that cancels it. */
+function afterRunningFor(runningMs: () => number, ms: number, call: () => void): () => void {
+  const dueAtMs = runningMs() + ms;
   const check = (): void => {
-    const leftMs = dueAtMs - cluster.runningMs();
+    const leftMs = dueAtMs - runningMs();
     if (leftMs <= 0) call();
     else timer = setTimeout(check, Math.max(leftMs, pausedCheckIntervalMs)).unref();
   };

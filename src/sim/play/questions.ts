@@ -3,9 +3,8 @@
  * runs demonstrate. The first run uses correct Paxos. The second run delivers the same messages to a Paxos that lacks
  * the rule, and stops at the resulting violation.
  */
-import { obstacleText, stallText } from '../../checker/blocked/obstacle-text.js';
 import { createJudge } from '../../checker/judge.js';
-import type { PropertyName, Violation } from '../../checker/verdict/verdict.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
 import type { BugName } from '../../paxos/bugs.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
@@ -17,7 +16,7 @@ import { type ScenarioScript, parseScript } from './script.js';
 import { type CommandBlock, replayScenario } from '../scenario/replay.js';
 import { isQuery, type Move } from '../scenario/move.js';
 import { isWordPrefix } from '../scenario/selection.js';
-import { isEvidenceRecord, judgeEndedTrace, obstacleIn } from '../scenario/verdict.js';
+import { judgeEndedTrace } from '../scenario/verdict.js';
 
 export type Question = {
   /** Position in the file, from 1. */
@@ -236,14 +235,6 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
   });
   return {
     commandCount: index < 0 ? played.length : index + 1,
-    text: `Here the bug makes the run go wrong: ${worst === undefined ? breaks : shortViolationText(worst, trace)}.`,
+    text: `Here the bug makes the run go wrong: ${worst === undefined ? breaks : worst.text}.`,
   };
-}
-
-/** The text of a stall ends with a guess that there is a bug. Here the bug is known, so the guess is left out. */
-function shortViolationText({ property, text, evidence }: Violation, trace: readonly TraceRecord[]): string {
-  if (property !== 'progress') return text;
-  const reportedAt = trace.findIndex((record) => isEvidenceRecord(record, evidence[1]));
-  const obstacle = obstacleIn(trace.slice(0, reportedAt + 1));
-  return obstacle?.kind === 'stall' && obstacleText(obstacle) === text ? stallText(obstacle) : text;
 }

@@ -3,7 +3,7 @@
  * passes if its outcome is the same: the decided values, and the kinds that `verdict` and `obstacle` report.
  */
 import { type DifferenceLine, diffLines } from './line-diff.js';
-import { isSameObstacle, verdictKinds } from './released/findings.js';
+import { isSameObstacle, isSameStall, verdictKinds } from './released/findings.js';
 import { comparableAnswerLine, decisionInLine, type NamesOfCluster, type ReportedDecision } from './released/lines.js';
 import type { CommandBlock, Replay } from './replay.js';
 
@@ -43,7 +43,7 @@ export function compareReplay({ blocks, statesFormat, names }: Replay): Comparis
 }
 
 function answerDifferenceOf({ line, command, expectedLines, actualLines }: CommandBlock): AnswerDifference | null {
-  if (expectedLines === null) return null;
+  if (expectedLines === null || isSameStall(expectedLines, actualLines)) return null;
   const first = expectedLines.findIndex((text, index) => text !== actualLines[index]?.trimEnd());
   if (first < 0 && expectedLines.length === actualLines.length) return null;
   // `line` is the command and `line + 1` is "----", so the expected output starts at `line + 2`.
@@ -73,6 +73,7 @@ function otherFinding(block: CommandBlock, names: NamesOfCluster): OtherOutcome 
     const isSame = isSameObstacle(expectedLines.join(' '), actualLines.join(' '), names);
     return isSame ? null : { line, kind, expected: expectedLines, actual: actualLines };
   }
+  if (isSameStall(expectedLines, actualLines)) return null;
   const [expected, actual] = [verdictKinds(expectedLines), verdictKinds(actualLines)];
   return expected.join('\n') === actual.join('\n') ? null : { line, kind, expected, actual };
 }

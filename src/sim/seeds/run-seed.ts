@@ -8,7 +8,7 @@ import type { TraceRecord } from '../../schema/trace.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createExpectation, type ExpectationResult } from '../../checker/expectation.js';
-import { createJudge, type RunEnding } from '../../checker/judge.js';
+import { createJudge, type Judge, type RunEnding } from '../../checker/judge.js';
 import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
 import type { Preset } from '../../schema/preset.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
@@ -58,8 +58,8 @@ export type SeedResult = {
   readonly strokes?: readonly string[];
 };
 
-/** The hash is optional, since it is slow to compute. */
-type SeedRunDetails = { readonly isHashed: boolean };
+/** The hash and the explanation `stuck` are optional, since they are slow to compute. */
+export type SeedRunDetails = { readonly isHashed: boolean; readonly isExplained?: boolean };
 
 const allDetails: SeedRunDetails = { isHashed: true };
 
@@ -198,15 +198,16 @@ const over: RunEnding = { kind: 'over', reason: 'the simulation is over' };
  * hashed.
  */
 class TraceJudge {
-  readonly #judge = createJudge();
+  readonly #judge: Judge;
   readonly #hash: TraceHash | null;
   #records = 0;
 
   constructor(
-    { isHashed }: SeedRunDetails,
+    { isHashed, isExplained = true }: SeedRunDetails,
     private readonly onRecord: (record: TraceRecord) => void,
     private readonly pace: PaceName = 'full',
   ) {
+    this.#judge = createJudge(isExplained);
     this.#hash = isHashed ? createTraceHash() : null;
   }
 

@@ -8,6 +8,7 @@ import {
   runJudgedWalk,
   runPreset,
   runWithRandomFaults,
+  type SeedRunDetails,
   type SeedResult,
   type SeedRunOptions,
 } from './run-seed.js';
@@ -115,8 +116,11 @@ function runOfPreset(
   isHashed: boolean,
 ): SeedRun<SeedFailure> {
   const { seed } = options;
-  const { trial, sightings } = runAndCount({ ...options, onRecord }, mode, isHashed);
-  const { events, decrees, verdict, outcome } = trial;
+  const { trial: bare, sightings } = runAndCount({ ...options, onRecord }, mode, { isHashed, isExplained: false });
+  const { events, decrees, verdict, outcome } = bare;
+  // To explain a wait takes a third of a run's time. So only a seed that leaves work undone runs again for that.
+  const explained = () => runAndCount({ ...options, onRecord: ignore }, mode, { isHashed: false }).trial;
+  const trial = outcome.state === 'held' || mode === 'plain' ? bare : { ...bare, stuck: explained().stuck };
   const isFailed = verdict.state !== 'holds' || outcome.state !== 'held';
   onResult?.(trial, isFailed);
   return {
@@ -126,7 +130,7 @@ function runOfPreset(
       const otherHash =
         mode === 'swarm'
           ? hashRandomRun(options)
-          : runAndCount({ ...options, onRecord: ignore }, mode, true).trial.hash;
+          : runAndCount({ ...options, onRecord: ignore }, mode, { isHashed: true, isExplained: false }).trial.hash;
       if (otherHash === trial.hash) return null;
       const text = `two runs of seed ${seed} differ. A state machine must use only its state and the command`;
       return { text, failure: { seed, trial, otherHash } };
@@ -139,11 +143,11 @@ const ignore = (): void => {};
 function runAndCount(
   options: SeedRunOptions,
   mode: RunMode,
-  isHashed: boolean,
+  details: SeedRunDetails,
 ): { readonly trial: SeedResult; readonly sightings: SeedsReport['sightings'] } {
   if (mode === 'plain') return { trial: runPreset(options), sightings: {} };
   if (mode === 'strokes') {
-    const trial = runJudgedWalk(options, { isHashed });
+    const trial = runJudgedWalk(options, details);
     return { trial, sightings: trial.combinations };
   }
   const coverageGoals = createCoverageCounter();
@@ -151,7 +155,7 @@ function runAndCount(
     coverageGoals.fold(record);
     options.onRecord(record);
   };
-  return { trial: runWithRandomFaults({ ...options, onRecord }, { isHashed }), sightings: coverageGoals.counts() };
+  return { trial: runWithRandomFaults({ ...options, onRecord }, details), sightings: coverageGoals.counts() };
 }
 
 export function addReports<Failure extends Seeded>(

@@ -51,7 +51,7 @@ test('the command in the comment of two-phase commit shows who is blocked, and w
 test('faults of --set outlast the random ones, and a wrong one is refused', async () => {
   const file = fileURLToPath(new URL('../../../examples/paxos.mjs', import.meta.url));
   const split = await runHere('sim', file, '--swarm', '--set', 'loss=100%');
-  expect([split.code, split.stdout]).toEqual([3, expect.stringContaining('why: messages kept being lost')]);
+  expect([split.code, split.stdout]).toEqual([3, expect.stringContaining('why: messages were lost')]);
   const wrong = await runHere('sim', file, '--set', 'faults=[{at: 1s, kill: n7}]');
   expect(wrong).toMatchObject({ code: 2, stderr: expect.stringContaining('n7') });
 });

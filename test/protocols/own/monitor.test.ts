@@ -148,7 +148,7 @@ const restart = (wipe = ''): string => `faults=[{at: 1s, kill: 1}, {at: 2s, rest
 test.each([
   ['a restart loses it for good', [restart()], ['goal-reached', 'goal-lost', 'goal-missed'], 'violated'],
   ['the disk was wiped', [restart(', wipe: true')], ['goal-reached', 'goal-lost', 'goal-excused'], 'holds'],
-  ['the fault never ends', ['loss=100%'], ['goal-excused'], 'holds'],
+  ['the fault never ends', ['loss=100%'], ['goal-missed'], 'holds'],
   ['a pause does no harm', ['faults=[{at: 1s, pause: 1}, {at: 2s, resume: 1}]'], ['goal-reached'], 'holds'],
 ])('the goal is due again after each fault: %s', (_, settings, expected, state) => {
   const { types, verdict } = run(counting({ invariants: { fine: () => true }, goal }), settings);
@@ -159,6 +159,26 @@ test('the goal is missed ten seconds after the last fault', () => {
   const { records } = run(counting({ goal }), [restart()]);
   const missed = records.find((record) => record.kind === 'finding' && record.finding.type === 'goal-missed');
   expect(missed?.atMs).toBe(12_000);
+});
+
+test.each([
+  [100, true],
+  [240_000, false],
+])('a live run whose time is noted every %i ms misses its goal: %s', (everyMs, isMissed) => {
+  const protocol = counting({ goal: () => false });
+  const early = run(protocol).records.filter(({ atMs }) => atMs < 1_000);
+  const types: string[] = [];
+  const monitor = new ProtocolMonitor(protocol, runToEnd, {
+    report: ({ type }) => types.push(type),
+    warn() {},
+    cutOff() {},
+  });
+  monitor.advance(
+    early.map((record) => (record.kind === 'run' ? { ...record, url: 'ws://127.0.0.1' } : record)),
+    0,
+  );
+  for (let atMs = everyMs; atMs <= 240_000; atMs += everyMs) monitor.advance([], atMs);
+  expect([types.includes('goal-missed'), monitor.hasTimeLeft]).toEqual([isMissed, !isMissed]);
 });
 
 test('without invariants, a run does not count as safe before its first decision', () => {

@@ -88,6 +88,7 @@ test.each(rules)('$question Without $bug', ({ rule }) => {
 test('a stall is told without the guess that there may be a bug', () => {
   const { withoutRule } = playRule({ bug: 'never-asks-itself', scenario: null });
   expect(withoutRule.script.closingComment.at(-1)).toBe(
-    'Here the bug makes the run go wrong: Amy waits for a decision, and nothing has happened for 90 s.',
+    'Here the bug makes the run go wrong: Amy waits for a decision, and nothing has moved forward for 90 s, ' +
+      'although the needed nodes ran and no fault cut them off.',
   );
 });

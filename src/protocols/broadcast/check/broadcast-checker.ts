@@ -6,15 +6,14 @@ import { decreeNumber, type NodeId } from '../../../paxos/ballot.js';
 import { groupOf, type MulticastSettings } from '../../../paxos/settings/groups.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { Preset } from '../../../schema/preset.js';
-import type { NodeRecord, ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
+import type { NodeRecord, ProcessRecord, StepRecord } from '../../../schema/trace.js';
 import type { Violations } from '../../../checker/verdict/violations.js';
 import type { LogProperties } from '../../slots/check/log-properties.js';
-import { type FaultFreeTime, SlotRunChecker } from '../../slots/check/slot-run-checker.js';
+import { SlotRunChecker } from '../../slots/check/slot-run-checker.js';
 import { readProtocolEvents, readStep } from '../../slots/check/step-reader.js';
 import { broadcastPropertyNames } from '../../slots/check/property-sentences.js';
 import { DeliveredLog } from './delivered.js';
 import { LearnerChecker } from './learners.js';
-import { OfferedSlots } from './offered-slots.js';
 import { StoredDecisions } from './stored-decisions.js';
 import { SubmittedValues } from './submissions.js';
 import { ConfigurationChecker } from './configurations.js';
@@ -37,20 +36,16 @@ class BroadcastChecker {
   readonly #submissions: SubmittedValues;
   readonly #storedDecisions: StoredDecisions;
   readonly #learners: LearnerChecker;
-  readonly #offered = new OfferedSlots();
   /** Disk ids of all processes that were started in this run. */
   readonly #disks = new Set<string>();
 
   constructor(violations: Violations, preset: Preset, logSettings: LogSettings, multicast: MulticastSettings) {
-    const { proposers, acceptors, learners } = preset.configuration;
     this.runChecker = new SlotRunChecker({
       violations,
       preset,
       logSettings,
       isBroadcast: true,
       properties: broadcastPropertyNames,
-      nodesText: `${proposers.length + acceptors.length + learners.length} nodes`,
-      isClient,
       chosen: (history) => {
         this.#delivered.recordChosenValue(history);
         this.#storedDecisions.recordChosenValue(history);
@@ -74,15 +69,7 @@ class BroadcastChecker {
     return this.#submissions;
   }
 
-  advanceTime(passedMs: number, faultFreeTime: FaultFreeTime, record: TraceRecord): void {
-    this.#offered.observeNetwork(faultFreeTime.network);
-    this.#learners.judgeProgress(passedMs, this.#offered, faultFreeTime.clientWaitMaxMs, record);
-    this.#learners.advanceTime(passedMs, faultFreeTime.isFaultFree, faultFreeTime.clientWaitMaxMs, record);
-  }
-
-  observeProcess(record: ProcessRecord): void {
-    const { event } = record;
-    this.#offered.observeProcess(record);
+  observeProcess({ event }: ProcessRecord): void {
     if (event.type === 'ready' || event.type === 'reporting') this.#disks.add(event.disk);
   }
 
@@ -125,7 +112,6 @@ class BroadcastChecker {
     if (!isOfAnotherRun) this.#readConfigurations(record);
     const isProposal = input.type === 'message' && input.message.type === 'slot-accept';
     readStep(this.#logProperties, record, senderLost && !(isOfAnotherRun && isProposal));
-    this.#offered.observeStep(record);
     if (groupOf(node) === 'acceptors') this.#storedDecisions.recordStep(record);
     if (!isLearner(node)) return;
     if (input.type === 'boot') {

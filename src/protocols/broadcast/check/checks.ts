@@ -8,6 +8,7 @@ import { logSettingsOf, multicastSettingsOf } from '../../../paxos/layout.js';
 import { SlotEventsFold } from '../../slots/check/slot-events.js';
 import { allowingForWalks } from '../../slots/check/walk-checker.js';
 import { createBroadcastChecker } from './broadcast-checker.js';
+import { BroadcastWork } from './work.js';
 import { BroadcastObstacles } from './obstacles.js';
 import { broadcastPropertySentences } from '../../slots/check/property-sentences.js';
 
@@ -18,6 +19,7 @@ export const broadcastChecks: ProtocolChecks = {
     const [log, multicast] = [logSettingsOf(preset.configuration), multicastSettingsOf(preset.configuration)];
     return allowingForWalks(createBroadcastChecker(violations, preset, log, multicast), run, true);
   },
+  createWork: (run) => new BroadcastWork(run.preset.configuration),
   createObstacleFinder: () => new BroadcastObstacles(),
   certificates: {
     createFold: (latest, layout) => new SlotEventsFold(latest, logSettingsOf(layout)),

@@ -5,7 +5,6 @@
  * - Only-proposed: each printed line was submitted by a client.
  * - Executed-once: the printed lines match the decided log, with one line for each submission.
  * - All-learned: a learner skips no value of a slot that it has learned.
- * - Progress: a learner does not stay behind what the acceptors offer.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
@@ -14,7 +13,6 @@ import { quoteBytes } from '../../../views/words/byte-words.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import { type Violations, evidence, type EvidenceRecord } from '../../../checker/verdict/violations.js';
 import { type DeliveredLog, Uint32List } from './delivered.js';
-import type { OfferedSlots } from './offered-slots.js';
 import type { SubmittedValues } from './submissions.js';
 import { update } from '../../../collections/update.js';
 
@@ -34,10 +32,6 @@ type LearnerOutput = {
    * too.
    */
   hasViolation: boolean;
-  /** How long the learner has been behind the log without printing anything. Reset by any fault. */
-  idleMs: number;
-  /** How long the acceptors have offered the learner its next slot. */
-  offeredForMs: number;
 };
 
 /** A printed line, with the first learner that printed it. */
@@ -67,8 +61,6 @@ export class LearnerChecker {
       origin,
       wasRunningBeforeTrace: false,
       hasViolation: false,
-      idleMs: 0,
-      offeredForMs: 0,
     });
   }
 
@@ -77,54 +69,13 @@ export class LearnerChecker {
     if (learner === undefined) return;
     // A missing step may have printed lines, or restarted the learner. So its count of lines is unknown.
     if (this.violations.hasGap(record.node)) learner.wasRunningBeforeTrace = true;
-    const before = learner.printedLineCount;
     for (const effect of record.effects) {
       if (effect.type === 'snapshot') this.#startFromSnapshot(learner, effect.decree);
-      if (effect.type === 'applied') update(learner, { nextSlot: effect.decree + 1, offeredForMs: 0 });
+      if (effect.type === 'applied') learner.nextSlot = effect.decree + 1;
       if (effect.type === 'chat-log') this.#recordLines(learner, effect.from, effect.lines, record);
     }
-    if (learner.printedLineCount > before) learner.idleMs = 0;
     this.#judgeLineCount(learner, record);
     learner.origin = record;
-  }
-
-  /**
-   * Reports a learner that is behind the log and has printed nothing for more than `boundMs`. Time counts only while
-   * the cluster is free of faults (`isCalm`).
-   */
-  advanceTime(passedMs: number, isCalm: boolean, boundMs: number, origin: EvidenceRecord): void {
-    for (const learner of this.#byNode.values()) {
-      const lags = isCalm && !learner.wasRunningBeforeTrace && learner.printedLineCount < this.delivered.lineCount;
-      learner.idleMs = lags ? learner.idleMs + passedMs : 0;
-      if (learner.idleMs <= boundMs || learner.hasViolation) continue;
-      learner.hasViolation = true;
-      this.#reportLag(learner, origin);
-    }
-  }
-
-  /**
-   * Reports a running learner that has not learned its next slot, although the acceptors have offered it for more than
-   * `boundMs`. Other nodes may be down or cut off meanwhile.
-   */
-  judgeProgress(passedMs: number, offered: OfferedSlots, boundMs: number, origin: EvidenceRecord): void {
-    for (const learner of this.#byNode.values()) {
-      const { node, nextSlot } = learner;
-      const isOffered = offered.isRunning(node) && nextSlot < offered.offeredBelow(node);
-      learner.offeredForMs = isOffered ? learner.offeredForMs + passedMs : 0;
-      if (learner.offeredForMs <= boundMs || learner.hasViolation) continue;
-      learner.hasViolation = true;
-      const label = this.violations.label(node);
-      const seconds = Math.round(learner.offeredForMs / 1000);
-      const offer = `a quorum of acceptors was up for ${seconds} s, and knew the decision`;
-      this.violations.addStall(
-        'progress',
-        [label],
-        `${label} has not learned slot ${nextSlot}, although ${offer}`,
-        evidence(learner.origin, `${label} had learned the slots below ${nextSlot}`),
-        evidence(origin, offer, { slot: nextSlot }),
-        origin.atMs - learner.offeredForMs,
-      );
-    }
   }
 
   /** Continues from the state that a learner had when this dashboard attached. */
@@ -239,22 +190,5 @@ export class LearnerChecker {
       const text = `${extra}. Each learned value must be printed exactly once`;
       this.violations.addMissingEvent('executed-once', text, first, passed);
     }
-  }
-
-  #reportLag({ node, printedLineCount, idleMs, origin: last }: LearnerOutput, origin: EvidenceRecord): void {
-    const label = this.violations.label(node);
-    const seconds = Math.round(idleMs / 1000);
-    const { lineCount } = this.delivered;
-    const printedText = `${label} printed only ${printedLineCount} of the ${lineCount} decided values`;
-    const text = `${printedText}, although it had ${seconds} s without faults to catch up`;
-    const first = evidence(last, `${label} had printed ${formatQuantity(printedLineCount, 'line')}`);
-    this.violations.addStall(
-      'all-learned',
-      [label],
-      text,
-      first,
-      evidence(origin, `the log had ${formatQuantity(lineCount, 'line')}`),
-      origin.atMs - idleMs,
-    );
   }
 }

@@ -1,9 +1,10 @@
 /** Finds out why an atomic broadcast makes no progress, or why a learner stays behind. */
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
-import type { Obstacle, Stall } from '../../../checker/verdict/obstacle.js';
+import type { Obstacle } from '../../../checker/verdict/obstacle.js';
 import { barrierOf, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
 import type { MulticastSettings } from '../../../paxos/settings/groups.js';
+import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { SlotObstacles, statusOf, membersReachedBy, canReachEachOther } from '../../slots/check/slot-obstacles.js';
 import { multicastSettingsOf, type Role } from '../../../paxos/layout.js';
@@ -11,27 +12,19 @@ import { multicastSettingsOf, type Role } from '../../../paxos/layout.js';
 export class BroadcastObstacles {
   private slots = new SlotObstacles('decide');
 
-  get activityCount(): number {
-    return this.slots.activityCount;
-  }
-
   fork(): BroadcastObstacles {
     return forkInto(new BroadcastObstacles(), this);
-  }
-
-  wait(view: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
-    return this.slots.wait(view);
   }
 
   fold(record: TraceRecord): void {
     this.slots.fold(record);
   }
 
-  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
+  obstacle(view: ClusterView, context: ObstacleContext): Obstacle | null {
     return this.slots.obstacle(
       view,
       ({ configuration }) => this.#obstacle(view, multicastSettingsOf(configuration)),
-      held,
+      context,
     );
   }
 

@@ -41,7 +41,7 @@ const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: BugDescri
     known: null,
   },
   'tells-unwritten-knowledge': {
-    breaks: 'all-learned',
+    breaks: 'progress',
     sentence:
       'The acceptors tell a new leader that a slot is already decided, so the leader leaves that slot alone. Bug: ' +
       'the acceptors have not saved the decision to disk. After they restart, no node knows the decision, so the ' +

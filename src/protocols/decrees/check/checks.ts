@@ -3,14 +3,16 @@ import { valueWords } from '../../../views/words/words.js';
 import { compactValue } from '../../../checker/verdict/remembered-values.js';
 import type { ProtocolChecks } from '../../../checker/protocol-checks.js';
 import { DecreeRunChecker } from './decree-checker.js';
-import { DecreeBlockedReason } from './decree-blocked-reason.js';
+import { DecreeWork } from './work.js';
+import { decreeObstacles } from './decree-blocked-reason.js';
 import { DecreeEventsFold } from './decree-events-fold.js';
 import { decreePropertySentences } from './property-sentences.js';
 
 export const decreesChecks: ProtocolChecks = {
   properties: decreePropertySentences,
   createChecker: (violations) => new DecreeRunChecker(violations),
-  createObstacleFinder: () => new DecreeBlockedReason(),
+  createWork: (run) => new DecreeWork(run),
+  createObstacleFinder: () => decreeObstacles,
   certificates: {
     createFold: (latest, layout) => new DecreeEventsFold(latest, layout),
     valueText: (value) => valueWords(compactValue(value)),

@@ -1,139 +1,44 @@
 /** Finds out why the current decree is not decided. */
-import { paces } from '../../../faults/pace.js';
-import { type Ballot, formatBallot, type NodeId } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Role } from '../../../paxos/layout.js';
 import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
-import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
-import type { Obstacle, Stall, Unavailability, UnavailableNode } from '../../../checker/verdict/obstacle.js';
+import type { Obstacle, Unavailability, UnavailableNode } from '../../../checker/verdict/obstacle.js';
 import { allMessagesLost, duel, labelsOf, separationOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
-import { forkInto } from '../../../views/trace/fork.js';
-import { readEffect } from '../../../views/trace/step-events.js';
+import type { ObstacleContext, ObstacleFinder } from '../../../checker/protocol-checks.js';
 import { canReach } from '../../../faults/rules.js';
+import type { DecreeWork } from './work.js';
 
-/** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
-const duelPreemptionsMin = 4;
-/**
- * A duel of proposers is over once none of them has been pre-empted for this long, in milliseconds at full speed. This
- * is longer than any back-off.
- */
-const duelEndsAfterMs = 5_000;
-
-export class DecreeBlockedReason {
-  private decree = -1;
-  private ballots = 0;
-  private preemptions = 0;
-  /** Time since the last pre-emption as the nodes' timers count it, in milliseconds at full speed. */
-  private calmMs = 0;
-  private lastAtMs = 0;
-  /** How many of those milliseconds pass in one of the trace. */
-  private timerRate = 1;
-  private rivals = new Set<NodeId>();
-  /** The clients and proposers that hold a value to be decided. A node forgets that value when it exits. */
-  private nodesWithValue = new Set<NodeId>();
-  /**
-   * The acceptors that voted in each ballot. When a quorum has voted, the value is chosen, even if no node has counted
-   * the votes yet.
-   */
-  private votes = new Map<string, Set<NodeId>>();
-  private isChosen = false;
-  activityCount = 0;
-
-  /** Returns an independent copy. */
-  fork(): DecreeBlockedReason {
-    return forkInto(new DecreeBlockedReason(), this);
-  }
-
-  fold(record: TraceRecord, view: ClusterView): void {
-    const runningMs = view.runningTime.msAt(view.lastRecordAtMs);
-    this.calmMs += (runningMs - this.lastAtMs) * this.timerRate;
-    this.lastAtMs = runningMs;
-    this.timerRate = view.clockSpeed / paces[view.pace].timeScale;
-    if (this.decree !== view.decree) this.#startDecree(view.decree);
-    if (record.kind === 'process' && record.event.type === 'exited') this.nodesWithValue.delete(record.subject);
-    if (record.kind !== 'step') return;
-    const { node, input, effects } = record;
-    if (input.type === 'boot') this.nodesWithValue.delete(node);
-    if (input.type === 'message' && input.message.type === 'request' && input.message.decree === this.decree) {
-      if (!effects.some(({ type }) => type === 'ignored')) this.nodesWithValue.add(node);
-    }
-    for (const effect of effects) {
-      const event = readEffect(effect);
-      if (event.type === 'started') this.activityCount++;
-      if (!('decree' in event) || event.decree !== this.decree) continue;
-      if (event.type === 'submit') {
-        this.nodesWithValue.add(node);
-        this.activityCount++;
-      } else if (event.type === 'began-round') this.ballots++;
-      else if (event.type === 'accepted') this.#countVote(node, event.ballot, view);
-      else if (event.type === 'learned') this.activityCount++;
-      else if (event.type === 'preempted') {
-        this.preemptions++;
-        this.calmMs = 0;
-        this.rivals.add(node);
-        this.rivals.add(event.by.node);
-      }
-    }
-  }
-
-  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
-    if (view.chosenProposal === null) return this.#obstacle(view, held);
+/** It needs no state of its own: the view and the decree's work have it all. */
+export const decreeObstacles: ObstacleFinder = {
+  fork: () => decreeObstacles,
+  fold() {},
+  obstacle(view, context) {
+    if (view.chosenProposal === null) return obstacleToChoice(view, context);
     if (undecidedNodes(view).length === 0) return null;
     const chosen = view.chosenProposal.value;
     if (decidedNodes(view).length > 0) return undeliveredDecision(view, chosen);
-    const cause = this.#obstacle(view, held);
+    const cause = obstacleToChoice(view, context);
     return cause === null ? null : { kind: 'chosen-unlearned', chosen, cause };
-  }
+  },
+};
 
-  wait(view: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
-    if (view.chosenProposal === null && !this.isChosen && !this.#hasValue(view)) return null;
-    const waiting = labelsOf(undecidedNodes(view).filter(isLive));
-    return waiting.length === 0 ? null : { waiting, awaited: 'decision' };
-  }
+const obstacleToChoice = (view: ClusterView, { work, held }: ObstacleContext): Obstacle | null =>
+  allMessagesLost(view) ?? missingRole(view) ?? separation(view) ?? held() ?? contest(view, work as DecreeWork);
 
-  #obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
-    return allMessagesLost(view) ?? missingRole(view) ?? separation(view) ?? held() ?? this.#contest(view);
-  }
-
-  /**
-   * Explains why nothing is decided although all needed nodes are available. The possible reasons are:
-   * - The leader election has no winner yet.
-   * - No client or proposer has a value to propose.
-   * - The proposers keep pre-empting each other.
-   */
-  #contest(view: ClusterView): Obstacle | null {
-    if (view.leader === null) return { kind: 'no-winner' };
-    if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return missingValue(view);
-    if (this.preemptions < duelPreemptionsMin || this.calmMs > duelEndsAfterMs) return null;
-    return duel(view, null, this.rivals, this.ballots);
-  }
-
-  /** Whether a running client or proposer holds a value to be decided. */
-  #hasValue({ nodes }: ClusterView): boolean {
-    return [...this.nodesWithValue].some((node) => {
-      const holder = nodes.get(node);
-      return holder !== undefined && unavailableReason(holder, false) === null;
-    });
-  }
-
-  #countVote(node: NodeId, ballot: Ballot, view: ClusterView): void {
-    const key = formatBallot(ballot);
-    const voters = (this.votes.get(key) ?? new Set()).add(node);
-    this.votes.set(key, voters);
-    this.isChosen ||= voters.size >= quorumsOf(view).phase2;
-  }
-
-  #startDecree(decree: number): void {
-    this.decree = decree;
-    this.ballots = 0;
-    this.preemptions = 0;
-    this.rivals.clear();
-    this.nodesWithValue.clear();
-    this.votes.clear();
-    this.isChosen = false;
-    this.activityCount++;
-  }
+/**
+ * Explains why nothing is decided although all needed nodes are available. The possible reasons are:
+ * - The leader election has no winner yet.
+ * - No client or proposer has a value to propose.
+ * - The proposers keep pre-empting each other.
+ */
+function contest(view: ClusterView, work: DecreeWork): Obstacle | null {
+  if (view.leader === null) return { kind: 'no-winner' };
+  const hasValue = [...view.nodes.values()].some(
+    (node) => work.holders.has(node.node) && unavailableReason(node, false) === null,
+  );
+  if (!work.isChosen && view.chosenProposal === null && !hasValue) return missingValue(view);
+  return work.isDuelling ? duel(view, null, work.rivals, work.ballots) : null;
 }
 
 /** Returns the learners and clients that do not know the decision. */
@@ -207,7 +112,9 @@ function missingValue(view: ClusterView): Obstacle | null {
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>
-    unavailableReason(node, false) === null && plans.some((plan) => plan.node === node.node && plan.value !== null);
+    unavailableReason(node, false) === null &&
+    !node.isPresetValueWithheld &&
+    plans.some((plan) => plan.node === node.node && plan.value !== null);
   return clients.some(hasValue) ? null : { kind: 'no-value', unavailable: [] };
 }
 

@@ -9,7 +9,9 @@
 import { maxOf } from '../../../collections/long-lists.js';
 import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
 import type { Preset } from '../../../schema/preset.js';
-import type { ClusterView } from '../../../views/trace/node-view.js';
+import { lastingLossRatio } from '../../../checker/progress/link-conditions.js';
+import { faultsSentence } from '../../../views/sentences/process-sentences.js';
+import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
 import type { ExpectationState } from '../../../checker/verdict/verdict.js';
 import { formatQuantity, formatList } from '../../../views/words/words.js';
 import type { NodeId } from '../../../paxos/ballot.js';
@@ -44,7 +46,32 @@ export class LogAnswerTracker {
   state(view: ClusterView, preset: Preset, elapsedMs: number, withinMs: number): ExpectationState {
     const missing = this.#missingText(view, preset);
     if (missing === null) return { state: 'held', text: this.#heldText(view, preset) };
-    return unmetExpectation(missing, elapsedMs, withinMs);
+    const unmet = unmetExpectation(missing, elapsedMs, withinMs);
+    const why = unmet.state === 'failed' ? this.#whyBehind(view, preset) : null;
+    return why === null ? unmet : { ...unmet, why };
+  }
+
+  /** Names the faults around the replicas that lag, if all clients have their answers. Otherwise returns null. */
+  #whyBehind(view: ClusterView, preset: Preset): string | null {
+    const { faultSettings } = view;
+    if (faultSettings === null || this.#openClients(view, preset).length > 0) return null;
+    const behind = this.#behind(view);
+    const paused = behind.filter(({ processState }) => processState === 'paused').map(({ label }) => label);
+    if (paused.length > 0) return `${formatList(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`;
+    const isBehind = (node: NodeId | null): boolean => behind.some((each) => each.node === (node ?? each.node));
+    const rules = faultSettings.rules.filter(
+      (rule) => lastingLossRatio(rule) > 0 && (isBehind(rule.from) || isBehind(rule.to)),
+    );
+    const groups = faultSettings.groups.flat().some(isBehind) ? faultSettings.groups : [];
+    if (rules.length + groups.length === 0) return null;
+    return faultsSentence({ ...faultSettings, rules, groups }, (node) => labelOf(view, node));
+  }
+
+  #behind(view: ClusterView): readonly NodeView[] {
+    const top = maxOf(this.#applied.values(), 0);
+    return [...view.nodes.values()].filter(
+      ({ node, roles }) => roles.includes('replica') && isLive(view, node) && (this.#applied.get(node) ?? 0) < top,
+    );
   }
 
   #step({ node, incarnation, effects, cause }: StepRecord): void {
@@ -88,13 +115,17 @@ export class LogAnswerTracker {
     if (applied > (this.#applied.get(node) ?? 0)) this.#applied.set(node, applied);
   }
 
-  #missingText(view: ClusterView, preset: Preset): string | null {
-    const open = preset.clients.flatMap(({ node, workload }) => {
+  #openClients(view: ClusterView, preset: Preset): readonly { node: NodeId; answered: number; asked: number }[] {
+    return preset.clients.flatMap(({ node, workload }) => {
       if (!isLive(view, node)) return [];
       const { invoked = 0, answered = 0 } = this.#clients.get(node) ?? {};
       const asked = Math.max(invoked, plannedOperationCount(workload));
       return asked > answered ? [{ node, answered, asked }] : [];
     });
+  }
+
+  #missingText(view: ClusterView, preset: Preset): string | null {
+    const open = this.#openClients(view, preset);
     const [first] = open;
     if (first !== undefined) {
       const sum = (pick: 'answered' | 'asked'): number => open.reduce((total, each) => total + each[pick], 0);
@@ -110,7 +141,7 @@ export class LogAnswerTracker {
       return `the checker is still waiting for a status report from ${who}`;
     }
     const top = maxOf(this.#applied.values(), 0);
-    const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
+    const behind = this.#behind(view);
     if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
     return `${who} ${behind.length === 1 ? 'has' : 'have'} not yet applied the log up to slot ${top - 1}`;

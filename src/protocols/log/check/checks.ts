@@ -8,6 +8,7 @@ import { SlotEventsFold } from '../../slots/check/slot-events.js';
 import { allowingForWalks } from '../../slots/check/walk-checker.js';
 import { LogAnswerTracker } from './answers.js';
 import { createLogChecker } from './log-checker.js';
+import { LogWork } from './work.js';
 import { LogObstacles } from './obstacles.js';
 import { logPropertySentences } from '../../slots/check/property-sentences.js';
 import { storedAsText } from '../../../paxos/encoding/value-bytes.js';
@@ -18,6 +19,7 @@ export const logChecks: ProtocolChecks = {
     const checker = createLogChecker(violations, run.preset, logSettingsOf(run.preset.configuration));
     return allowingForWalks(checker, run, false);
   },
+  createWork: () => new LogWork(),
   createObstacleFinder: () => new LogObstacles(),
   createAnswerTracker: () => new LogAnswerTracker(),
   certificates: {

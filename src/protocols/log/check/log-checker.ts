@@ -47,8 +47,6 @@ class ReplicaLogChecker {
       hasAppCode: hasCodeOf(this.#app),
       recomputeDigest: (text) => takeSnapshot(readSnapshot(this.#app, text)).digest,
       properties: logPropertyNames,
-      nodesText: `${this.#replicaNodes.size} replicas`,
-      isClient: (node) => !this.#replicaNodes.has(node),
       protocolChecker: this,
       ignoresEventsBeforeTrace: true,
     });

@@ -3,15 +3,16 @@ import { maxOf } from '../../../collections/long-lists.js';
 import type { FaultSettings } from '../../../faults/settings.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
-import type { MemberConfiguration } from '../../../paxos/members.js';
 import { isMembersOperation } from '../core/membership/membership.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
-import type { CutOff, Obstacle, Stall } from '../../../checker/verdict/obstacle.js';
+import type { CutOff, Obstacle } from '../../../checker/verdict/obstacle.js';
 import { barrierOf, labelInView, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import {
   SlotObstacles,
+  configurationsInUse,
   statusOf,
   unavailableReason,
   membersReachedBy,
@@ -35,16 +36,8 @@ export class LogObstacles {
   private changes = new Map<string, NodeId>();
   private slots = new SlotObstacles('applied');
 
-  get activityCount(): number {
-    return this.slots.activityCount;
-  }
-
   fork(): LogObstacles {
     return forkInto(new LogObstacles(), this);
-  }
-
-  wait(view: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
-    return this.slots.wait(view);
   }
 
   fold(record: TraceRecord): void {
@@ -77,15 +70,15 @@ export class LogObstacles {
     for (const [change, its] of this.changes) if (its === client) this.changes.delete(change);
   }
 
-  obstacle(view: ClusterView, held: () => Obstacle | null): Obstacle | null {
-    return this.slots.obstacle(view, () => this.#logObstacle(view), held);
+  obstacle(view: ClusterView, context: ObstacleContext): Obstacle | null {
+    return this.slots.obstacle(view, () => this.#logObstacle(view, context.clients), context);
   }
 
-  #logObstacle(view: ClusterView): Obstacle | null {
+  #logObstacle(view: ClusterView, clients: readonly NodeId[]): Obstacle | null {
     return (
       this.#bootstrap(view) ??
       this.#missingMembers(view) ??
-      this.#separation(view) ??
+      this.#separation(view, clients) ??
       this.slots.duel(view) ??
       this.slots.missingLeader() ??
       this.#delayedChange(view) ??
@@ -120,11 +113,6 @@ export class LogObstacles {
     return living.length === 0 ? this.slots.nextSlot : maxOf(appliedBelow);
   }
 
-  /** Returns the configurations that are still needed: the one for slot `next`, and all later ones. */
-  #configurationsFrom(next: number): readonly MemberConfiguration[] {
-    return this.slots.configurations.filter((_, index, all) => (all[index + 1]?.from ?? next + 1) > next);
-  }
-
   /**
    * Names the nodes that a replica is waiting for in order to bootstrap the cluster. Returns null once any replica
    * knows the members.
@@ -149,7 +137,7 @@ export class LogObstacles {
    */
   #missingMembers(view: ClusterView): Obstacle | null {
     const next = this.#nextOf(view);
-    for (const { from, members, quorums } of this.#configurationsFrom(next)) {
+    for (const { from, members, quorums } of configurationsInUse(this.slots.configurations, next)) {
       const unavailable = unavailableAmong(members.map((member) => statusOf(view, member)));
       const total = members.length;
       const able = total - unavailable.length;
@@ -162,13 +150,13 @@ export class LogObstacles {
   }
 
   /** Explains how a partition or broken links separate the members from each other, or clients from the leader. */
-  #separation(view: ClusterView): Obstacle | null {
+  #separation(view: ClusterView, clients: readonly NodeId[]): Obstacle | null {
     const { faultSettings, nodes } = view;
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
     const next = this.#nextOf(view);
     const label = (node: NodeId): string => labelInView(view, node);
     const barrier = barrierOf(faultSettings);
-    for (const { from, members, quorums } of this.#configurationsFrom(next)) {
+    for (const { from, members, quorums } of configurationsInUse(this.slots.configurations, next)) {
       const able = members.filter(({ node, disk }) => unavailableReason(nodes.get(node), disk) === null);
       const needed = Math.max(quorums.phase1, quorums.phase2);
       const reached = able.map(({ node }) => membersReachedBy(faultSettings, node, able));
@@ -181,9 +169,7 @@ export class LogObstacles {
     }
     const leader = this.slots.leader;
     if (leader === null || nodes.get(leader)?.processState !== 'up') return null;
-    const apart = [...new Set(this.slots.pendingRequests.values())].filter(
-      (client) => !this.#isHeard(view, faultSettings, client, leader),
-    );
+    const apart = clients.filter((client) => !this.#isHeard(view, faultSettings, client, leader));
     if (apart.length === 0) return null;
     return { kind: 'leader-separated', barrier, from: label(leader), nodes: apart.map(label) };
   }

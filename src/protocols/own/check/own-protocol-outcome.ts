@@ -31,6 +31,29 @@ export class OwnProtocolOutcome {
     }
   }
 
+  fork(): OwnProtocolOutcome {
+    const fork = new OwnProtocolOutcome();
+    for (const node of this.#decidedNodes) fork.#decidedNodes.add(node);
+    fork.#nodeCount = this.#nodeCount;
+    fork.#answerCount = this.#answerCount;
+    fork.#checks = this.#checks;
+    fork.#isGoalReached = this.#isGoalReached;
+    fork.#isCutOff = this.#isCutOff;
+    return fork;
+  }
+
+  get hasGoal(): boolean {
+    return this.#checks.hasGoal;
+  }
+
+  get hasRequests(): boolean {
+    return this.#checks.requests > 0;
+  }
+
+  get hasOpenRequest(): boolean {
+    return this.#answerCount < this.#checks.requests;
+  }
+
   get hasDecision(): boolean {
     return this.#decidedNodes.size > 0;
   }

@@ -11,18 +11,18 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { userCodeExitCode } from '../../../schema/control.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { MonitorOutput, RunMonitor } from '../../../schema/run-monitor.js';
-import type { ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
+import type { ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } from '../core/guarded-machine.js';
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 import { recordableText } from '../core/user-values.js';
 import { FloodGauge } from './flood.js';
-import { GoalWatch } from './goal-watch.js';
+import { GoalFindings } from './goal-findings.js';
 import { NodeCopy, placeOf } from './node-copy.js';
 
 export class ProtocolMonitor implements RunMonitor {
   readonly #checks: UserChecks;
-  readonly #goal: GoalWatch | null;
+  #goal: GoalFindings | null = null;
   readonly #flood: FloodGauge;
   readonly #order: CausalOrder;
   /** The copy of each node's latest process. */
@@ -31,7 +31,7 @@ export class ProtocolMonitor implements RunMonitor {
   readonly #exitedIncarnations = new Map<NodeId, number>();
   readonly #running = new Set<NodeId>();
   readonly #paused = new Set<NodeId>();
-  /** Steps in causal order, and the supervisor's records, that have not been judged yet. */
+  /** The nodes' records in causal order, and the supervisor's records, that have not been judged yet. */
   readonly #ready: TraceRecord[] = [];
   /** An invariant that is broken stays so for many steps, and is reported once. */
   readonly #broken = new Set<string>();
@@ -48,9 +48,8 @@ export class ProtocolMonitor implements RunMonitor {
   ) {
     this.#checks = new UserChecks(protocol, (text) => this.#warn(text));
     this.#flood = new FloodGauge(protocol.nodes);
-    this.#goal = this.#checks.hasGoal ? new GoalWatch((finding) => this.#report(finding)) : null;
     this.#order = new CausalOrder({
-      deliver: (record) => void (record.kind === 'step' && this.#ready.push(record)),
+      deliver: (record) => void this.#ready.push(record),
       onGap: () => this.#giveUpCopies(),
       // A copy needs only the inputs of its own node, which a step records even if their sending is missing.
       onMissingCause: () => {},
@@ -58,7 +57,12 @@ export class ProtocolMonitor implements RunMonitor {
   }
 
   get dueAtMs(): number | null {
-    return this.#hasCopies ? (this.#goal?.dueAtMs ?? null) : null;
+    const deadline = this.#hasCopies && this.#checks.hasGoal ? this.#goal?.deadline() : null;
+    return this.hasTimeLeft ? (deadline?.atMs ?? null) : null;
+  }
+
+  get hasTimeLeft(): boolean {
+    return this.#hasCopies && this.#goal?.hasTimeLeft === true;
   }
 
   advance(records: readonly TraceRecord[], nowMs: number): void {
@@ -66,7 +70,7 @@ export class ProtocolMonitor implements RunMonitor {
       if (this.#isCutOff) break;
       const flood = this.#flood.fold(record);
       if (flood !== null) this.#cutOff(flood);
-      else if (record.kind === 'run') this.#begin();
+      else if (record.kind === 'run') this.#begin(record);
       else if (record.kind === 'process' && record.event.type === 'exited' && record.event.code === userCodeExitCode)
         this.#cutOff(record.event.stderrTail.split('\n').at(-1) ?? '');
       if (!this.#hasCopies) continue;
@@ -85,9 +89,10 @@ export class ProtocolMonitor implements RunMonitor {
     this.#writeOutputs();
   }
 
-  #begin(): void {
+  #begin(run: RunStartRecord): void {
     const { invariantNames: invariants, hasGoal } = this.#checks;
-    this.#report({ type: 'checks', invariants, hasGoal, requests: requestsOf(this.protocol)?.length ?? 0 });
+    this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding));
+    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestsOf(this.protocol)?.length ?? 0 });
     for (const text of protocolWarnings(this.protocol)) this.#warn(text);
   }
 

@@ -9,7 +9,7 @@ import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { shrinkFailure } from '../lab/search.js';
-import { hindranceText } from '../check/hindrance.js';
+import { hindranceText } from '../check/checks.js';
 import { createOwnTrafficWords } from '../lab/traffic-words.js';
 import { stateWords } from '../view/own-protocol-words.js';
 import { recordingLine } from '../../../schema/released-names.js';
@@ -66,12 +66,15 @@ export function printWarnings(file: string, warnings: Iterable<string>): void {
   for (const warning of warnings) printNotice(`${file}: ${warning}`);
 }
 
-export function resultOf(run: Pick<ProtocolRun, 'verdict' | 'outcome' | 'obstacles'>): RunResult {
+export const expectationOf = ({ outcome }: Pick<ProtocolRun, 'outcome'>): RunResult['expectation'] =>
+  outcome.state === 'open' ? { ...outcome, state: 'unknown' } : outcome;
+
+export function resultOf(run: ProtocolRun): RunResult {
   const { verdict, outcome, obstacles } = run;
   const isHindered = verdict.state !== 'violated' && outcome.state === 'failed';
   return {
-    expectation: outcome.state === 'open' ? { ...outcome, state: 'unknown' } : outcome,
-    stuck: isHindered ? hindranceText(obstacles) : null,
+    expectation: expectationOf(run),
+    stuck: isHindered ? hindranceText(obstacles, run.configuration) : null,
   };
 }
 

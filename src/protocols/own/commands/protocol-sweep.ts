@@ -17,7 +17,7 @@ import {
   printRun,
   printWarnings,
   type ProtocolJob,
-  resultOf,
+  expectationOf,
   saveRun,
   setupOf,
   type ShownRun,
@@ -41,7 +41,9 @@ export function protocolSweep(job: ProtocolJob, range: SeedRange): Sweep<Protoco
 }
 
 const codeOf = ({ verdict, outcome, difference }: ProtocolFailure): number =>
-  difference === null ? exitCodeOf(verdict, resultOf({ verdict, outcome, obstacles: [] })) : exitCodes.verdictUnknown;
+  difference === null
+    ? exitCodeOf(verdict, { expectation: expectationOf({ outcome }), stuck: null })
+    : exitCodes.verdictUnknown;
 
 /** A report file holds lines of limited length. */
 const lineLengthMax = 2_000;

@@ -9,6 +9,8 @@ export type UserProtocol = {
   readonly invariants?: { readonly [sentence: string]: NodesCheck };
   /** What the nodes must reach once the faults have ended. Read it with `goalOf`. */
   readonly goal?: unknown;
+  /** How many running nodes the protocol needs for its work. Read it with `nodesNeededOf`. */
+  readonly nodesNeeded?: unknown;
   /** What a client asks, one request after the other. Read it with `requestsOf`. */
   readonly requests?: unknown;
 };
@@ -55,6 +57,10 @@ export const goalOf = ({ goal }: UserProtocol): NodesCheck | null =>
 export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | null =>
   Array.isArray(requests) ? requests : null;
 
+/** Null stands for all nodes. */
+export const nodesNeededOf = ({ nodesNeeded: count, nodes }: UserProtocol): number | null =>
+  typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= nodes ? count : null;
+
 const namesByMisspelling = { invariant: 'invariants', goals: 'goal', request: 'requests' } as const;
 
 /** Returns a sentence for each export that looks like a part of the protocol, but has no effect. */
@@ -62,6 +68,9 @@ export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
   ...(protocol.goal !== undefined && goalOf(protocol) === null ? ['"goal" has no effect: it is not a function'] : []),
   ...(protocol.requests !== undefined && requestsOf(protocol) === null
     ? ['"requests" has no effect: it is not an array']
+    : []),
+  ...(protocol.nodesNeeded !== undefined && nodesNeededOf(protocol) === null
+    ? [`"nodesNeeded" has no effect: it is not a whole number from 1 to ${protocol.nodes}`]
     : []),
   ...Object.entries(namesByMisspelling)
     .filter(([wrong, right]) => wrong in protocol && protocol[right] === undefined)

@@ -19,7 +19,6 @@ import {
 } from '../../../sim/world/nodes.js';
 import type { Datagram } from '../../../sim/world/process.js';
 import { loopbackPace } from '../../../sim/world/world.js';
-import type { Obstacle } from '../check/hindrance.js';
 import type { Stage, StageOptions } from './stage.js';
 
 /** Yields after each event that it causes. Once it returns, the faults are over. */
@@ -81,8 +80,8 @@ export class ManualStage implements Stage {
   eventCount = (): number => this.#eventCount;
   lastFaultMs = (): number => this.#lastFaultMs;
   nextAtMs = (): number | null => (this.#isCalm() ? this.#calm.nextAtMs() : this.#nowMs);
-  obstacles = (): readonly Obstacle[] =>
-    this.calmsDown && this.#longestTimeoutMs <= fairTimeoutMs ? [] : [{ kind: 'long-timeouts' }];
+  fairFromMs = (): number =>
+    this.calmsDown && this.#longestTimeoutMs <= fairTimeoutMs ? this.#lastFaultMs : Number.POSITIVE_INFINITY;
 
   advance(): void {
     if (!this.#isCalm()) {

@@ -20,7 +20,8 @@ import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
-import type { Obstacle } from '../check/hindrance.js';
+import { GoalFindings } from '../check/goal-findings.js';
+import type { Hindrance } from '../../../checker/verdict/progress.js';
 import { createTimedStage, type Stage, type StageOptions } from './stage.js';
 import { walkAtRandom } from './walk.js';
 import { UserChecks } from '../core/user-checks.js';
@@ -46,7 +47,7 @@ export type ProtocolRun = {
   readonly faults: ProtocolFaults;
   readonly lastFaultMs: number;
   /** What stood in the nodes' way at the end. */
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly Hindrance[];
   readonly records: readonly TraceRecord[];
   readonly events: number;
   /** Each node's state at the end; null for a node that is down. */
@@ -100,6 +101,10 @@ class ProtocolRunner {
   readonly #startCounts = new Map<NodeId, number>();
   /** Null while the nodes start for the first time. */
   #stage: Stage | null = null;
+  #goal: GoalFindings | null = null;
+  #areFaultsOver = false;
+  /** Until this time, the run need not look whether the time for the work is up. */
+  #unwatchedUntilMs = 0;
   #supervisorSequence = 0;
   /** When the latest timer that has been set is due. */
   #latestTimerMs = 0;
@@ -150,7 +155,7 @@ class ProtocolRunner {
       configuration: this.#preset.configuration,
       faults: this.faults,
       lastFaultMs: this.#stage?.lastFaultMs() ?? 0,
-      obstacles: this.#stage?.obstacles() ?? [],
+      obstacles: this.#hindrances(),
       records: this.#records,
       events: this.#stage?.eventCount() ?? 0,
       states: this.#states,
@@ -165,8 +170,8 @@ class ProtocolRunner {
     this.#stage ??= this.#startStage();
     const stage = this.#stage;
     if (this.#isRunning()) this.#noteProgress(stage);
-    const endMs = Math.min(stage.lastFaultMs() + goalWithinMs, this.#afterWorkEndMs ?? Number.POSITIVE_INFINITY);
     const nextAtMs = stage.nextAtMs();
+    const endMs = this.#afterWorkEndMs ?? this.#workEndMs(stage, nextAtMs);
     if (this.#isRunning() && nextAtMs !== null && nextAtMs <= endMs) {
       const excess = this.#size.excess(stage.eventCount());
       if (excess === null) {
@@ -176,14 +181,33 @@ class ProtocolRunner {
       if (this.#afterWorkEndMs !== null) this.#report({ type: 'ended-early', ...excess });
       else this.#cutOffReason = `${limitText(excess, this.#nowMs())}. Use fewer nodes, or let them send less`;
     }
-    if (this.#isRunning() && this.#outcome.isGoalOpen) {
-      if (Number.isFinite(endMs)) this.#idleUntilMs = endMs;
-      this.#report({ type: 'goal-missed', isHealed: stage.obstacles().length === 0 });
+    if (this.#isRunning() && !this.#outcome.isWorkDone) {
+      if (Number.isFinite(endMs) && this.#outcome.isGoalOpen) this.#idleUntilMs = endMs;
+      if (Number.isFinite(stage.fairFromMs())) this.#goal?.noteTime(endMs);
+      this.#goal?.finish(true);
     }
     this.#states = [...this.#states.keys()].map((id) =>
       isDown(stage.nodes, nodeId(id)) ? null : (this.#machines.get(nodeId(id))?.state() ?? null),
     );
     return false;
+  }
+
+  /**
+   * Returns when the run ends if its work stays undone, or an earlier time that is still after `nextAtMs`. A stall ends
+   * it at once. Other waits last through the planned faults.
+   */
+  #workEndMs(stage: Stage, nextAtMs: number | null): number {
+    if (nextAtMs !== null && nextAtMs <= this.#unwatchedUntilMs) return this.#unwatchedUntilMs;
+    const { atMs = 0, isStall = false } = this.#goal?.deadline() ?? {};
+    const fromMs = isStall ? Math.min(stage.fairFromMs(), stage.lastFaultMs()) : stage.lastFaultMs();
+    const endMs = Math.max(atMs, fromMs + goalWithinMs);
+    this.#unwatchedUntilMs = Math.min(endMs, stage.nowMs() + afterWorkMs);
+    return endMs;
+  }
+
+  #hindrances(): readonly Hindrance[] {
+    const isFair = Number.isFinite(this.#stage?.fairFromMs() ?? 0);
+    return isFair ? (this.#goal?.hindrances() ?? []) : [{ kind: 'long-timeouts' }];
   }
 
   #isRunning(): boolean {
@@ -217,26 +241,36 @@ class ProtocolRunner {
     return machine;
   }
 
-  /** Once the faults are over, looks whether the nodes have done their work, and if so sets the end of the run. */
+  /** Looks whether the nodes have done their work, and if so and the faults are over, sets the end of the run. */
   #noteProgress(stage: Stage): void {
-    const [nowMs, lastFaultMs] = [stage.nowMs(), stage.lastFaultMs()];
-    const isFaultDue = nowMs <= lastFaultMs && (stage.nextAtMs() ?? Number.NaN) <= lastFaultMs;
-    if (this.#afterWorkEndMs !== null || (isFaultDue && lastFaultMs > 0)) return;
-    if (this.#outcome.isGoalOpen) {
+    const [nowMs, lastFaultMs, goal] = [stage.nowMs(), stage.lastFaultMs(), this.#goal];
+    if (this.#afterWorkEndMs !== null || goal === null) return;
+    const isFaultDue = lastFaultMs > 0 && nowMs <= lastFaultMs && (stage.nextAtMs() ?? Number.NaN) <= lastFaultMs;
+    if (!isFaultDue && !this.#areFaultsOver) goal.askAgain();
+    this.#areFaultsOver ||= !isFaultDue;
+    // While faults are still to come, the goal matters only if its time could run out before the last one.
+    const couldStall = lastFaultMs > stage.fairFromMs() + goalWithinMs - afterWorkMs && goal.hasNeededNodes;
+    if (goal.isAsked && (!isFaultDue || couldStall)) {
       const result = this.#checks.evaluateGoal(this.#runningNodes());
-      if (result.failure !== null) this.#cutOffReason = result.failure;
-      else if (result.isReached) this.#report({ type: 'goal-reached' });
+      if (result.failure === null) goal.noteResult(result.isReached);
+      else this.#cutOffReason = result.failure;
     }
-    if (this.#outcome.isWorkDone)
-      this.#afterWorkEndMs = stage.watchesAfterWork ? Math.max(nowMs + afterWorkMs, this.#latestTimerMs) : nowMs;
+    if (isFaultDue || !this.#outcome.isWorkDone) return;
+    const timersEndMs = Math.min(this.#latestTimerMs, lastFaultMs + goalWithinMs);
+    this.#afterWorkEndMs = stage.watchesAfterWork ? Math.max(nowMs + afterWorkMs, timersEndMs) : nowMs;
   }
 
   #onRecord(record: TraceRecord): void {
     if (record.kind === 'step') this.#onStep(record);
     else this.#append(record);
+    this.#goal?.fold(record);
     if (record.kind !== 'run') return;
-    const requests = requestsOf(this.setup.protocol)?.length ?? 0;
-    this.#report({ type: 'checks', invariants: this.#checks.invariantNames, hasGoal: this.#checks.hasGoal, requests });
+    // The recorded pace is for those who watch the run later.
+    const run = { ...record, preset: { ...record.preset, pace: 'full' as const } };
+    const { protocol } = this.setup;
+    const { invariantNames: invariants, hasGoal } = this.#checks;
+    this.#goal = new GoalFindings(run, protocol, (finding) => this.#report(finding));
+    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestsOf(protocol)?.length ?? 0 });
   }
 
   #onStep(record: StepRecord): void {

@@ -3,7 +3,6 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
 import type { SimulatedNodes, WorldOptions } from '../../../sim/world/nodes.js';
 import { createWorld, loopbackPace } from '../../../sim/world/world.js';
-import { networkObstacles, type Obstacle } from '../check/hindrance.js';
 import { lastFaultMsOf, type ProtocolFaults } from './protocol-faults.js';
 import type { NetworkFaults } from '../../../faults/grammar/fault.js';
 import { faultsAfter, isNetworkChange } from '../../../faults/grammar/network-change.js';
@@ -20,8 +19,8 @@ export type Stage = {
   advance(): void;
   /** The time of the last change to the faults; infinite as long as it is not known. */
   lastFaultMs(): number;
-  /** Returns what still stands in the nodes' way. Only without any obstacle is a missed goal a violation. */
-  obstacles(): readonly Obstacle[];
+  /** The time from which messages and timers come on time, unless the trace shows a fault. Infinite if they never do. */
+  fairFromMs(): number;
 };
 
 export type StageOptions = WorldOptions & {
@@ -48,11 +47,6 @@ export function createTimedStage(options: StageOptions, faults: ProtocolFaults):
     nextAtMs: world.nextAtMs,
     advance: world.advance,
     lastFaultMs: () => lastFaultMs,
-    obstacles: () => [
-      ...[...world.nodes.byProcessKey.values()].flatMap(({ node, state }) =>
-        state === 'up' ? [] : [{ kind: state, node }],
-      ),
-      ...networkObstacles(world.faults()),
-    ],
+    fairFromMs: () => 0,
   };
 }

@@ -222,18 +222,6 @@ export class LogProperties {
     );
   }
 
-  /**
-   * Whether the newest configuration can form both a phase-1 and a phase-2 quorum. A member whose disk was replaced
-   * does not count.
-   */
-  hasQuorums(): boolean {
-    const { latest } = this.configurations;
-    if (latest === null) return false;
-    const { members, quorums } = latest;
-    const seated = members.filter(({ node, disk }) => this.acceptors.currentAcceptor(node)?.disk === disk);
-    return seated.length >= Math.max(quorums.phase1, quorums.phase2);
-  }
-
   /** Number of checks that wait for reports of other nodes. */
   get waiting(): number {
     return this.pendingQuorums.waiting + this.promiseCrossCheck.waiting;

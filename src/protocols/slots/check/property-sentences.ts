@@ -105,9 +105,9 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'given enough time without faults, every client got an answer',
+    sentence: 'every client got an answer',
     needsOnlyDecisions: false,
-    broadcastSentence: 'given enough time without faults, every client got an answer',
+    broadcastSentence: 'every client got an answer, and every running learner caught up',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -120,7 +120,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and all learners caught up when given enough time without faults',
+    sentence: 'no learner skipped a value',
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
   },

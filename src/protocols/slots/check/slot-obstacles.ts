@@ -1,11 +1,12 @@
-/** What the log and the broadcast both need to know to say why no slot is decided: requests, leaders and members. */
+/** What the log and the broadcast both need to know to say why no slot is decided: leaders and members. */
 import type { FaultSettings } from '../../../faults/settings.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import type { ProtocolEventsRecord, ProcessRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
-import type { Obstacle, Stall, Unavailability } from '../../../checker/verdict/obstacle.js';
-import { allMessagesLost, duel, labelInView, labelsOf } from '../../../checker/blocked/obstacles.js';
+import type { Obstacle, Unavailability } from '../../../checker/verdict/obstacle.js';
+import { allMessagesLost, duel, labelInView } from '../../../checker/blocked/obstacles.js';
+import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import type { Preset } from '../../../schema/preset.js';
 import { canReach } from '../../../faults/rules.js';
@@ -29,13 +30,6 @@ export class SlotObstacles {
   private ballots = 0;
   private rivals = new Set<NodeId>();
   private hasLeader = false;
-  /** Maps each unanswered request ("client.sequence") to its client. */
-  pendingRequests = new Map<string, NodeId>();
-  /**
-   * Grows with every answer to a client, and with a request that starts while no other is pending. The inactivity timer
-   * restarts whenever this number changes.
-   */
-  activityCount = 0;
 
   constructor(private readonly duelEndsWith: 'applied' | 'decide') {}
 
@@ -47,7 +41,6 @@ export class SlotObstacles {
   fold(record: TraceRecord): void {
     if (record.kind === 'step') this.#step(record);
     else if (record.kind === 'facts') this.#facts(record);
-    else if (record.kind === 'process' && hasEnded(record)) this.#forget(record.subject);
   }
 
   /**
@@ -57,31 +50,18 @@ export class SlotObstacles {
   obstacle(
     view: ClusterView,
     ofProtocol: (preset: Preset) => Obstacle | null,
-    held: () => Obstacle | null,
+    { clients, held }: ObstacleContext,
   ): Obstacle | null {
     const { preset } = view;
     return (
       allMessagesLost(view) ??
       (preset === null || preset.trace === 'counters' ? null : ofProtocol(preset)) ??
-      (this.#mayAwaitAnswer(view) ? held() : null)
+      // The trace level `counters` hides whether a client waits.
+      (clients.length > 0 || preset?.trace === 'counters' ? held() : null)
     );
   }
 
-  /** Whether a client might be waiting for an answer. Always true at trace level `counters`, which hides requests. */
-  #mayAwaitAnswer = ({ preset }: ClusterView): boolean => this.pendingRequests.size > 0 || preset?.trace === 'counters';
-
-  wait({ nodes }: ClusterView): Pick<Stall, 'waiting' | 'awaited'> | null {
-    const all = [...nodes.values()];
-    // A node that does not report to us may be down, which would explain the wait. So we report no stall.
-    if (all.some(({ processState }) => processState === 'unheard')) return null;
-    const clients = new Set(this.pendingRequests.values());
-    const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
-    return waiting.length === 0 ? null : { waiting: labelsOf(waiting), awaited: 'answer' };
-  }
-
-  #step(record: StepRecord): void {
-    const { node, input, effects } = record;
-    if (input.type === 'boot') this.#forget(node);
+  #step({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'applied') this.#applied(effect.decree);
       else if (effect.type === 'decide' && this.duelEndsWith === 'decide') this.#decided(effect.decree);
@@ -90,15 +70,6 @@ export class SlotObstacles {
       else if (effect.type === 'adopted') this.#adopted(node);
       else if (effect.type === 'scout') this.ballots++;
       else if (effect.type === 'preempted') this.#preempted(node, nodeOfMemberId(effect.by.node));
-      else if (effect.type === 'invoke') {
-        const key = `${node}.${effect.sequence}`;
-        if (this.pendingRequests.size === 0) this.activityCount++;
-        this.pendingRequests.set(key, node);
-      } else if (effect.type === 'respond') {
-        const key = `${node}.${effect.sequence}`;
-        this.pendingRequests.delete(key);
-        this.activityCount++;
-      }
     }
   }
 
@@ -113,10 +84,6 @@ export class SlotObstacles {
   #adopted(leader: NodeId): void {
     this.hasLeader = true;
     this.leader = leader;
-  }
-
-  #forget(client: NodeId): void {
-    for (const [request, its] of this.pendingRequests) if (its === client) this.pendingRequests.delete(request);
   }
 
   #applied(slot: number): void {
@@ -143,8 +110,7 @@ export class SlotObstacles {
   }
 
   #configured(configuration: MemberConfiguration): void {
-    if ((this.configurations.at(-1)?.number ?? -1) >= configuration.number) return;
-    this.configurations = [...this.configurations, configuration];
+    this.configurations = withConfiguration(this.configurations, configuration);
   }
 
   #preempted(node: NodeId, by: NodeId): void {
@@ -162,6 +128,15 @@ export class SlotObstacles {
     return this.hasLeader ? null : { kind: 'no-leader' };
   }
 }
+
+type Configurations = readonly MemberConfiguration[];
+
+export const withConfiguration = (known: Configurations, configuration: MemberConfiguration): Configurations =>
+  (known.at(-1)?.number ?? -1) >= configuration.number ? known : [...known, configuration];
+
+/** Returns the configurations that are still needed: the one for slot `next`, and all later ones. */
+export const configurationsInUse = (known: Configurations, next: number): Configurations =>
+  known.filter((_, index) => (known[index + 1]?.from ?? next + 1) > next);
 
 export function statusOf(view: ClusterView, { node, disk }: { readonly node: NodeId; readonly disk: string | null }) {
   return { node, label: labelInView(view, node), why: unavailableReason(view.nodes.get(node), disk) };

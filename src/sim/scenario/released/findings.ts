@@ -16,6 +16,18 @@ export function verdictKinds(lines: readonly string[]): readonly string[] {
   return kinds.length === 0 ? ['nothing'] : [...new Set(kinds)].sort();
 }
 
+/**
+ * Whether two verdicts differ only in how they name a stall. Its nodes include whichever one reported when the time ran
+ * out. And releases up to 92d5f9f0 counted a learner's stall, which names no slot there, as `all-learned`.
+ */
+export function isSameStall(expected: readonly string[], actual: readonly string[]): boolean {
+  const isOfLearner = actual.some((line) => line.startsWith('progress is violated: slot='));
+  const isStall = (line: string): boolean =>
+    line.startsWith('progress is violated') || (isOfLearner && /^all-learned is violated(?!: slot=)/.test(line));
+  const others = (lines: readonly string[]): string => lines.filter((line) => !isStall(line)).join('\n');
+  return expected.some(isStall) && actual.some(isStall) && others(expected) === others(actual);
+}
+
 /** Whether the line can be the output of `verdict`. */
 export const isVerdictLine = (line: string): boolean =>
   line === holdsLine || verdictKinds([line]).some((kind) => kind !== line);

@@ -2,6 +2,8 @@
 import { a1, c1, c2, l1, l2 } from './broadcast-script.js';
 import { type Case, seven, steps, waits, x, y } from './violation.js';
 
+const stalled = 'and nothing has moved forward for 30 s, although the needed nodes ran and no fault cut them off';
+
 export const learnedViolations: readonly Case[] = [
   {
     property: 'validity',
@@ -91,10 +93,10 @@ export const learnedViolations: readonly Case[] = [
     },
   },
   {
-    property: 'all-learned',
+    property: 'progress',
     rule: 'a lagging learner never catches up, although there are no faults',
     levels: steps,
-    text: 'l2 printed only 2 of the 3 decided values, although it had 30 s without faults to catch up',
+    text: `l2 waits for the decision of slot 2, ${stalled}`,
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);
@@ -106,7 +108,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'progress',
     rule: 'a client never gets an answer',
     levels: steps,
-    text: 'c1 still waits for the answer to "x", although there were no faults for 30 s',
+    text: `c1 waits for an answer, ${stalled}`,
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       waits(script, 31_000);

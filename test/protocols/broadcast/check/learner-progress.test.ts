@@ -1,4 +1,4 @@
-/** A fault of the network excuses a learner that stays behind only if it keeps the learner from a quorum. */
+/** A fault of the network excuses a learner that stays behind only if it acts on a message. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../../src/protocols/machines.js';
@@ -12,13 +12,13 @@ test.each([
   ['cut p2 -> l1', true],
   ['delay 10s a1 -> l1', true],
   ['partition l1 a2 | a3', false],
-  ['cut l1 -> a3', false],
+  ['cut l1 -> a3', true],
   ['delay 2s a3 -> l1', false],
 ])('after "%s", progress is violated: %s', (fault, isViolated) => {
   const text = deafLearner.replace('\nquietly wait 35s\n', `\n${fault}\n----\n\nquietly wait 35s\n`);
   expect(text).toContain(fault);
   const replay = replayScenario(text, createMachine);
   expect(replay.ok && replay.blocks.at(-1)?.actualLines).toEqual([
-    isViolated ? 'progress is violated: slot=1 nodes=l1' : 'all properties hold so far',
+    isViolated ? expect.stringContaining('progress is violated: slot=1 ') : 'all properties hold so far',
   ]);
 });

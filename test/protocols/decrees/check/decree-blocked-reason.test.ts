@@ -143,9 +143,10 @@ describe('why nothing is decided', () => {
     [8, undefined],
   ])('a second after the last pre-emption, with the clock at %ix, the obstacle is %s', (speed, kind) => {
     const script = preempts(busy(presetOf(small, { pace: 'full' })), 14).supervisor({ kind: 'clock', speed });
-    const later = script.acts(a2);
+    const later: readonly unknown[] = Array.from({ length: 4 }, () => script.acts(a2));
     const judge = createJudge();
-    for (const record of script.records) judge.fold(record === later ? { ...later, atMs: later.atMs + 1_000 } : record);
+    for (const record of script.records)
+      judge.fold({ ...record, atMs: record.atMs + 250 * (later.indexOf(record) + 1) });
     expect(judge.verdict().obstacle?.kind).toBe(kind);
   });
 

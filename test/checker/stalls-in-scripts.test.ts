@@ -1,10 +1,11 @@
 /** A client waits and nothing happens. Either the reason is named, or the property `progress` is violated. */
 import { describe, expect, test } from 'vitest';
-import { createJudge } from '../../../src/checker/judge.js';
-import { type FaultRule, type FaultSettings, noFault } from '../../../src/faults/settings.js';
-import type { Verdict } from '../../../src/checker/verdict/verdict.js';
-import { LogScript, c3, r0, r1, r2 } from '../../protocols/log/check/log-script.js';
-import { verdictOf } from '../verdict-of.js';
+import { createJudge } from '../../src/checker/judge.js';
+import { type FaultRule, type FaultSettings, noFault } from '../../src/faults/settings.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
+import { LogScript, c3, r0, r1, r2 } from '../protocols/log/check/log-script.js';
+import { send } from '../../src/paxos/effect.js';
+import { verdictOf } from './verdict-of.js';
 
 /** A log of three replicas that has answered one command of c3. */
 function up(): LogScript {
@@ -29,7 +30,9 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1, reporter = 
   return judge.verdict();
 }
 
-const unexplained = 'no known fault explains this wait, so this version of Paxos may have a bug';
+const idleLoss: FaultRule = { ...noFault, types: ['slot-accepted'], lossRatio: 1 };
+
+const accusation = 'although the needed nodes ran and no fault cut them off';
 
 describe('a client waits and nothing happens', () => {
   test('with a running quorum, progress is violated after 100 s, but not after 80 s', () => {
@@ -40,7 +43,7 @@ describe('a client waits and nothing happens', () => {
     };
     expect(judgedAfter(waiting(), 80)).toMatchObject({ state: 'holds', stuck: null });
     const { violations, stuck } = judgedAfter(waiting(), 100);
-    expect(stuck).toBe(`c3 waits for an answer, and nothing has happened for 100 s; ${unexplained}`);
+    expect(stuck).toBe(`c3 waits for an answer, and nothing has moved forward for 100 s, ${accusation}`);
     expect(violations.map(({ property }) => property)).toEqual(['progress']);
   });
 
@@ -51,16 +54,6 @@ describe('a client waits and nothing happens', () => {
     expect(stuck).toBe(
       'slot 1 is stuck, because r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes',
     );
-    expect(violations).toEqual([]);
-  });
-
-  test('network faults are given as the reason if there is no other', () => {
-    const script = up();
-    const rules = [{ ...noFault, types: ['slot-accepted' as const], lossRatio: 1 }];
-    script.supervisor({ kind: 'faults', settings: { seed: 1, rules, groups: [] } });
-    script.invokes(2, 'put a 2');
-    const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('the network loses 100 % of all accepted messages');
     expect(violations).toEqual([]);
   });
 
@@ -83,7 +76,7 @@ test('an idle log does not violate progress if no client waits', () => {
   expect(judgedAfter(up().exits(r2) as LogScript, 500)).toMatchObject({ state: 'holds', stuck: null });
 });
 
-describe('a fault excuses a stall only if it keeps the client from a quorum', () => {
+describe('a fault excuses a stall only if it acts', () => {
   const rule = (change: Partial<FaultRule>) => ({ rules: [{ ...noFault, ...change }] });
   const burst = (enterRatio: number, leaveRatio: number) => rule({ burst: { enterRatio, leaveRatio, lossRatio: 1 } });
   const slow = rule({ delayMinMs: 2_000, delayMaxMs: 2_000 });
@@ -94,31 +87,54 @@ describe('a fault excuses a stall only if it keeps the client from a quorum', ()
     return script;
   };
 
+  /** For 100 s, c3 asks r0 once a second. Each request has the given fate; null leaves no record of it. */
+  function asking(faults: Partial<FaultSettings>, fate: 'lost' | 'held' | null): Verdict {
+    const script = stalled(faults);
+    const judge = createJudge();
+    for (const record of script.records) judge.fold(record);
+    let sequence = script.records.filter(({ node }) => node === r0).length;
+    for (let atMs = 1_000; atMs <= 100_000; atMs += 1_000) {
+      const asked = script.acts(c3, send([r0], { type: 'client-request', session: 7, commands: '' }));
+      judge.fold({ ...asked, atMs });
+      const message = { from: c3, incarnation: 1, step: asked.sequence, part: 0 };
+      const header = { node: r0, incarnation: 1, sequence: sequence++, atMs };
+      if (fate !== null) judge.fold({ ...header, kind: 'fate', message, fate, delayMs: 0 });
+    }
+    return judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
+  }
+
+  test.each<readonly [string, Partial<FaultSettings>, 'lost' | 'held' | null, string | null]>([
+    ['a partition', { groups: [[r0], [c3]] }, 'lost', 'the partition lost messages'],
+    ['loss of 20 %', rule({ lossRatio: 0.2 }), 'lost', 'messages were lost'],
+    ['loss of 19 %', rule({ lossRatio: 0.19 }), 'lost', null],
+    ['heavy loss of another type', { rules: [...rule({ lossRatio: 0.1 }).rules, idleLoss] }, 'lost', null],
+    ['rare, short bursts', burst(0.01, 0.5), 'lost', null],
+    ['long bursts', burst(0.01, 0.01), 'lost', 'messages were lost'],
+    ['a hold', rule({ isHeld: true }), 'held', 'messages were held'],
+    ['a user who drops each message', {}, 'lost', 'messages were lost'],
+    ['a firewall', {}, null, 'no message arrived'],
+  ])('%s', (_what, faults, fate, hindrance) => {
+    const { state, progress } = asking(faults, fate);
+    const text = `c3 waits for an answer: ${hindrance} from c3 to r0`;
+    expect([state, progress]).toEqual(
+      hindrance === null ? ['violated', undefined] : ['holds', { state: 'blocked', text }],
+    );
+  });
+
   test.each<readonly [string, Partial<FaultSettings>, seconds: number, Verdict['state']]>([
-    ['a partition around one follower', { groups: [[r0, r1, c3], [r2]] }, 100, 'violated'],
-    ['a partition around the leader', { groups: [[r1, r2, c3], [r0]] }, 100, 'violated'],
-    [
-      'a partition with the client in the minority',
-      {
-        groups: [
-          [r0, r1],
-          [r2, c3],
-        ],
-      },
-      100,
-      'holds',
-    ],
-    ['loss to one follower', rule({ to: r2, lossRatio: 0.9 }), 100, 'violated'],
-    ['loss from the leader', rule({ from: r0, lossRatio: 0.9 }), 100, 'holds'],
-    ['loss on all links', rule({ lossRatio: 0.5 }), 100, 'holds'],
-    ['rare, short bursts', burst(0.01, 0.5), 100, 'violated'],
-    ['long bursts', burst(0.01, 0.01), 100, 'holds'],
-    ['a delay, for less than a hundred times as long', slow, 190, 'holds'],
-    ['a delay, for longer', slow, 210, 'violated'],
-    ['two delays on one link', { rules: [...slow.rules, { ...noFault, to: r1, delayMaxMs: 2_000 }] }, 370, 'holds'],
-    ['delays on two links', { rules: [r1, r2].map((to) => ({ ...noFault, to, delayMaxMs: 2_000 })) }, 210, 'violated'],
+    ['a partition that no message meets', { groups: [[r0, r1], [r2]] }, 35, 'violated'],
+    ['a delay, for less than 40 times as long', slow, 105, 'holds'],
+    ['a delay, for longer', slow, 115, 'violated'],
+    ['two delays on one link', { rules: [...slow.rules, { ...noFault, to: r0, delayMaxMs: 2_000 }] }, 185, 'holds'],
+    ['a delay on an idle link', rule({ to: r1, delayMaxMs: 2_000 }), 35, 'violated'],
   ])('%s', (_what, faults, seconds, state) => {
     expect(judgedAfter(stalled(faults), seconds).state).toBe(state);
+  });
+
+  test('a delay that has ended buys little time', () => {
+    const script = stalled(slow);
+    script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups: [] } });
+    expect(judgedAfter(script, 35).state).toBe('violated');
   });
 
   test('a delay towards a dead replica buys no time', () => {

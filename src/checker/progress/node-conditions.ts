@@ -1,0 +1,106 @@
+/** Which nodes run, and which have their disks. */
+import { maxOf, minOf } from '../../collections/long-lists.js';
+import { breaksPaxos } from '../../faults/grammar/node-fault-kinds.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { consensusNodes } from '../../paxos/configuration.js';
+import { nodesStartedLater } from '../../schema/preset.js';
+import type { ProcessRecord, RunStartRecord } from '../../schema/trace.js';
+import { forkInto } from '../../views/trace/fork.js';
+import type { Hindrance } from '../verdict/progress.js';
+
+type Absence = 'starting' | 'down' | 'paused' | 'not-reporting';
+
+export class NodeConditions {
+  /** The nodes that are more than a client. */
+  servers: readonly NodeId[] = [];
+  private absences = new Map<NodeId, Absence>();
+  private disks = new Map<NodeId, string>();
+  /** The nodes that run on another disk than their first. */
+  private wiped = new Set<NodeId>();
+  private lying = new Set<NodeId>();
+  /** The first node that has ended while its disk lied. It has forgotten promises, so nothing is guaranteed any more. */
+  forgetful: NodeId | null = null;
+  private changesMs = new Map<NodeId, number>();
+
+  fork(): NodeConditions {
+    return forkInto(new NodeConditions(), this);
+  }
+
+  begin({ preset }: RunStartRecord): void {
+    this.servers = consensusNodes(preset.configuration);
+    for (const node of nodesStartedLater(preset)) this.absences.set(node, 'starting');
+  }
+
+  fold({ subject, event }: ProcessRecord, nowMs: number): void {
+    switch (event.type) {
+      case 'spawned':
+        this.absences.set(subject, 'starting');
+        break;
+      case 'ready':
+      case 'reporting':
+        if (this.absences.get(subject) !== 'paused') this.absences.delete(subject);
+        this.disks.set(subject, event.disk);
+        if (event.type === 'ready' && !event.canVote) this.wiped.add(subject);
+        break;
+      case 'resumed':
+        this.absences.delete(subject);
+        break;
+      case 'paused':
+      case 'not-reporting':
+        this.absences.set(subject, event.type);
+        break;
+      case 'ending':
+      case 'exited':
+        this.absences.set(subject, 'down');
+        if (this.lying.has(subject)) this.forgetful ??= subject;
+        break;
+      case 'disk-lies':
+        // A disk that becomes honest again performs the syncs that it skipped.
+        if (breaksPaxos(event)) this.lying.add(subject);
+        else this.lying.delete(subject);
+        return;
+      default:
+        return;
+    }
+    this.changesMs.set(subject, nowMs);
+  }
+
+  runs(node: NodeId): boolean {
+    return !this.absences.has(node);
+  }
+
+  /** Whether the node runs on the disk with this id, or else on its first one. A lying disk counts as lost. */
+  runsWithDisk(node: NodeId, disk: string | null = null): boolean {
+    if (!this.runs(node) || this.lying.has(node)) return false;
+    return disk === null ? !this.wiped.has(node) : (this.disks.get(node) || disk) === disk;
+  }
+
+  get isEveryServerRunning(): boolean {
+    return this.servers.every((node) => this.runs(node));
+  }
+
+  /** A node whose disk lies, or has lied and lost data. */
+  get liar(): NodeId | null {
+    return this.forgetful ?? this.lying.values().next().value ?? null;
+  }
+
+  /** A server that was started by hand may do anything while it does not report. */
+  get isEveryServerKnown(): boolean {
+    return this.servers.every((node) => this.absences.get(node) !== 'not-reporting');
+  }
+
+  /** Returns the time since which no server has started or stopped, and one of `waiting` has run. */
+  steadySinceMs(waiting: readonly NodeId[]): number {
+    const changeMs = (node: NodeId): number => this.changesMs.get(node) ?? 0;
+    return maxOf(this.servers.map(changeMs), waiting.length === 0 ? 0 : minOf(waiting.map(changeMs)));
+  }
+
+  hindrances(): readonly Hindrance[] {
+    const absent = (['down', 'paused', 'not-reporting'] as const).map((kind) => ({
+      kind,
+      nodes: this.servers.filter((node) => this.absences.get(node) === kind),
+    }));
+    const lost = this.servers.filter((node) => this.wiped.has(node) || this.lying.has(node) || node === this.forgetful);
+    return [...absent, { kind: 'lost-disk', nodes: lost } as const].filter(({ nodes }) => nodes.length > 0);
+  }
+}

@@ -1,0 +1,78 @@
+/** The work of a replicated log: clients wait for answers, and need a quorum of each configuration still in use. */
+import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
+import type { Conditions, OpenWait } from '../../../checker/progress/work.js';
+import { maxOf } from '../../../collections/long-lists.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import type { TraceRecord } from '../../../schema/trace.js';
+import { forkInto } from '../../../views/trace/fork.js';
+import { OpenRequests } from '../../slots/check/open-requests.js';
+import { configurationsInUse, withConfiguration } from '../../slots/check/slot-obstacles.js';
+import { isMembersOperation } from '../core/membership/membership.js';
+
+export class LogWork {
+  private requests = new OpenRequests();
+  private configurations: readonly MemberConfiguration[] = [];
+  /** The replicas that know the members. The others wait for all founders, or for a replica that knows. */
+  private initiated = new Set<NodeId>();
+  /** The first slot that each replica has not applied since its start. */
+  private nextSlots = new Map<NodeId, number>();
+  /** Whether the leader has said that a membership change waits for some nodes. */
+  private isChangeWaiting = false;
+
+  fork(): LogWork {
+    return forkInto(new LogWork(), this);
+  }
+
+  get isUndone(): boolean {
+    return this.requests.isUndone;
+  }
+
+  fold(record: TraceRecord, nowMs: number): void {
+    if (record.kind === 'process') this.requests.foldProcess(record);
+    if (record.kind !== 'step') return;
+    const { node, input, effects } = record;
+    if (input.type === 'boot') {
+      this.requests.forget(node);
+      this.nextSlots.delete(node);
+      if (input.recovered.length === 0) this.initiated.delete(node);
+    }
+    for (const effect of effects) {
+      if (effect.type === 'applied') this.nextSlots.set(node, effect.decree + 1);
+      else if (effect.type === 'snapshot') this.nextSlots.set(node, Math.max(effect.decree, this.#nextSlotOf(node)));
+      else if (effect.type === 'configured') {
+        this.configurations = withConfiguration(this.configurations, effect.configuration);
+        this.initiated.add(node);
+      } else if (effect.type === 'blocked' && (effect.change ?? effect.leaving) !== undefined)
+        this.isChangeWaiting = effect.nodes.length > 0;
+      else this.requests.foldEffect(effect, record, nowMs);
+    }
+  }
+
+  waits({ nodes }: Conditions): readonly OpenWait[] {
+    return this.requests.waits(
+      nodes,
+      () => this.#hasQuorums(nodes) && !(this.isChangeWaiting && this.requests.includes(isMembersOperation)),
+    );
+  }
+
+  #hasQuorums(nodes: NodeConditions): boolean {
+    // A stopped replica cannot pass its decisions on, so they may have to be found again.
+    const running = nodes.servers.filter((node) => nodes.runs(node));
+    const next = maxOf(
+      running.map((node) => this.#nextSlotOf(node)),
+      0,
+    );
+    const needed = configurationsInUse(this.configurations, next);
+    const hasQuorum = ({ members, quorums }: MemberConfiguration): boolean => {
+      const able = members.filter(({ node, disk }) => nodes.runsWithDisk(node, disk));
+      const voters = able.length === members.length ? able : able.filter(({ node }) => this.initiated.has(node));
+      return voters.length >= Math.max(quorums.phase1, quorums.phase2);
+    };
+    return needed.length > 0 && needed.every(hasQuorum);
+  }
+
+  #nextSlotOf(node: NodeId): number {
+    return this.nextSlots.get(node) ?? 0;
+  }
+}

@@ -1,0 +1,181 @@
+/** The rule of progress, from the user's side: correct code is not accused, and a pass is earned. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { createJudge } from '../../src/checker/judge.js';
+import { nodeId } from '../../src/paxos/ballot.js';
+import { FreezeMeter } from '../../src/system/freeze-meter.js';
+import { runHere } from '../cli/run-here.js';
+import { recordsOf } from '../tui/picture/runs.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'paxos-progress-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+let fileCount = 0;
+
+function written(extension: string, text: string): string {
+  const file = join(folder, `${fileCount++}.${extension}`);
+  writeFileSync(file, text);
+  return file;
+}
+
+const preset = (text: string, title = 'A case'): string =>
+  written('yaml', `title: ${title}\nteaches: A small case.\n${text}`);
+
+/** Simulates the run, and checks its recording. */
+async function judged(file: string, ...settings: readonly string[]) {
+  const recording = written('ndjson', '');
+  const { code, stdout } = await runHere(
+    'sim',
+    file,
+    '--record',
+    recording,
+    ...settings.flatMap((each) => ['--set', each]),
+  );
+  const checked = await runHere('check', recording, '--json');
+  const { properties } = JSON.parse(checked.stdout) as {
+    properties: { property: string; state: string; text: string }[];
+  };
+  expect(checked.code).toBe(code === 1 ? 1 : 0);
+  const why = /^why: (.*)$/m.exec(stdout)?.[1];
+  return { code, why, ...properties.find(({ property }) => property === 'progress') };
+}
+
+describe('our protocols', () => {
+  test('a value whose client is behind a partition is blocked', async () => {
+    const groups = [
+      [5, 3],
+      [0, 1, 2, 4, 6, 7, 8],
+    ].map((group) => group.map(nodeId));
+    const records = await recordsOf('run3', {
+      untilMs: 2_500_000,
+      requests: [
+        [60_000, { type: 'faults', rules: [], groups }],
+        [60_000, { type: 'next-decree', only: { value: '99', proposer: null } }],
+      ],
+    });
+    const judge = createJudge();
+    for (const record of records) judge.fold(record);
+    const { state, progress } = judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
+    expect([state, progress]).toEqual(['holds', { state: 'blocked', text: expect.stringContaining('the partition') }]);
+  });
+
+  test('a partition just after the start blocks, and is named', async () => {
+    const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nexpect: { within: 120s }');
+    expect(await judged(file, 'faults=[{ at: 16ms, partition: r0 | r1 r2 }]')).toMatchObject({
+      ...{ code: 3, state: 'blocked', text: expect.stringMatching(/^c3 waits for an answer: the partition lost/) },
+      why: expect.stringContaining('{r0} and {r1, r2}'),
+    });
+  });
+
+  test('a follower that is cut off is no stall, and needs no longer time limit', async () => {
+    const file = preset('f: 1\nclients: [{ lanes: [[put a 1]], after: 2s }]');
+    const result = await judged(file, 'faults=[{ at: 1s, partition: r0 r1 | r2 }]');
+    expect(result).toMatchObject({ code: 3, state: 'holds', why: expect.stringContaining('{r0, r1} and {r2}') });
+  });
+
+  test('a learner without a quorum of disks is blocked', async () => {
+    const file = preset(`nodes: { proposers: 2, acceptors: 3, learners: 2 }
+clients: [{ values: [x] }, { values: [y], after: 50s }]
+transport: { type: multicast }
+faults: [{ at: 1s, restart: a2, wipe: true }, { at: 1s, restart: a3, wipe: true }, { at: 2s, restart: l1 }]
+expect: { within: 45s }`);
+    const text = 'l1 waits for the decision of slot 0: a2 and a3 lost their disks';
+    expect(await judged(file)).toMatchObject({ code: 3, state: 'blocked', text });
+  });
+
+  test.each([
+    ['100s', 3, 'not judged'],
+    ['140s', 1, 'violated'],
+  ])('a client without an answer on slow links: after %s, exit %i', async (within, code, state) => {
+    const file = preset(
+      'f: 1\nquirks: [gives-up-too-soon]\nclients: [{ lanes: [[put A 1]] }]\nrules: [{ delay: 2500ms }]',
+      'gives-up-too-soon',
+    );
+    expect(await judged(file, `expect={ outcome: answered, within: ${within} }`)).toMatchObject({ code, state });
+  });
+
+  test('a dead client does not wait, and its request is not called answered', async () => {
+    const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nfaults: [{ at: 5ms, kill: c3 }]');
+    expect(await judged(file)).toMatchObject({ state: 'not judged' });
+  });
+});
+
+describe("a user's protocol", () => {
+  /** n0 announces a value once, and the others save it. */
+  const announcing = (goal: string, more = ''): string =>
+    written(
+      'mjs',
+      `export const nodes = 3;
+      export const create = (id, all, disk) => ({
+        value: disk?.value ?? null,
+        start: () => (id === 0 ? [{ timer: 'tell', afterMs: 50 }] : []),
+        timer: () => [{ send: 'x', to: all }],
+        message(_, value) { this.value = value; return [{ save: { value } }, { decide: value }]; },
+      });
+      export const invariants = { fine: () => true };
+      export const goal = (all) => all.every((node) => ${goal});
+      ${more}`,
+    );
+  const [reachable, never] = ['node.value !== null', 'false'];
+
+  test.each([
+    [
+      'a wiped disk',
+      reachable,
+      '',
+      'faults=[{at: 300ms, kill: n1}, {at: 600ms, restart: n1, wipe: true}]',
+      3,
+      'blocked',
+    ],
+    ['a dead node', never, '', 'faults=[{at: 300ms, kill: n1}]', 3, 'blocked'],
+    [
+      'a dead node that is not needed',
+      never,
+      'export const nodesNeeded = 2;',
+      'faults=[{at: 300ms, kill: n1}]',
+      1,
+      'violated',
+    ],
+    ['a cut that has lost a message', reachable, '', 'faults=[{at: 1ms, cut: n0 -> n1}]', 3, 'blocked'],
+    ['a cut that touches nothing', never, '', 'faults=[{at: 1ms, cut: n1 -> n2}]', 1, 'violated'],
+    ['light loss', never, '', 'loss=10%', 1, 'violated'],
+    ['a fault that comes after the limit', never, '', 'faults=[{at: 30s, kill: n1}]', 1, 'violated'],
+    ['a late fault after the goal', reachable, '', 'faults=[{at: 30s, restart: n1}]', 0, 'holds'],
+  ])('%s', async (_what, goal, more, setting, code, state) => {
+    expect(await judged(announcing(goal, more), setting)).toMatchObject({ code, state });
+  });
+
+  test('two-phase commit without its coordinator is blocked', async () => {
+    const result = await judged('examples/two-phase-commit.mjs', 'faults=[{at: 12ms, kill: n0}]');
+    expect(result).toMatchObject({ code: 3, state: 'blocked', text: 'the goal is not reached: n0 stayed down' });
+  });
+
+  test('Raft on links that are slower than its timeouts is blocked', async () => {
+    expect(await judged('examples/raft.mjs', 'rules=[{delay: 400ms}]')).toMatchObject({ code: 3, state: 'blocked' });
+  });
+
+  test('work that takes longer than the limit is no stall while it moves forward', async () => {
+    const raft = readFileSync('examples/raft.mjs', 'utf8');
+    const many = raft.replace(/^const requests = .*$/m, "const requests = Array.from({ length: 150 }, () => 'get a');");
+    const { stdout, code } = await runHere('sim', written('mjs', many), '--set', 'rules=[{delay: 25ms}]');
+    const endS = Number([...stdout.matchAll(/^ *(\d+\.\d{3}) /gm)].at(-1)?.[1]);
+    expect([code, stdout.includes('150 of 150 requests answered'), endS > 13]).toEqual([0, true, true]);
+  });
+});
+
+test('a freeze is measured, unless the cluster is paused anyway', () => {
+  let [nowMs, isCounting] = [0, true];
+  const meter = new FreezeMeter(
+    () => nowMs,
+    () => isCounting,
+  );
+  const after = (ms: number): number => {
+    nowMs += ms;
+    return meter.frozenMs();
+  };
+  const counted = [after(100), after(900), after(15_100)];
+  isCounting = false;
+  expect([...counted, after(15_000)]).toEqual([0, 0, 15_000, 15_000]);
+  meter.stop();
+});
