@@ -7,10 +7,10 @@ import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile } from '../../../schema/control.js';
 import type { CreateRunMonitor } from '../../../schema/run-monitor.js';
 import type { CreateUserCode } from '../../../sim/monitored-world.js';
-import { runUserCode } from '../../../system/user-code.js';
+import { runUserCode as runGuarded } from '../../../system/user-code.js';
 import { loadUserModule, userFileDigest } from '../../../system/user-module.js';
 import { ProtocolMonitor } from '../check/protocol-monitor.js';
-import { createGuardedMachine } from '../core/guarded-machine.js';
+import { createGuardedMachine, type RunUserCode } from '../core/guarded-machine.js';
 import { clientOf } from '../core/protocol-machine.js';
 import { protocolProblem, type UserProtocol } from '../core/user-protocol.js';
 import { ownLayoutOf } from '../layout.js';
@@ -19,8 +19,14 @@ import { ownPresetOf } from '../preset/preset.js';
 /** Node.js loads a module once, so a file keeps the digest that it had then. */
 const digestsByPath = new Map<string, string>();
 
-/** `name` is what the user typed, and `path` is where the file lies. */
-export function openProtocolFile(name: string, path: string, overrides: readonly string[], seed: number): LoadedRun {
+/** `name` is what the user typed, and `path` is where the file lies. The default `runUserCode` ends an endless step. */
+export function openProtocolFile(
+  name: string,
+  path: string,
+  overrides: readonly string[],
+  seed: number,
+  runUserCode: RunUserCode = runGuarded,
+): LoadedRun {
   let protocol: UserProtocol;
   let file: UserFile;
   try {

@@ -1,0 +1,43 @@
+/**
+ * Random users of the five presets and the examples. `test:long` runs 10,000 of them. To run a range, or one again:
+ * `PAXOS_USERS=1..500 npx vitest run test/sim/random-user.test.ts`
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { parseSeedRange } from '../../src/system/seed.js';
+import { targets, visit } from './random-user.js';
+
+const { PAXOS_USERS, PAXOS_TUI_LONG } = process.env;
+const range = parseSeedRange(PAXOS_USERS ?? (PAXOS_TUI_LONG === undefined ? '1..40' : '1..10000'));
+if ('expected' in range) throw new Error(`PAXOS_USERS is "${PAXOS_USERS}": ${range.expected}`);
+
+const usersPerTest = 100;
+const parts = Array.from({ length: Math.ceil((range.last - range.first + 1) / usersPerTest) }, (_, part) => {
+  const first = range.first + part * usersPerTest;
+  return [first, Math.min(range.last, first + usersPerTest - 1)] as const;
+});
+
+const folder = mkdtempSync(path.join(tmpdir(), 'paxos-users-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test.each(parts)('users %i..%i see no violation, get their work done, and save the verdict', async (first, last) => {
+  const problems: string[] = [];
+  const tried = new Set<string>();
+  for (let seed = first; seed <= last; seed++) {
+    const { target, problem, deeds, kinds } = await visit(seed, folder);
+    if (problem !== null) problems.push([`user ${seed} of ${target}: ${problem}`, ...deeds].join('\n  '));
+    for (const kind of [target, ...kinds]) tried.add(kind);
+  }
+  expect(problems.join('\n')).toBe('');
+  const kinds = ['propose', 'next-decree', 'kill', 'restart', 'wipe', 'pause', 'pause-cluster', 'faults', 'save'];
+  if (last - first >= 39) expect([...tried]).toEqual(expect.arrayContaining([...targets, ...kinds]));
+});
+
+test('a random user notices a broken version', async () => {
+  const problems: (string | null)[] = [];
+  for (let seed = targets.indexOf('run2'); seed < 80; seed += targets.length)
+    problems.push((await visit(seed, folder, ['title=skips-prepare', 'quirks=[skips-prepare]'])).problem);
+  expect(problems).toContainEqual(expect.stringMatching(/^VIOLATED/));
+});
