@@ -132,7 +132,7 @@ describe("a user's protocol", () => {
     [
       'a dead node that is not needed',
       never,
-      'export const nodesNeeded = 2;',
+      'export const paxosTuiFormat = 2, nodesNeeded = 2;',
       'faults=[{at: 300ms, kill: n1}]',
       1,
       'violated',

@@ -1,6 +1,9 @@
 /** What a user's protocol file exports. src/library/paxos-tui.d.ts has the same shapes with types for users. */
+import { formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
 
 export type UserProtocol = {
+  /** The mark of the file's format. Read it, and the exports that need it, with file-format.ts. */
+  readonly paxosTuiFormat?: unknown;
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
   /** Creates a node; called at each start. `disk` is the value that the node saved last, or undefined. */
@@ -9,8 +12,6 @@ export type UserProtocol = {
   readonly invariants?: { readonly [sentence: string]: NodesCheck };
   /** What the nodes must reach once the faults have ended. Read it with `goalOf`. */
   readonly goal?: unknown;
-  /** How many running nodes the protocol needs for its work. Read it with `nodesNeededOf`. */
-  readonly nodesNeeded?: unknown;
   /** What a client asks, one request after the other. Read it with `requestsOf`. */
   readonly requests?: unknown;
 };
@@ -39,6 +40,8 @@ const nodesMax = 64;
 /** Returns the reason why the given value is not a protocol, or null if it is one. */
 export function protocolProblem(given: unknown): string | null {
   const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
+  const unreadable = formatProblem(given ?? {});
+  if (unreadable !== null) return unreadable;
   if (typeof create !== 'function')
     return 'a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)';
   if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
@@ -58,8 +61,10 @@ export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | nul
   Array.isArray(requests) ? requests : null;
 
 /** Null stands for all nodes. */
-export const nodesNeededOf = ({ nodesNeeded: count, nodes }: UserProtocol): number | null =>
-  typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= nodes ? count : null;
+export function nodesNeededOf(protocol: UserProtocol): number | null {
+  const count = markedExportsOf(protocol).nodesNeeded;
+  return typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= protocol.nodes ? count : null;
+}
 
 const namesByMisspelling = { invariant: 'invariants', goals: 'goal', request: 'requests' } as const;
 
@@ -69,9 +74,10 @@ export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
   ...(protocol.requests !== undefined && requestsOf(protocol) === null
     ? ['"requests" has no effect: it is not an array']
     : []),
-  ...(protocol.nodesNeeded !== undefined && nodesNeededOf(protocol) === null
+  ...(markedExportsOf(protocol).nodesNeeded !== undefined && nodesNeededOf(protocol) === null
     ? [`"nodesNeeded" has no effect: it is not a whole number from 1 to ${protocol.nodes}`]
     : []),
+  ...unmarkedExportWarnings(protocol),
   ...Object.entries(namesByMisspelling)
     .filter(([wrong, right]) => wrong in protocol && protocol[right] === undefined)
     .map(([wrong, right]) => `"${wrong}" has no effect; did you mean "${right}"?`),
