@@ -12,20 +12,9 @@ import type { FaultExample } from '../../tui/state/faults-in-force.js';
 import { courseProgramCells, valueCountText } from '../view/course.js';
 import { courseCheckRows, courseCheckRowsWanted } from '../../tui/parts/output-checks-pane.js';
 import { hostedColumns, plainScreen } from '../../tui/parts/plain-screen.js';
-import type { Picture } from '../../tui/picture/model.js';
-import { broadcastGroups, checkCaptions, printedValues } from '../../tui/picture/output-cards.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
-import { programContent, programMessageLabel } from '../../tui/picture/plain-picture.js';
 
 const columns = hostedColumns(courseProgramCells);
-
-const coursePicture = (facts: RunFacts): Picture => ({
-  groups: broadcastGroups(facts, programContent, programContent),
-  log: printedValues(facts),
-  captions: checkCaptions(facts),
-  cornerText: '',
-  labelOf: programMessageLabel,
-});
 
 /** A session of our own nodes converts typed text to bytes itself. A session of students' programs takes bytes. */
 const parseValueAsBytes = (text: string, state: State, facts: RunFacts): ParsedCommand =>
@@ -35,7 +24,6 @@ export const courseScreen: ProtocolScreen = {
   ...plainScreen,
   columns,
   clientColumns: columns,
-  picture: coursePicture,
   nodeRows,
   wipeWarning: () => 'The program will start afresh.',
   statisticsRowsWanted: courseCheckRowsWanted,

@@ -17,7 +17,6 @@ import type { RunFacts } from '../../tui/state/facts.js';
 import { dim, outcomeSegment, type Glyphs, looks, warn } from '../../tui/terminal/look.js';
 import { requestSyntax, parseRequest } from '../view/hosted-requests.js';
 import { hostedView } from '../view/hosted.js';
-import { plainPicture } from '../../tui/picture/plain-picture.js';
 import { plainScreen } from '../../tui/parts/plain-screen.js';
 
 export const noHostedDecisionsReason =
@@ -25,10 +24,6 @@ export const noHostedDecisionsReason =
 
 export const hostedScreen: ProtocolScreen = {
   ...plainScreen,
-  picture: (facts) => ({
-    ...plainPicture(facts),
-    cornerText: facts.cluster.preset?.configuration.guests?.workload ?? '',
-  }),
   nodeRows,
   wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
   outcomeSegments,

@@ -4,7 +4,7 @@ import type { SessionRequest } from '../../schema/session.js';
 import type { Flight } from '../../views/trace/flights.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { waitingMessagePage } from '../screens/pages/waiting-message-page.js';
-import { protocolScreenOf } from '../../protocols/screens.js';
+import { pictureOf } from '../../protocols/pictures.js';
 import { messageKeyText } from '../../views/trace/step.js';
 import type { Arrangement } from '../picture/arrange.js';
 import { networkOf } from '../picture/network.js';
@@ -79,7 +79,7 @@ export function clickOnMessage(
   y: number,
 ): KeyEffect | null {
   const selected = selectionOf(state, facts).message?.key ?? null;
-  const routes = routesOf(networkOf(facts), protocolScreenOf(facts).picture(facts), arrangement, selected);
+  const routes = routesOf(networkOf(facts), pictureOf(facts), arrangement, selected);
   const clicked = messageAt(routes, arrangement.networkX, x, y);
   if (clicked === null || clicked.state === 'lost') return null;
   if (clicked.key === selected) return read;

@@ -5,6 +5,7 @@ import { paragraphRows } from '../parts/rows.js';
 import { type Arrangement, arrange } from '../picture/arrange.js';
 import type { Picture } from '../picture/model.js';
 import type { PageSize } from '../parts/page-view.js';
+import { pictureOf } from '../../protocols/pictures.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { widthOf } from '../terminal/width.js';
 import { printable } from '../../views/words/printable.js';
@@ -207,7 +208,7 @@ export function currentLayout(state: State, facts: RunFacts): Layout {
     isDiagramShown: state.diagram.isShown,
     wantsSmallDiagram: wantsSmallDiagram(state, facts),
     areNodesFocused: state.focus === 'nodes',
-    picture: state.nodeView === 'picture' && nodes.length > 0 ? protocolScreenOf(facts).picture(facts) : null,
+    picture: state.nodeView === 'picture' && nodes.length > 0 ? pictureOf(facts) : null,
     statisticsRows: protocolScreenOf(facts).statisticsRowsWanted,
   });
 }

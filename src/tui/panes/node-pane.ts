@@ -6,7 +6,7 @@ import type { Arrangement } from '../picture/arrange.js';
 import { hindrances } from '../picture/hindrance.js';
 import { networkOf, visibleFlights } from '../picture/network.js';
 import { paintPicture } from '../picture/paint.js';
-import { protocolScreenOf } from '../../protocols/screens.js';
+import { pictureOf } from '../../protocols/pictures.js';
 import { nodesOf, type RunFacts } from '../state/facts.js';
 import { selectionOf } from '../state/selected-message.js';
 import type { State } from '../state/state.js';
@@ -39,7 +39,7 @@ export function paintPicturePane(
     isAlone,
   }: { readonly arrangement: Arrangement; readonly rows: number; readonly isAlone: boolean },
 ): readonly string[] {
-  const picture = protocolScreenOf(facts).picture(facts);
+  const picture = pictureOf(facts);
   const lines = paintPicture(picture, arrangement, networkOf(facts), selectionOf(state, facts)).rows();
   const parts = hindrances(facts, picture).map((text) => ({ text, paint: warn }));
   const title = { ...nodePaneTitle(state, 'picture', isAlone), parts, rightText: picture.cornerText };

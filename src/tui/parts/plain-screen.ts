@@ -17,7 +17,6 @@ import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
 import { looks, outcomeSegment } from '../terminal/look.js';
 import { pageRow } from '../state/state.js';
 import { plainFaultExample } from './fault-examples.js';
-import { plainPicture } from '../picture/plain-picture.js';
 import { protocolViews } from '../../protocols/views.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
@@ -42,7 +41,6 @@ const isReplica = ({ replica }: NodeView): boolean => replica !== null;
 
 export const plainScreen: ProtocolScreen = {
   openDecree: () => null,
-  picture: plainPicture,
   columns,
   clientColumns: columns,
   stateText: ({ processState }) => processState,

@@ -7,7 +7,6 @@ import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 import type { Segment } from './rows.js';
 import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parsedCommands } from '../state/state.js';
-import type { Picture } from '../picture/model.js';
 import type { Column } from './column.js';
 import type { Glyphs } from '../terminal/look.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
@@ -15,9 +14,6 @@ import { operationLengthMax } from '../../paxos/encoding/command.js';
 export type ProtocolScreen = {
   /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
   openDecree(facts: RunFacts): Decree | null;
-
-  /** The cards, cells and labels of the Cluster view, at the moment `facts.elapsedMs`. */
-  picture(facts: RunFacts): Picture;
 
   /** The columns of the node table for a screen of this width. Rows of clients use `clientColumns` instead. */
   columns(width: number): readonly Column[];

@@ -52,6 +52,11 @@ export class Grid {
     return spans.reduce((at, each) => this.put(at, y, each.text, look ?? each.look, x + room - at), x);
   }
 
+  /** The text is empty in the second column of a wide character. */
+  cellAt(x: number, y: number): Span {
+    return { text: this.#characters[y * this.width + x] ?? ' ', look: this.#looks[y * this.width + x] ?? 'plain' };
+  }
+
   /** Returns the rows as styled text. */
   rows(): readonly string[] {
     return Array.from({ length: this.height }, (_, y) => {

@@ -7,7 +7,7 @@ import { mergeLikeLines } from '../../../src/tui/panes/event-log-pane.js';
 import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { arrange } from '../../../src/tui/picture/arrange.js';
 import { hindrances } from '../../../src/tui/picture/hindrance.js';
-import { protocolScreenOf } from '../../../src/protocols/screens.js';
+import { pictureOf } from '../../../src/protocols/pictures.js';
 import { Store } from '../../../src/tui/store.js';
 import { asciiRow } from '../../../src/tui/terminal/screen.js';
 import type { RecordFeed } from '../../../src/timeline/feed.js';
@@ -152,7 +152,7 @@ test.each<[string, Plan['requests'], readonly string[]]>([
   ['run3', [[9_000, { type: 'faults', rules: [], groups: [[nodeId(1)], [a2, nodeId(3)]] }]], ['partition a1 | a2 a3']],
 ])('after %s with %j, the frame says %j', async (preset, requests = [], words) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs: 23_000, requests })));
-  expect(hindrances(facts, protocolScreenOf(facts).picture(facts))).toEqual(words);
+  expect(hindrances(facts, pictureOf(facts))).toEqual(words);
 });
 
 test.each([
@@ -168,7 +168,7 @@ test.each([
   );
   const random = seededRandom(1);
   const { facts } = momentOf(feed, Math.floor(feed.timeline.total * 0.8));
-  const picture = protocolScreenOf(facts).picture(facts);
+  const picture = pictureOf(facts);
   expect(arrange(picture, 78, 13)).not.toBeNull();
   for (let count = 0; count < (isLong ? 3_000 : 40); count++) {
     const [width, height] = [

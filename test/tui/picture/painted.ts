@@ -1,6 +1,6 @@
 /** Reads a picture from its painted cells, as a user does: cards by their names, and messages by following their lines. */
 import { expect } from 'vitest';
-import { protocolScreenOf } from '../../../src/protocols/screens.js';
+import { pictureOf } from '../../../src/protocols/pictures.js';
 import { type Arrangement, arrange } from '../../../src/tui/picture/arrange.js';
 import type { Picture } from '../../../src/tui/picture/model.js';
 import { networkOf } from '../../../src/tui/picture/network.js';
@@ -21,7 +21,7 @@ export function paintedOf(
   height: number,
   selection: Selection = { node: null, message: null },
 ): Painted | null {
-  const picture = protocolScreenOf(facts).picture(facts);
+  const picture = pictureOf(facts);
   const arrangement = arrange(picture, width, height);
   if (arrangement === null) return null;
   const grid = paintPicture(picture, arrangement, networkOf(facts), selection);

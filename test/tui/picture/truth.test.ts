@@ -10,7 +10,7 @@ import type { RecordFeed } from '../../../src/timeline/feed.js';
 import { whyDecided } from '../../../src/timeline/why-decided.js';
 import { networkOf, type ShownMessage } from '../../../src/tui/picture/network.js';
 import type { Card, CardRow, Picture } from '../../../src/tui/picture/model.js';
-import { protocolScreenOf } from '../../../src/protocols/screens.js';
+import { pictureOf } from '../../../src/protocols/pictures.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';
 import { Activity } from '../../../src/views/trace/activity.js';
 import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
@@ -33,7 +33,7 @@ type Drawn = ReturnType<typeof momentOf> & {
 
 function drawnAt(feed: RecordFeed, event: number): Drawn {
   const moment = momentOf(feed, event);
-  const picture = protocolScreenOf(moment.facts).picture(moment.facts);
+  const picture = pictureOf(moment.facts);
   return { ...moment, feed, event, picture, shown: networkOf(moment.facts).messages };
 }
 

@@ -28,7 +28,6 @@ import {
 } from '../../../tui/parts/protocol-screen.js';
 import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { broadcastPicture } from './cards.js';
 import { tolerableAcceptorFailures, couldStartSecondBroadcast } from '../view/split-brain.js';
 import { broadcastCells } from '../view/cells.js';
 import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
@@ -67,7 +66,6 @@ export const broadcastScreen: ProtocolScreen = {
   columns,
   clientColumns: columns,
   stateText: slotStateText,
-  picture: broadcastPicture,
   nodeRows,
   wipeWarning: (node) => (node.roles.includes('acceptor') ? lostVoteWarning : plainScreen.wipeWarning(node)),
   unsafeWipeWarning: ({ node, roles }, { cluster }) =>

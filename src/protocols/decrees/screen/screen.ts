@@ -32,7 +32,6 @@ import {
   lateProposalPrompt,
 } from './proposal.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { decreePicture } from './cards.js';
 import { decreeCells, clientRequestCell } from '../view/cells.js';
 import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
@@ -70,7 +69,6 @@ export const decreesScreen: ProtocolScreen = {
   columns,
   clientColumns,
   stateText,
-  picture: decreePicture,
   nodeRows,
   wipeWarning: () => lostVoteWarning,
   routineMessagesText: 'acks',

@@ -52,7 +52,6 @@ import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '
 import { didYouMean } from '../../../views/words/nearest.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { logPicture } from './cards.js';
 import { slotOutcome, membershipOutcome } from '../../slots/view/outcome.js';
 import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js';
 import { storeRows } from './store-rows.js';
@@ -106,7 +105,6 @@ export const logScreen: ProtocolScreen = {
   columns,
   clientColumns,
   stateText: slotStateText,
-  picture: logPicture,
   nodeRows,
   wipeWarning: (node) =>
     node.replica !== null

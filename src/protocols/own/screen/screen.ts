@@ -21,7 +21,6 @@ import type { NodeView } from '../../../views/trace/node-view.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { fieldsText, standingField } from '../view/state-fields.js';
 import { bodyFields, decidedCell, requestText } from '../view/view.js';
-import { ownPicture } from './cards.js';
 
 const standingText = ({ processState, userNode }: NodeView): string =>
   (processState === 'up' ? standingField(userNode?.fields ?? [])?.text : undefined) ?? processState;
@@ -43,7 +42,6 @@ const columns = columnsByScreen(
 
 export const ownScreen: ProtocolScreen = {
   ...plainScreen,
-  picture: ownPicture,
   columns,
   clientColumns: columns,
   nodeRows,

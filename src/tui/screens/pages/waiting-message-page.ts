@@ -2,7 +2,7 @@
 import { wordingIn } from '../../../views/cluster/node-cells.js';
 import { messageWords } from '../../../views/words/message-words.js';
 import { formatSeconds } from '../../../views/words/words.js';
-import { protocolScreenOf } from '../../../protocols/screens.js';
+import { pictureOf } from '../../../protocols/pictures.js';
 import { nodeLabelIn, type RunFacts } from '../../state/facts.js';
 import { selectedMessage } from '../../state/selected-message.js';
 import { type Page, pageRow, type State } from '../../state/state.js';
@@ -13,7 +13,7 @@ export function waitingMessagePage(state: State, facts: RunFacts): Page {
   const { key, to, message, sentAtMs, copies } = flight;
   const words = messageWords(message, wordingIn(facts));
   // The words of a message cut a long command.
-  const { detail } = protocolScreenOf(facts).picture(facts).labelOf(message);
+  const { detail } = pictureOf(facts).labelOf(message);
   return {
     title: 'A waiting message',
     rows: [
