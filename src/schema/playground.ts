@@ -4,11 +4,17 @@
  * scenario and replayed.
  */
 
+import type { FaultSettings } from '../faults/settings.js';
+import type { NodeId } from '../paxos/ballot.js';
+import type { Role } from '../paxos/layout.js';
+import type { Message } from '../paxos/message.js';
 import type { TraceRecord } from './trace.js';
 
 /** A node in the playground. Nodes are named after people, such as Amy. */
 export type PlayNode = {
+  readonly node: NodeId;
   readonly name: string;
+  readonly roles: readonly Role[];
   readonly processState: 'up' | 'gone' | 'paused';
   /** Whether the node has lost its disk. Such a node neither votes nor proposes. */
   readonly mustAbstain: boolean;
@@ -21,6 +27,10 @@ export type PlayNode = {
   readonly promisedBallot: string;
   readonly acceptedProposal: string;
   readonly decidedProposal: string;
+  /** The two parts of `acceptedProposal`. */
+  readonly vote: { readonly ballot: string; readonly value: string } | null;
+  /** Names of the acceptors whose votes the node has received, for the highest ballot of which it has any. */
+  readonly receivedVotes: readonly string[];
   readonly ballotProgress: PlayBallotProgress | null;
 };
 
@@ -47,6 +57,9 @@ export type PlayBallotProgress = {
  * performs that action on the message.
  */
 export type PlayMessage = {
+  /** Stays the same while the message waits. Each copy of a duplicated message has its own. */
+  readonly key: string;
+  readonly message: Message;
   readonly from: string;
   readonly to: string;
   readonly description: string;
@@ -113,9 +126,14 @@ export type ScenarioProgress = {
 export type PlayState = {
   readonly title: string;
   readonly quorumSize: number;
+  /** The quorum of phase 1. It differs from `quorumSize` only with flexible quorums. */
+  readonly promiseQuorumSize: number;
   readonly acceptorCount: number;
   readonly friends: readonly PlayNode[];
   readonly messages: readonly PlayMessage[];
+  /** The messages that the last command dropped, or that it delivered to nobody. */
+  readonly lostMessages: readonly Pick<PlayMessage, 'key' | 'message' | 'from' | 'to'>[];
+  readonly faults: Pick<FaultSettings, 'rules' | 'groups'>;
   /** The pending timers that would still have an effect if they fired. */
   readonly timers: readonly PlayTimer[];
   readonly playedCommands: readonly PlayedCommand[];

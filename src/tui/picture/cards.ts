@@ -39,7 +39,7 @@ export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): C
 }
 
 /** A single group is cut off from nobody. */
-function sideOf(node: NodeId, groups: FaultSettings['groups']): number | null {
+export function sideOf(node: NodeId, groups: FaultSettings['groups']): number | null {
   const side = groups.length < 2 ? -1 : groups.findIndex((group) => group.includes(node));
   return side < 0 ? null : side;
 }
@@ -102,3 +102,22 @@ export const namedLabel = ({ type }: Message, detail: string, note = ''): Messag
   note,
   look: phaseLooks[messagePhase(type)],
 });
+
+export const phaseStandings: { readonly [ballotPhase: string]: Span } = {
+  preparing: span('phase 1', 'accent'),
+  accepting: span('phase 2', 'voted'),
+  'backing off': span('pre-empted', 'warn'),
+  'given up': span('gave up', 'dim'),
+  chosen: span('won', 'good'),
+};
+
+/** The label of a message of single-decree Paxos. */
+export function decreeLabel(message: Message, ballotText: (ballot: Ballot) => string): MessageLabel {
+  if ('proposal' in message)
+    return namedLabel(message, message.proposal.value, `in ${ballotText(message.proposal.ballot)}`);
+  if (message.type === 'request') return namedLabel(message, message.value);
+  if (message.type === 'token') return namedLabel(message, `${message.candidate}`);
+  if (message.type === 'promise' && message.accepted !== null)
+    return namedLabel(message, `(${message.accepted.value})`, `for ${ballotText(message.ballot)}`);
+  return namedLabel(message, 'ballot' in message ? ballotText(message.ballot) : '');
+}

@@ -53,10 +53,13 @@ export type Card = {
   readonly brief: Span;
   /** Stands in the lower edge of a frame: a replica's store, say. */
   readonly footnote?: readonly Span[];
+  /** One of `rows`. If the card is too short for it, it stands in the lower edge. */
+  readonly edgeRow?: CardRow;
 };
 
 /** The cards of one role. Sizes depend on the cluster alone, so that nothing jumps while the run goes on. */
 export type CardGroup = {
+  /** Empty if the picture has only one kind of node, which needs no name. */
   readonly title: string;
   readonly cards: readonly Card[];
   /** The most rows that a card of this group has. At 0, its cards are single lines without a frame. */

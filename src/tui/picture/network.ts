@@ -34,9 +34,6 @@ export type Network = {
 
 export function networkOf(facts: RunFacts): Network {
   const { cluster, elapsedMs, endReason } = facts;
-  const rules = cluster.faultSettings?.rules ?? [];
-  const lossy = rules.filter((rule) => !isCut(rule) && (rule.lossRatio > 0 || rule.burst !== null));
-  const cuts = rules.filter(isCut);
   const isTooFast = paces[cluster.pace].baseDelayMaxMs === 0 || (cluster.preset?.trace ?? 'steps') !== 'steps';
   const showsRates = isTooFast && endReason === null && !cluster.isPaused;
   const runningMs = cluster.runningTime.msAt(elapsedMs);
@@ -51,9 +48,7 @@ export function networkOf(facts: RunFacts): Network {
       stopsAtWall: flight.state === 'lost' || (flight.state === 'flying' && flight.isSentIntoPartition),
       copies: Math.max(1, flight.copies),
     })),
-    isLossy: lossy.some(({ from, to }) => from === null && to === null),
-    hasLoss: (node) => lossy.some(({ from, to }) => (from ?? to) === node),
-    cutTextOf: (node) => (cuts.length === 0 ? null : cutText(node, cuts, facts)),
+    ...faultMarksOf(cluster.faultSettings?.rules ?? [], (node) => nodeLabelIn(facts, node)),
     rateOf: (node, direction) =>
       showsRates && cluster.nodes.get(node)?.processState === 'up'
         ? (cluster.activity?.rateOf(node, direction === 'in' ? 'receivedMessages' : 'sentMessages', runningMs) ?? 0)
@@ -61,15 +56,28 @@ export function networkOf(facts: RunFacts): Network {
   };
 }
 
+export function faultMarksOf(
+  rules: readonly FaultRule[],
+  nameOf: (node: NodeId) => string,
+): Pick<Network, 'isLossy' | 'hasLoss' | 'cutTextOf'> {
+  const lossy = rules.filter((rule) => !isCut(rule) && (rule.lossRatio > 0 || rule.burst !== null));
+  const cuts = rules.filter(isCut);
+  return {
+    isLossy: lossy.some(({ from, to }) => from === null && to === null),
+    hasLoss: (node) => lossy.some(({ from, to }) => (from ?? to) === node),
+    cutTextOf: (node) => (cuts.length === 0 ? null : cutText(node, cuts, nameOf)),
+  };
+}
+
 /** Whether the rule loses everything on the links of one node, or on one link. */
 const isCut = ({ from, to, types, lossRatio }: FaultRule): boolean =>
   lossRatio >= 1 && types === null && (from !== null || to !== null);
 
-function cutText(node: NodeId, cuts: readonly FaultRule[], facts: RunFacts): string | null {
+function cutText(node: NodeId, cuts: readonly FaultRule[], nameOf: (node: NodeId) => string): string | null {
   const receivers = cuts.filter(({ from }) => from === node).map(({ to }) => to);
   const isDeaf = cuts.some(({ from, to }) => from === null && to === node);
   if (receivers.includes(null)) return isDeaf ? 'cut off' : 'cut to all';
-  const names = receivers.flatMap((to) => (to === null ? [] : [nodeLabelIn(facts, to)])).join(' ');
+  const names = receivers.flatMap((to) => (to === null ? [] : [nameOf(to)])).join(' ');
   if (isDeaf) return names === '' ? 'cut from all' : `cut from all, to ${names}`;
   return names === '' ? null : `cut to ${names}`;
 }

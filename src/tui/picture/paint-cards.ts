@@ -35,15 +35,18 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
   const isUp = card.presence === 'up';
   const standing = taggedStanding(card, height === 3 ? x + width - 3 - afterName : 0);
-  const upper = isUp ? (standing ?? (place.hasTitle ? null : span(role, 'dim'))) : card.trouble;
+  const upper = isUp ? (standing ?? (place.hasTitle || role === '' ? null : span(role, 'dim'))) : card.trouble;
   const lower = isUp ? card.trouble : card.presence === 'dead' && card.isLeader ? span('was leader', 'dim') : null;
   if (upper !== null) putWord(upper, y, afterName);
   if (lower !== null) putWord(lower, y + height - 1, x + 1);
   const footnoteRoom = width - 4 - (lower === null ? 0 : widthOf(lower.text) + 3);
-  const footnote = fittingFootnote(card.footnote ?? [], footnoteRoom, values);
+  const rows = fittingRows(card, height - 2);
+  const footnote =
+    card.edgeRow === undefined || rows.includes(card.edgeRow)
+      ? fittingFootnote(card.footnote ?? [], footnoteRoom, values)
+      : rowSpans(card.edgeRow, 0, footnoteRoom, values);
   if (footnote.length > 0)
     grid.putSpans(x + 1, y + height - 1, [span(' '), ...footnote, span(' ')], footnoteRoom + 2, staleLook(card));
-  const rows = fittingRows(card, height - 2);
   const labelWidth = rows.length === 1 ? 0 : Math.max(...rows.map(({ label }) => widthOf(label)));
   for (let index = 0; index < height - 2; index++) {
     grid.put(x, y + 1 + index, upright, look);

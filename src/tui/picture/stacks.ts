@@ -116,7 +116,7 @@ function stackAt(
       const cards = group.cards.filter((card) => card.side === side);
       if (cards.length === 0) return [];
       const isFirstFree = column === freeColumn && !lastGroups.has(column);
-      const hasTitle = chosen[column].hasTitles && lastGroups.get(column) !== group;
+      const hasTitle = chosen[column].hasTitles && group.title !== '' && lastGroups.get(column) !== group;
       lastGroups.set(column, group);
       const title = isFirstFree ? `${group.title} reach all sides` : hasTitle ? group.title : null;
       return [stackOf(group, cards, title, chosen[column], widths[column])];

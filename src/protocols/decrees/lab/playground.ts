@@ -6,6 +6,7 @@
  * The user can also step through a prepared scenario, as long as the user's own commands do not deviate from it.
  */
 import { pushAll } from '../../../collections/long-lists.js';
+import { getOrAdd } from '../../../collections/update.js';
 import { isSameMessageKey } from '../../../faults/held-messages.js';
 import { createJudge, type Judge } from '../../../checker/judge.js';
 import { type PropertyName, sortAgreementFirst } from '../../../checker/verdict/verdict.js';
@@ -41,6 +42,7 @@ import { nothingLine } from '../../../sim/scenario/notation/terms.js';
 import { findingSentences } from '../../../sim/scenario/verdict.js';
 import { isWordPrefix } from '../../../sim/scenario/selection.js';
 import { formatMessage, formatTimer } from '../../../sim/scenario/notation/notation.js';
+import { messageKeyText } from '../../../views/trace/step.js';
 import { readEffect } from '../../../views/trace/step-events.js';
 import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 
@@ -58,6 +60,10 @@ type PlaygroundWorld = {
   readonly moods: Map<string, PlayMood>;
   deliveryFaultRecords: DeliveryFaultRecord[];
   records: TraceRecord[];
+  /** The messages that the last command lost. */
+  lost: readonly Datagram[];
+  /** Tells the copies of a message apart. */
+  readonly keys: Map<Datagram, string>;
 };
 
 export function createDecreePlayground(options: PlaygroundOptions): Playground {
@@ -150,6 +156,7 @@ class PlaygroundSession implements Playground {
     const { script } = this.options;
     const world = this.#world;
     const before = [...(world.scenario.cluster?.world.inFlight ?? [])];
+    const heldBefore = [...(world.scenario.cluster?.world.heldMessages ?? [])];
     const [recordsBefore, eventsBefore] = [world.records, world.records.length];
     world.explanations = [];
     world.deliveryFaultRecords = [];
@@ -178,6 +185,7 @@ class PlaygroundSession implements Playground {
     ];
     // The commands `cluster` and `election` start a new list of records.
     const records = world.records.slice(world.records === recordsBefore ? eventsBefore : 0);
+    world.lost = world.records === recordsBefore ? lostAmong([...before, ...heldBefore], records, world) : [];
     const told = taught.length > 0 ? taught : records.flatMap((record) => eventLogSentences(record, cluster));
     const explanation =
       told.length > 0
@@ -216,15 +224,18 @@ class PlaygroundSession implements Playground {
   }
 
   #describe(): PlayState {
-    const { votingStatus, judge, lenientJudge, scenario } = this.#world;
+    const { votingStatus, judge, lenientJudge, scenario, lost, keys } = this.#world;
     const cluster = clusterOf(scenario);
     const script = this.#script();
     return {
       title: this.options.title,
       quorumSize: votingStatus.quorumSize,
+      promiseQuorumSize: votingStatus.promiseQuorumSize,
       acceptorCount: votingStatus.acceptors.length,
       friends: playNodesOf(cluster, votingStatus),
-      messages: playMessagesOf(cluster),
+      messages: playMessagesOf(cluster, keys),
+      lostMessages: lost.map((datagram) => describeDatagram(datagram, cluster, keys)),
+      faults: cluster.world.settings,
       timers: playTimersOf(cluster, votingStatus),
       playedCommands: [...this.#playedCommands],
       scenarioProgress: this.options.script.steps.length > 1 ? script : null,
@@ -275,6 +286,8 @@ function createPlaygroundWorld({ createMachine }: PlaygroundOptions): Playground
     moods: new Map(),
     deliveryFaultRecords: [],
     records: [],
+    lost: [],
+    keys: new Map(),
   };
   return world;
 }
@@ -325,6 +338,21 @@ function explainMessageCommand(
     const how = cluster.world.heldDisks.get(datagram.to) == null ? 'waits' : 'writing';
     return explainManualMoves([datagram], isReceiverDown ? 'nobody' : how, cluster);
   });
+}
+
+/** The messages of `before` that wait no longer, and reached no node: `records` has no step for them. */
+function lostAmong(
+  before: readonly Datagram[],
+  records: readonly TraceRecord[],
+  { scenario }: PlaygroundWorld,
+): readonly Datagram[] {
+  const { inFlight, heldMessages } = clusterOf(scenario).world;
+  const waiting = new Set([...inFlight, ...heldMessages]);
+  // A paused node, or one that waits for its disk, takes its step later.
+  const queued = scenario.unhandledMessages.flatMap((each) => (each.isReceiverDown ? [] : [each.datagram]));
+  const isReceived = ({ key }: Datagram): boolean =>
+    records.some((record) => record.kind === 'step' && record.cause !== null && isSameMessageKey(record.cause, key));
+  return before.filter((datagram) => !waiting.has(datagram) && !queued.includes(datagram) && !isReceived(datagram));
 }
 
 /** Explains a command that printed nothing. */
@@ -378,14 +406,14 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
 // comes with the scenario command that delivers or fires it.
 
 /** Returns the messages in the order of sending. Messages that are held at their receivers come last. */
-function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
+function playMessagesOf(cluster: ScenarioCluster, keys: PlaygroundWorld['keys']): readonly PlayMessage[] {
   const { inFlight, heldMessages } = cluster.world;
   const flying = inFlight.map((datagram, place) => {
     const messages = messageSelector(datagram, inFlight.slice(0, place), cluster);
     const ofType = { kind: 'all', begin: datagram.message.type } as const;
     const to = cluster.label(datagram.to);
     return {
-      ...describeDatagram(datagram, cluster),
+      ...describeDatagram(datagram, cluster, keys),
       isHeld: false,
       deliverCommand: formatMove({ type: 'deliver', messages }),
       dropCommand: formatMove({ type: 'drop', messages }),
@@ -401,7 +429,7 @@ function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
     const messages = messageSelector(datagram, heldMessages.slice(0, place), cluster);
     const [deliver, drop] = [formatMove({ type: 'release', messages }), formatMove({ type: 'discard', messages })];
     return {
-      ...describeDatagram(datagram, cluster),
+      ...describeDatagram(datagram, cluster, keys),
       isHeld: true,
       deliverCommand: deliver,
       dropCommand: drop,
@@ -414,10 +442,19 @@ function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
 }
 
 function describeDatagram(
-  { from, to, message }: Datagram,
+  datagram: Datagram,
   cluster: ScenarioCluster,
-): Pick<PlayMessage, 'from' | 'to' | 'description'> {
-  return { from: cluster.label(from), to: cluster.label(to), description: formatMessage(message, cluster) };
+  keys: PlaygroundWorld['keys'],
+): Pick<PlayMessage, 'key' | 'message' | 'from' | 'to' | 'description'> {
+  const { from, to, message } = datagram;
+  const key = getOrAdd(keys, datagram, () => `${messageKeyText(datagram.key)} ${keys.size}`);
+  return {
+    key,
+    message,
+    from: cluster.label(from),
+    to: cluster.label(to),
+    description: formatMessage(message, cluster),
+  };
 }
 
 /**
@@ -496,7 +533,9 @@ function playNodeOf(node: NodeView, cluster: ScenarioCluster, ballotStatus: Voti
   const { promisedBallot, acceptedProposal, decidedProposal, roles } = node;
   const tally = ballotStatus.progressByProposer.get(node.node);
   return {
+    node: node.node,
     name: node.label,
+    roles,
     processState: node.processState === 'paused' ? 'paused' : isAlive(node) ? 'up' : 'gone',
     mustAbstain: node.mustAbstain,
     isAcceptor: roles.includes('acceptor'),
@@ -506,6 +545,8 @@ function playNodeOf(node: NodeView, cluster: ScenarioCluster, ballotStatus: Voti
     promisedBallot: promisedBallot === null ? '' : ballotText(promisedBallot),
     acceptedProposal: acceptedProposal === null ? '' : formatProposal(acceptedProposal, ballotText),
     decidedProposal: decidedProposal === null ? '' : decidedProposal.value,
+    vote: acceptedProposal && { ballot: ballotText(acceptedProposal.ballot), value: acceptedProposal.value },
+    receivedVotes: ballotStatus.newestVotesReceivedBy(node.node).map(cluster.label),
     ballotProgress: tally === undefined ? null : playBallotProgressOf(tally, cluster),
   };
 }

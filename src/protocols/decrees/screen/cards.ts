@@ -1,17 +1,17 @@
 /** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Role } from '../../../paxos/layout.js';
-import type { Message } from '../../../paxos/message.js';
 import { ballotText } from '../../../views/cluster/node-cells.js';
 import { countDecidedNodes } from '../../../views/cluster/outcome.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import {
   type CardContent,
   cardOf,
+  decreeLabel,
   meterRow,
   minor,
-  namedLabel,
   nothing,
+  phaseStandings,
   progressOf,
   textRow,
   timerRow,
@@ -25,7 +25,6 @@ import {
   span,
   decisionSpan,
   valueSpan,
-  type MessageLabel,
 } from '../../../tui/picture/model.js';
 import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { requestedValueOf } from '../view/cells.js';
@@ -109,7 +108,7 @@ export function decreePicture(facts: RunFacts): Picture {
     },
     captions: phaseCaptions(facts),
     cornerText: `decree ${facts.cluster.decree}`,
-    labelOf: (message) => messageLabel(message, facts),
+    labelOf: (message) => decreeLabel(message, (ballot) => ballotText(ballot, facts)),
   };
 }
 
@@ -170,14 +169,6 @@ function quorumOf({ cluster: { preset } }: RunFacts, phase: 'phase1' | 'phase2')
   if (preset === null) return { voters: [], needed: 1 };
   return { voters: preset.configuration.acceptors, needed: singleDecreeQuorums(preset.configuration)[phase] };
 }
-
-const phaseStandings: { readonly [ballotPhase: string]: Span } = {
-  preparing: span('phase 1', 'accent'),
-  accepting: span('phase 2', 'voted'),
-  'backing off': span('pre-empted', 'warn'),
-  'given up': span('gave up', 'dim'),
-  chosen: span('won', 'good'),
-};
 
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const { ballot, ballotPhase } = node;
@@ -262,14 +253,4 @@ function phaseCaptions(facts: RunFacts): readonly (readonly Span[])[] {
     joined(steps, '  '),
     joined(steps.slice(near, near + 3), '  '),
   ];
-}
-
-function messageLabel(message: Message, facts: RunFacts): MessageLabel {
-  if ('proposal' in message)
-    return namedLabel(message, message.proposal.value, `in ${ballotText(message.proposal.ballot, facts)}`);
-  if (message.type === 'request') return namedLabel(message, message.value);
-  if (message.type === 'token') return namedLabel(message, `${message.candidate}`);
-  if (message.type === 'promise' && message.accepted !== null)
-    return namedLabel(message, `(${message.accepted.value})`, `for ${ballotText(message.ballot, facts)}`);
-  return namedLabel(message, 'ballot' in message ? ballotText(message.ballot, facts) : '');
 }

@@ -50,6 +50,7 @@ export class VotingStatus {
   clusterView: ClusterView & { fold(record: TraceRecord): void } = new ClusterFold(createDecreeTracker);
   acceptors: readonly NodeId[] = [];
   quorumSize = 1;
+  promiseQuorumSize = 1;
   decree: Decree = firstDecree;
   /**
    * The chosen values. Each of them was accepted by a quorum in one ballot. More than one value means that the protocol
@@ -91,6 +92,15 @@ export class VotingStatus {
     return this.#receivedVotes.get(`${node} ${proposalKey(proposal)}`) ?? [];
   }
 
+  /** The votes that the node has received for the highest ballot of which it has any. */
+  newestVotesReceivedBy(node: NodeId): readonly NodeId[] {
+    const heard = [...this.#votesByProposal.values()]
+      .map(({ proposal }) => proposal)
+      .filter((proposal) => this.votesReceivedBy(node, proposal).length > 0);
+    const newest = heard.sort((one, other) => compareBallots(one.ballot, other.ballot)).at(-1);
+    return newest === undefined ? [] : this.votesReceivedBy(node, newest);
+  }
+
   hasLearned(node: NodeId): boolean {
     return this.clusterView.nodes.get(node)?.decidedProposal != null;
   }
@@ -119,6 +129,7 @@ export class VotingStatus {
       this.acceptors = record.preset.configuration.acceptors;
       const quorums = singleDecreeQuorums(record.preset.configuration);
       this.quorumSize = quorums.phase2;
+      this.promiseQuorumSize = quorums.phase1;
       this.isPaxosIntact &&= quorumsIntersect(quorums, this.acceptors.length);
     }
     let promised = record.kind === 'step' ? this.#promiseOf(record.node) : null;
