@@ -34,6 +34,8 @@ export type ProtocolFinding =
       readonly step: StepPlace;
       readonly states: readonly { readonly step: StepPlace; readonly state: string }[];
     }
+  /** What a failed `assert` said. The violation of this invariant follows. */
+  | { readonly type: 'assertion-failed'; readonly invariant: string; readonly text: string }
   /** The goal is not reached, for a reason that the protocol need not answer for. */
   | { readonly type: 'goal-excused'; readonly cause: GoalExcuse }
   /**

@@ -1,9 +1,11 @@
 /** The monitor, which judges a user's protocol on copies of its nodes, in a simulated world and on a doctored trace. */
+import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { ProtocolMonitor } from '../../../src/protocols/own/check/protocol-monitor.js';
+import type { SeenNode } from '../../../src/protocols/own/core/all-nodes.js';
 import { createGuardedMachine, type RunUserCode } from '../../../src/protocols/own/core/guarded-machine.js';
 import { clientOf } from '../../../src/protocols/own/core/protocol-machine.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
@@ -239,4 +241,35 @@ test("a typed request waits behind the file's, gets an id of its own after a res
   });
   expect(tones.filter((tone, at) => tone !== tones[at - 1])).toEqual(['warn', 'good', 'warn', 'good']);
   expect(cluster.nodes.get(nodeId(0))?.userNode?.fields).toContainEqual({ name: 'count', text: '6' });
+});
+
+/** n0 sends to n1 whenever it starts. n1 saves, and answers. */
+const saving = (holds: (all: readonly SeenNode[]) => unknown): UserProtocol => ({
+  paxosTuiFormat: 2,
+  nodes: 2,
+  create: (id) => ({
+    isAcked: false,
+    start: () => (id === 0 ? [{ send: 'value', to: 1 }] : []),
+    message() {
+      Object.assign(this, { isAcked: true });
+      return id === 0 ? [] : [{ save: 'value' }, { send: 'ack', to: 0 }];
+    },
+  }),
+  invariants: { rule: (_nodes, all) => holds(all as readonly SeenNode[]) },
+});
+
+test('on the copies, too, an invariant sees the disk of a dead node, and a failed assertion is a violation', () => {
+  const protocol = saving(([, n1]) => assert.ok(n1?.status !== 'down' || n1.disk !== 'value', 'it is seen'));
+  expect(run(protocol).verdict.state).toBe('holds');
+  const { violations } = run(protocol, ['faults=[{at: 100ms, kill: n1}, {at: 200ms, restart: n0}]']).verdict;
+  expect([violations[0]?.text, violations[0]?.evidence.at(-1)?.text]).toEqual(['rule', expect.stringMatching(/seen/)]);
+});
+
+test('a disk is not missed because a kill has kept the step that wrote it from the trace', () => {
+  const protocol = saving(([n0, n1]) => !Object(n0?.node).isAcked || n1?.disk === 'value');
+  const { records } = run(protocol, ['faults=[{at: 100ms, kill: n1}]']);
+  const doctored = records.filter(({ node, sequence, kind }) => kind !== 'finding' && (node !== 1 || sequence === 0));
+  const numbers = new Map(doctored.filter(({ node }) => node === null).map((record, index) => [record, index]));
+  const renumbered = doctored.map((record) => ({ ...record, sequence: numbers.get(record) ?? record.sequence }));
+  expect(findingsOf(protocol, renumbered).map(({ type }) => type)).toEqual(['checks']);
 });

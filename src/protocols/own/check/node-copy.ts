@@ -4,9 +4,11 @@
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
+import type { MessageKey } from '../../../paxos/node-runner.js';
 import type { ProtocolFinding, StepPlace } from '../../../schema/protocol-finding.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { ProtocolMachine } from '../core/protocol-machine.js';
+import { writtenText } from '../core/saved-data.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
 export const placeOf = ({ node, incarnation, sequence, atMs }: StepRecord): StepPlace => ({
@@ -20,6 +22,7 @@ export class NodeCopy {
   readonly machine: ProtocolMachine;
   /** The node's state as JSON, and the step that led to it. Null while the node has no state. */
   latestChange: { readonly step: StepPlace; readonly state: string } | null = null;
+  #latestStep: StepRecord | null = null;
   #clockMs = 0;
   #randoms: Iterator<number, undefined> = [].values();
 
@@ -31,8 +34,14 @@ export class NodeCopy {
     });
   }
 
+  /** Whether this start of the node sent the message in a step that the copy has not taken. */
+  lacks({ incarnation, step }: MessageKey): boolean {
+    return incarnation === this.#latestStep?.incarnation && step > this.#latestStep.sequence;
+  }
+
   /** Returns a finding if the copy does not do what the node did. */
   repeat(record: StepRecord): ProtocolFinding | null {
+    this.#latestStep = record;
     const read = record.effects.find((effect) => effect.type === 'read');
     this.#clockMs = read?.clockMs ?? 0;
     this.#randoms = (read?.randoms ?? []).values();
@@ -53,10 +62,8 @@ function comparedText(effect: Effect): readonly string[] {
   switch (effect.type) {
     case 'send':
       return [`{send: ${effect.message.type === 'json' ? effect.message.body : ''}, to: [${effect.to.join(',')}]}`];
-    case 'persist': {
-      const [saved] = effect.record.type === 'checkpoint' ? effect.record.records : [];
-      return [`{save: ${saved?.type === 'log-snapshot' ? saved.text : ''}}`];
-    }
+    case 'persist':
+      return [`{save: ${writtenText(effect)}}`];
     case 'set-timer':
       return [`a timer of ${effect.maxMs} ms`];
     case 'timer-named':

@@ -36,6 +36,8 @@ export class OwnProtocolChecker {
   readonly #states = new Map<NodeId, StepWithState>();
   /** The sequence number that the next record must have, for each start of each node and for the supervisor. */
   readonly #nextSequences = new Map<string, number>();
+  /** For each invariant, the sentence about the assertion that has just failed in it. */
+  readonly #assertions = new Map<string, string>();
   #start: EvidenceRecord | null = null;
 
   constructor(readonly violations: Violations) {}
@@ -110,7 +112,8 @@ export class OwnProtocolChecker {
     }
     const text = findingText(finding, record.atMs);
     if (text === null || finding.type === 'goal-reached' || finding.type === 'goal-lost') return;
-    if (finding.type === 'invariant-broken') this.#invariantBroken(finding);
+    if (finding.type === 'assertion-failed') this.#assertions.set(finding.invariant, text);
+    else if (finding.type === 'invariant-broken') this.#invariantBroken(finding);
     else if (finding.type === 'not-deterministic' || finding.type === 'check-interrupted')
       this.violations.addUnknownReason(text);
     else if (finding.type === 'goal-missed' && finding.isHealed)
@@ -134,7 +137,9 @@ export class OwnProtocolChecker {
     const [first = evidence(this.#start ?? last, 'the run began'), ...more] = others
       .slice(-otherStatesShownMax)
       .map(({ origin, state }) => evidence(origin, `${this.#label(origin)} reached the state ${stateWords(state)}`));
-    const [second = last, ...rest] = [...more, last];
+    const assertion = this.#assertions.get(text);
+    this.#assertions.delete(text);
+    const [second = last, ...rest] = [...more, last, ...(assertion === undefined ? [] : [evidence(last, assertion)])];
     this.violations.addViolation(property, text, first, second, rest);
   }
 

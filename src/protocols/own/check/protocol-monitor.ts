@@ -12,6 +12,7 @@ import { userCodeExitCode } from '../../../schema/control.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { MonitorOutput, RunMonitor } from '../../../schema/run-monitor.js';
 import type { ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
+import type { NodeSource } from '../core/all-nodes.js';
 import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } from '../core/guarded-machine.js';
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
@@ -33,6 +34,8 @@ export class ProtocolMonitor implements RunMonitor {
   readonly #paused = new Set<NodeId>();
   /** The nodes' records in causal order, and the supervisor's records, that have not been judged yet. */
   readonly #ready: TraceRecord[] = [];
+  /** The nodes whose copies lack steps that others have heard of, since a kill kept these from the trace. */
+  readonly #outdated = new Set<NodeId>();
   /** An invariant that is broken stays so for many steps, and is reported once. */
   readonly #broken = new Set<string>();
   readonly #warned = new Set<string>();
@@ -46,7 +49,11 @@ export class ProtocolMonitor implements RunMonitor {
     private readonly runUserCode: RunUserCode,
     private readonly output: MonitorOutput,
   ) {
-    this.#checks = new UserChecks(protocol, (text) => this.#warn(text));
+    const source: NodeSource = {
+      machineOf: (node) => this.#copies.get(node)?.machine,
+      statusOf: (node) => (this.#paused.has(node) ? 'paused' : this.#running.has(node) ? 'running' : 'down'),
+    };
+    this.#checks = new UserChecks(protocol, source, (text) => this.#warn(text));
     this.#flood = new FloodGauge(protocol.nodes);
     this.#order = new CausalOrder({
       deliver: (record) => void this.#ready.push(record),
@@ -140,22 +147,26 @@ export class ProtocolMonitor implements RunMonitor {
   #judgeStep(record: StepRecord): void {
     const { node, incarnation } = record;
     if (record.input.type === 'boot') {
+      this.#outdated.delete(node);
       this.#copies.set(node, new NodeCopy(this.protocol, node));
       if (incarnation > (this.#exitedIncarnations.get(node) ?? 0)) this.#running.add(node);
     }
+    if (record.cause !== null && this.#copies.get(record.cause.from)?.lacks(record.cause))
+      this.#outdated.add(record.cause.from);
     const difference = this.#copies.get(node)?.repeat(record) ?? null;
     if (difference !== null) {
       this.#giveUpCopies();
       this.#report(difference);
       return;
     }
-    const { broken, failure } = this.#checks.brokenInvariants(this.#runningNodes());
-    for (const invariant of broken.filter((each) => !this.#broken.has(each))) {
+    const { broken, failure } = this.#checks.brokenInvariants(this.#runningNodes(), this.#outdated.size === 0);
+    for (const { invariant, assertion } of broken.filter((each) => !this.#broken.has(each.invariant))) {
       this.#broken.add(invariant);
       const states = this.#runningCopies()
         .flatMap(({ latestChange }) => latestChange ?? [])
         .sort((a, b) => a.step.atMs - b.step.atMs);
       const step = placeOf(record);
+      if (assertion !== null) this.#report({ type: 'assertion-failed', invariant, text: assertion });
       this.#report({ type: 'invariant-broken', invariant: recordableText(invariant), step, states });
     }
     if (failure !== null) this.#cutOff(`after a step of n${node}, ${failure}`);

@@ -10,7 +10,8 @@ import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import type { RequestBody } from './protocol-client.js';
-import { EffectTranslator, savedDataIn } from './user-effects.js';
+import { SavedData } from './saved-data.js';
+import { EffectTranslator } from './user-effects.js';
 import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, plainFieldsOf, recordableText, stateText } from './user-values.js';
 
@@ -38,6 +39,7 @@ export class ProtocolMachine implements Machine {
   node: UserNode | null = null;
   /** The user's function that is running. It stays set if the function never returns. */
   runningCall: UserCall | null = null;
+  savedData = new SavedData();
   readonly #translator: EffectTranslator;
   readonly #warned = new Set<string>();
   #warnings: Effect[] = [];
@@ -116,7 +118,8 @@ export class ProtocolMachine implements Machine {
       return [brokenRule(`${yours} must return an array of actions${limit}. ${example}`)];
     }
     try {
-      return returned.flatMap((effect) => this.#translator.translate(effect) ?? []);
+      const effects = returned.flatMap((effect) => this.#translator.translate(effect) ?? []);
+      return effects.map((effect) => this.savedData.write(effect));
     } catch (error) {
       return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
     }
@@ -124,7 +127,10 @@ export class ProtocolMachine implements Machine {
 
   #handle(input: Input): unknown {
     const { node } = this;
-    if (input.type === 'boot') return this.#boot(savedDataIn(input.recovered));
+    if (input.type === 'boot') {
+      this.savedData = new SavedData(input.recovered);
+      return this.#boot(this.savedData.read());
+    }
     if (input.type === 'timer' && input.timer.type === 'lane-due') {
       const name = this.#translator.takeTimer(input.timer.lane);
       if (name === null) return [];

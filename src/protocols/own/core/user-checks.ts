@@ -1,12 +1,15 @@
 /** Evaluates the invariants and the goal of a user's protocol on its nodes. */
-import type { Effect } from '../../../paxos/effect.js';
-import { userErrorText } from '../../../paxos/user-error.js';
-import { brokenRule } from './protocol-machine.js';
+import { errorMessageOf, placeOfError, userErrorText } from '../../../paxos/user-error.js';
+import { allNodesOf, type NodeSource, type SeenNode } from './all-nodes.js';
+import { formatOf } from './file-format.js';
 import { goalOf, type NodesCheck, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, recordableText } from './user-values.js';
 
 /** `failure` says why a check gave no result; it is null if there is one. */
-type Evaluation = { readonly result: unknown; readonly failure: string | null };
+type Evaluation = { readonly result: unknown; readonly failure: string | null; readonly assertion?: string };
+
+/** `assertion` is what a failed `assert` said, and where. It is null if the invariant returned false. */
+type BrokenInvariant = { readonly invariant: string; readonly assertion: string | null };
 
 export class UserChecks {
   readonly invariantNames: readonly string[];
@@ -15,34 +18,39 @@ export class UserChecks {
   runningCheck: string | null = null;
   /** The invariants whose code shows no way to report a violation, such as `(nodes) => { nodes.length > 0 }`. */
   readonly #mute: ReadonlySet<NodesCheck>;
+  /** Null in format 1, where a second parameter with a default value must keep that value. */
+  readonly #all: readonly SeenNode[] | null;
 
   constructor(
     private readonly protocol: UserProtocol,
+    source: NodeSource,
     private readonly warn: (text: string) => void,
   ) {
     this.invariantNames = Object.keys(protocol.invariants ?? {});
+    this.#all = formatOf(protocol) === 1 ? null : allNodesOf(protocol, source);
     this.hasGoal = goalOf(protocol) !== null;
     this.#mute = new Set(Object.values(protocol.invariants ?? {}).filter((check) => isMute(String(check))));
   }
 
-  /** Returns an effect for each violated invariant. */
-  evaluateInvariants(nodes: readonly UserNode[]): { readonly broken: Effect[]; readonly failure: string | null } {
-    const { broken, failure } = this.brokenInvariants(nodes);
-    return { broken: broken.map(brokenRule), failure };
-  }
-
-  /** Returns the names of the violated invariants. One that returns `undefined` holds. */
-  brokenInvariants(nodes: readonly UserNode[]): { readonly broken: string[]; readonly failure: string | null } {
-    const broken: string[] = [];
+  /** One that returns `undefined` holds. Without `seesAll`, those that take every node are left out. */
+  brokenInvariants(
+    nodes: readonly UserNode[],
+    seesAll = true,
+  ): { readonly broken: BrokenInvariant[]; readonly failure: string | null } {
+    const broken: BrokenInvariant[] = [];
     for (const [sentence, holds] of Object.entries(this.protocol.invariants ?? {})) {
       const name = `invariant "${sentence}"`;
-      const { result, failure } = this.#evaluate(name, holds, nodes);
+      if (!seesAll && this.#all !== null && holds.length > 1) {
+        this.warn(`a node was killed before it reported its last steps, so your ${name} waits for its restart`);
+        continue;
+      }
+      const { result, failure, assertion = null } = this.#evaluate(name, holds, nodes);
       if (failure !== null) return { broken, failure };
       if (typeof result === 'string')
         this.warn(`your ${name} returned a text, which counts as "holds"; return false to report a violation`);
       else if (result === undefined && this.#mute.has(holds))
         this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
-      else if (result !== undefined && !result) broken.push(sentence);
+      else if (result !== undefined && !result) broken.push({ invariant: sentence, assertion });
     }
     return { broken, failure: null };
   }
@@ -56,15 +64,32 @@ export class UserChecks {
     this.runningCheck = name;
     let evaluation: Evaluation;
     try {
-      const result = check(nodes);
+      const result = this.#all === null ? check(nodes) : check(nodes, this.#all);
       const failure = isSilencedPromise(result) ? `your ${name} returned a promise; it must not be async` : null;
       evaluation = { result, failure };
     } catch (error) {
-      evaluation = { result: null, failure: recordableText(userErrorText(name, error, null)) };
+      evaluation =
+        this.#all !== null && isFailedAssertion(error)
+          ? { result: false, failure: null, assertion: assertionText(error) }
+          : { result: null, failure: recordableText(userErrorText(name, error, null)) };
     }
     this.runningCheck = null;
     return evaluation;
   }
+}
+
+/** Node's `assert`, Chai and Vitest throw an `AssertionError`. Jest's errors carry the result of their matcher. */
+const isFailedAssertion = (error: unknown): boolean =>
+  typeof error === 'object' &&
+  error !== null &&
+  (('name' in error && error.name === 'AssertionError') || 'matcherResult' in error);
+
+const assertionLengthMax = 300;
+
+function assertionText(error: unknown): string {
+  const [text, place] = [errorMessageOf(error).replace(/\s+/g, ' ').trim(), placeOfError(error)];
+  const shown = text.length <= assertionLengthMax ? text : `${text.slice(0, assertionLengthMax)}...`;
+  return place === null ? shown : `${shown} (at ${place})`;
 }
 
 const isMute = (code: string): boolean =>

@@ -1,7 +1,8 @@
 /** Translates the effects that a user's node returns into those of a `Machine`, and keeps the node's timers. */
-import { decreeNumber, type NodeId, nodeId, type Slot } from '../../../paxos/ballot.js';
-import type { Effect, PersistRecord } from '../../../paxos/effect.js';
+import { decreeNumber, type NodeId, nodeId } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
 import { answerBody } from './protocol-client.js';
+import { wholeSave } from './saved-data.js';
 import { decisionText, recordableText, toJson } from './user-values.js';
 
 type UserEffect = { readonly [name: string]: unknown };
@@ -114,8 +115,7 @@ export class EffectTranslator {
       if (change.isLoss) throw new Error(`${problem}. Save only objects, arrays, strings, numbers, booleans and null`);
       this.warn(problem);
     }
-    const snapshot = { type: 'log-snapshot', slot: 0 as Slot, digest: 0, text } as const;
-    return { type: 'persist', record: { type: 'checkpoint', records: [snapshot] } };
+    return wholeSave(text);
   }
 
   #decide(value: unknown, slot: unknown): Effect {
@@ -150,12 +150,3 @@ const expectedEffect =
 
 const isWholeNumberUpTo = (value: unknown, max: number): value is number =>
   Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
-
-/**
- * Returns the value that the user's node last saved to disk. User data has no record type of its own, so it is stored
- * as JSON in a `log-snapshot` record.
- */
-export function savedDataIn(recovered: readonly PersistRecord[]): unknown {
-  const last = recovered.findLast(({ type }) => type === 'log-snapshot');
-  return last?.type === 'log-snapshot' ? JSON.parse(last.text) : undefined;
-}

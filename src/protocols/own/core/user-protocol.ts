@@ -16,7 +16,7 @@ export type UserProtocol = {
   readonly requests?: unknown;
 };
 
-export type NodesCheck = (nodes: readonly UserNode[]) => unknown;
+export type NodesCheck = (nodes: readonly UserNode[], all?: readonly unknown[]) => unknown;
 
 /** A node that a user writes. Each function but `describe` returns effects. */
 export type UserNode = {

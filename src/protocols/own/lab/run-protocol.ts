@@ -18,7 +18,8 @@ import { isDown, isUp } from '../../../sim/world/nodes.js';
 import { createProtocolClient } from '../core/protocol-client.js';
 import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
-import { clientOf, ProtocolMachine } from '../core/protocol-machine.js';
+import type { NodeSource } from '../core/all-nodes.js';
+import { brokenRule, clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
 import { GoalFindings } from '../check/goal-findings.js';
 import type { Hindrance } from '../../../checker/verdict/progress.js';
@@ -124,7 +125,7 @@ class ProtocolRunner {
   ) {
     const { protocol, name, seed } = setup;
     this.#warnings = new Set(protocolWarnings(protocol));
-    this.#checks = new UserChecks(protocol, (text) => this.#warnings.add(text));
+    this.#checks = new UserChecks(protocol, this.#nodeSource(), (text) => this.#warnings.add(text));
     this.#preset = presetOf(protocol, name, seed, faults);
     this.#states = Array.from({ length: protocol.nodes }, () => null);
   }
@@ -280,9 +281,22 @@ class ProtocolRunner {
       if (effect.type === 'set-timer') this.#latestTimerMs = Math.max(this.#latestTimerMs, record.atMs + effect.maxMs);
     }
     const isChecked = this.#cutOffReason === null && this.#machines.has(record.node);
-    const { broken = [], failure = null } = isChecked ? this.#checks.evaluateInvariants(this.#runningNodes()) : {};
-    this.#append(broken.length === 0 ? record : { ...record, effects: [...record.effects, ...broken] });
+    const { broken = [], failure = null } = isChecked ? this.#checks.brokenInvariants(this.#runningNodes()) : {};
+    for (const { invariant, assertion } of broken)
+      if (assertion !== null) this.#report({ type: 'assertion-failed', invariant, text: assertion });
+    const rules = broken.map(({ invariant }) => brokenRule(invariant));
+    this.#append(rules.length === 0 ? record : { ...record, effects: [...record.effects, ...rules] });
     if (failure !== null) this.#cutOffReason = `after ${stepText(record)}, ${failure}`;
+  }
+
+  #nodeSource(): NodeSource {
+    return {
+      machineOf: (node) => this.#machines.get(node),
+      statusOf: (node) => {
+        if (this.#stage === null) return this.#machines.get(node)?.node ? 'running' : 'down';
+        return isUp(this.#stage.nodes, node) ? 'running' : isDown(this.#stage.nodes, node) ? 'down' : 'paused';
+      },
+    };
   }
 
   #runningNodes(): readonly UserNode[] {

@@ -2,6 +2,7 @@
 import type { Effect } from '../../../paxos/effect.js';
 import type { RunSizeUnit } from '../../../schema/protocol-finding.js';
 import type { StepRecord } from '../../../schema/trace.js';
+import { writtenText } from '../core/saved-data.js';
 
 const eventsMax = 100_000;
 /** One event can send thousands of messages, which all wait in memory. */
@@ -31,7 +32,5 @@ export class RunSize {
 
 function charactersOf(effect: Effect): number {
   if (effect.type === 'send' && effect.message.type === 'json') return effect.message.body.length * effect.to.length;
-  const [saved] = effect.type === 'persist' && effect.record.type === 'checkpoint' ? effect.record.records : [];
-  if (saved?.type === 'log-snapshot') return saved.text.length;
-  return 'text' in effect ? effect.text.length : 0;
+  return 'text' in effect ? effect.text.length : (writtenText(effect)?.length ?? 0);
 }

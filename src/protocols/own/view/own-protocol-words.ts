@@ -19,6 +19,8 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
       return `the nodes had done their work, but were watched no further: ${limitText(finding, atMs)}`;
     case 'invariant-broken':
       return `the invariant "${finding.invariant}" does not hold`;
+    case 'assertion-failed':
+      return `an assertion failed: ${finding.text}`;
     case 'goal-excused':
       return goalExcuseTexts[finding.cause];
     case 'not-deterministic': {

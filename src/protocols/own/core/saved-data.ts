@@ -1,0 +1,78 @@
+/**
+ * The disk of a user's node. `save` replaces all data, but only what has changed is written, so that a recording grows
+ * with a log, and not with its square.
+ *
+ * User data has no record type of its own, and is stored in `log-snapshot` records. The one with slot 0 holds the whole
+ * JSON, and comes in a checkpoint. Those with the slots 1, 2, ... each hold a `TextChange`, as JSON.
+ */
+import type { Slot } from '../../../paxos/ballot.js';
+import type { Effect, PersistRecord } from '../../../paxos/effect.js';
+import { changeBetween, textAfter } from './text-change.js';
+
+/** Shorter data is always written whole. */
+const changedLengthMin = 256;
+/** Bounds the work of a restart, and the list of records that it reports. */
+const changesMax = 1_000;
+
+export class SavedData {
+  /** The data as JSON. Null if nothing was saved. */
+  #json: string | null = null;
+  #changeCount = 0;
+  #changesLength = 0;
+  #parsed: { readonly value: unknown } | null = null;
+
+  constructor(recovered: readonly PersistRecord[] = []) {
+    for (const record of recovered) {
+      if (record.type !== 'log-snapshot') continue;
+      const { slot, text } = record;
+      this.#note(slot === 0 ? text : textAfter(this.#json ?? '', JSON.parse(text)), slot, text);
+    }
+  }
+
+  /** Returns a new copy of the data, or undefined if nothing was saved. */
+  read(): unknown {
+    return this.#json === null ? undefined : JSON.parse(this.#json);
+  }
+
+  /** The data for those who only look at it. They share one copy. */
+  get value(): unknown {
+    this.#parsed ??= { value: this.read() };
+    return this.#parsed.value;
+  }
+
+  /** Takes the effect of a `save` that is sure to be carried out, and returns the effect that writes it. */
+  write(whole: Effect): Effect {
+    const [before, json] = [this.#json, writtenText(whole)];
+    if (json === null) return whole;
+    const isChange = before !== null && json.length >= changedLengthMin && this.#changeCount < changesMax;
+    const text = isChange ? JSON.stringify(changeBetween(before, json)) : json;
+    if (this.#changesLength + text.length >= json.length) {
+      this.#note(json, 0, json);
+      return whole;
+    }
+    this.#note(json, this.#changeCount + 1, text);
+    return { type: 'persist', record: snapshotOf(this.#changeCount, text) };
+  }
+
+  #note(json: string, changeCount: number, written: string): void {
+    this.#json = json;
+    this.#parsed = null;
+    this.#changeCount = changeCount;
+    this.#changesLength = changeCount === 0 ? 0 : this.#changesLength + written.length;
+  }
+}
+
+const snapshotOf = (slot: number, text: string) =>
+  ({ type: 'log-snapshot', slot: slot as Slot, digest: 0, text }) as const;
+
+export const wholeSave = (json: string): Effect => ({
+  type: 'persist',
+  record: { type: 'checkpoint', records: [snapshotOf(0, json)] },
+});
+
+/** Returns what the effect writes to the disk: the data, or a change. Null if it writes nothing. */
+export function writtenText(effect: Effect): string | null {
+  if (effect.type !== 'persist') return null;
+  const [record] = effect.record.type === 'checkpoint' ? effect.record.records : [effect.record];
+  return record?.type === 'log-snapshot' ? record.text : null;
+}

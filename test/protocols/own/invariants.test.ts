@@ -1,0 +1,100 @@
+/** In format 2, invariants see every node and its disk, and may assert. Files without the mark keep their meaning. */
+import assert from 'node:assert';
+import { expect, test } from 'vitest';
+import { simulate } from '../../../src/library.js';
+import type { Protocol, ProtocolEffect, SeenNode } from '../../../src/library/paxos-tui.js';
+
+type Keeper = { has: boolean; isAcked: boolean; start(): [] };
+
+/** n0 sends a value. n1 acknowledges it, with or without saving it. */
+const keeping = (saves: boolean): Protocol<Keeper, 'value'> => ({
+  paxosTuiFormat: 2,
+  nodes: 2,
+  create: (id, _nodes, disk) => ({
+    has: disk === 'value',
+    isAcked: false,
+    start: () => (id === 0 ? [{ send: 'value', to: 1 }] : []) as [],
+    message() {
+      this[id === 0 ? 'isAcked' : 'has'] = true;
+      return id === 0 ? [] : [...(saves ? [{ save: 'value' }] : []), { send: 'ack', to: 0 }];
+    },
+  }),
+  invariants: { 'an acknowledged value is on a disk': (_, [n0, n1]) => !n0?.node.isAcked || n1?.disk === 'value' },
+  goal: () => true,
+});
+
+test('an invariant about disks holds while a node is dead, and fails if nothing is saved', () => {
+  const faults = [
+    { at: '100ms', kill: 'n1' },
+    { at: '200ms', restart: 'n0' },
+  ];
+  expect(simulate({ protocol: keeping(true), faults }).verdict.holds).toBe(true);
+  expect(simulate({ protocol: keeping(true), seeds: 20 }).verdict.holds).toBe(true);
+  expect(simulate({ protocol: keeping(false), faults }).verdict.violations).toMatchObject([{ property: 'invariants' }]);
+});
+
+test('each node is at its id from the first step on, with its status and its last memory', () => {
+  const seen = new Set<string>();
+  const look = (_: unknown, all: readonly SeenNode<Keeper, 'value'>[]): boolean =>
+    seen.add(`${all.map(({ id }) => id)} ${all[1]?.status} ${all[1]?.node.has} ${all[1]?.disk}`).size > 0;
+  const faults = [
+    { at: '100ms', pause: 'n1' },
+    { at: '200ms', restart: 'n0' },
+    { at: '300ms', kill: 'n1' },
+    { at: '400ms', restart: 'n0' },
+  ];
+  simulate({ protocol: { ...keeping(true), invariants: { look } }, faults });
+  expect([...seen]).toEqual([
+    '0,1 down false undefined',
+    '0,1 running false undefined',
+    '0,1 running true value',
+    '0,1 paused true value',
+    '0,1 down true value',
+  ]);
+});
+
+test('the types let a program call an invariant with the running nodes alone', () => {
+  expect(keeping(true).goal?.([])).toBe(true);
+});
+
+type Leader = { isLeader: boolean; start(): ProtocolEffect[] };
+
+const asserting = (paxosTuiFormat: number, check: (leaders: number) => void): Protocol<Leader> => ({
+  paxosTuiFormat,
+  nodes: 2,
+  create: () => ({
+    isLeader: false,
+    start: () => [{ timer: 'lead', afterMs: 10 }],
+    timer() {
+      this.isLeader = true;
+      return [{ timer: 'lead', afterMs: 10 }];
+    },
+  }),
+  invariants: {
+    'one leader'(nodes) {
+      check(nodes.filter(({ isLeader }) => isLeader).length);
+      return true;
+    },
+  },
+});
+
+test.each<[string, (leaders: number) => void, RegExp]>([
+  ['assert', (leaders) => assert.ok(leaders < 2, 'zwei Führer'), /zwei Führer \(at invariants\.test\.ts:\d+\)$/],
+  ['expect', (leaders) => expect(leaders).toBeLessThan(2), /expected 2 to be less than 2/],
+])('a failed %s is a violation, whose evidence ends with its message', (_name, check, message) => {
+  const [violation] = simulate({ protocol: asserting(2, check), seeds: 3 }).verdict.violations;
+  expect(violation).toMatchObject({ property: 'invariants', text: 'one leader' });
+  expect(violation?.evidence.at(-1)?.text).toMatch(message);
+});
+
+test.each<[string, number, () => void]>([
+  ['an assertion without the mark', 1, () => assert.fail()],
+  ['another error', 2, () => JSON.parse('')],
+])('%s leaves the verdict unknown', (_name, format, check) => {
+  expect(simulate({ protocol: asserting(format, check) }).verdict).toMatchObject({ holds: false, violations: [] });
+});
+
+test('without the mark, a second parameter keeps its default', () => {
+  const invariants = { limit: (_: unknown, limit: unknown = 3) => limit === 3 };
+  expect(simulate({ protocol: { ...keeping(true), paxosTuiFormat: 1, invariants } }).verdict.holds).toBe(true);
+});
