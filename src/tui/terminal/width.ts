@@ -17,11 +17,35 @@ const singleWidthPattern = /^[\x20-\x7e¡-¬®-ɏΑ-ωЀ-џ–—‘-”•…�
 const beforeJoiningLetter = /(?=\p{L})(?=[\u0900-\u109f\u1780-\u17ff])/u;
 /** Matches escape sequences for colours and styles. */
 export const stylePattern = /\u001b\[[\d;]*m/g;
+const styleHerePattern = new RegExp(stylePattern, 'y');
+const escapeCode = 0x1b;
+const singleWidthByCode = Array<boolean | undefined>(0x2800).fill(undefined);
 
 /** The number of columns that a text takes on the screen. Styles take no columns. */
 export function widthOf(text: string): number {
-  const bare = text.includes('\u001b') ? text.replace(stylePattern, '') : text;
-  if (singleWidthPattern.test(bare)) return bare.length;
+  // Every painted row is measured in every frame, so the common case copies nothing.
+  let width = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === escapeCode) at = styleEnd(text, at);
+    else if (isSingleWidth(code)) width++;
+    else at = -1;
+    if (at === -1) return unevenWidthOf(text);
+  }
+  return width;
+}
+
+/** The position of the last character of the style that starts at `start`; -1 if no style starts there. */
+function styleEnd(text: string, start: number): number {
+  styleHerePattern.lastIndex = start;
+  return styleHerePattern.test(text) ? styleHerePattern.lastIndex - 1 : -1;
+}
+
+const isSingleWidth = (code: number): boolean =>
+  (singleWidthByCode[code] ??= singleWidthPattern.test(String.fromCharCode(code)));
+
+function unevenWidthOf(text: string): number {
+  const bare = text.replace(stylePattern, '');
   return bare.split(beforeJoiningLetter).reduce((sum, part) => sum + stringWidth(part), 0);
 }
 

@@ -23,9 +23,8 @@ export class LatencyHistogram {
   }
 
   merge(other: LatencyHistogram): void {
-    for (const [bucket, count] of other.#counts.entries()) {
-      if (count > 0) this.#counts[bucket] = (this.#counts[bucket] ?? 0) + count;
-    }
+    for (let bucket = 0; bucket < other.#counts.length; bucket++)
+      this.#counts[bucket] = (this.#counts[bucket] ?? 0) + (other.#counts[bucket] ?? 0);
     this.total += other.total;
   }
 
@@ -37,8 +36,8 @@ export class LatencyHistogram {
     if (this.total === 0) return null;
     const wanted = Math.max(1, Math.ceil((this.total * percent) / 100));
     let seen = 0;
-    for (const [bucket, count] of this.#counts.entries()) {
-      seen += count;
+    for (let bucket = 0; bucket < this.#counts.length; bucket++) {
+      seen += this.#counts[bucket] ?? 0;
       if (seen >= wanted) return bucketUpperBound(bucket, this.subBucketBits);
     }
     return null;

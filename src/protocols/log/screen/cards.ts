@@ -1,5 +1,6 @@
 /** The picture of a replicated log: clients, replicas, and each replica's slots as a row of cells. */
 import { maxOf } from '../../../collections/long-lists.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { ballotText, logViewOf } from '../../../views/cluster/node-cells.js';
 import { type NodeView, slotsBehind } from '../../../views/trace/node-view.js';
@@ -75,11 +76,21 @@ const withCellLegend = (captions: Picture['captions']): Picture['captions'] => [
   ...captions,
 ];
 
+/** A batch stays in sight for many frames, in the row of each replica, and a large one is slow to read. */
+const cellTexts = new Map<string, string>();
+const cellTextsMax = 64;
+
+function cellText(batch: string): string {
+  const text = getOrAdd(cellTexts, batch, () => wholeBatchWords(batch, storedAsText));
+  keepNewest(cellTexts, cellTextsMax);
+  return text;
+}
+
 function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
   const replica = facts.cluster.nodes.get(node)?.replica;
   if (slot < (replica?.snapshotSlot ?? 0)) return { state: 'snapshot' };
   const entry = progressOf({ node }, facts).entryAt(slot);
-  const text = entry?.value == null ? '' : wholeBatchWords(entry.value, storedAsText);
+  const text = entry?.value == null ? '' : cellText(entry.value);
   if (entry?.isDecided === true) return { state: 'decided', text: text || commonDecisionText(slot, facts) };
   if (slot <= (replica?.lastAppliedSlot ?? -1)) return { state: 'decided', text: commonDecisionText(slot, facts) };
   return entry === null ? { state: 'empty' } : { state: 'voted', text, ballot: ballotText(entry.ballot, facts) };
@@ -88,7 +99,7 @@ function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
 /** The decision of a slot that a replica has executed without reporting its value, as other nodes report it. */
 function commonDecisionText(slot: number, { slots }: RunFacts): string {
   const value = slots.slotAt(slot)?.decision?.value;
-  return value == null ? '' : wholeBatchWords(value, storedAsText);
+  return value == null ? '' : cellText(value);
 }
 
 function replicaContent(node: NodeView, facts: RunFacts): CardContent {

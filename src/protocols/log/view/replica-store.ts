@@ -18,7 +18,8 @@ export type ReplicaStore =
   /** The dashboard does not have the commands of this slot. */
   | { readonly kind: 'missing-slot'; readonly slot: number };
 
-type Replay = { readonly executor: Executor; nextSlot: number };
+/** `store` is null until it is asked for after the newest slot. */
+type Replay = { readonly executor: Executor; nextSlot: number; store: ReplicaStore | null };
 
 /** The latest computations for each view of the slots. The screen is drawn many times a second, and continues them. */
 const replays = new WeakMap<SlotsView, Map<NodeId | null, Replay>>();
@@ -34,11 +35,13 @@ export function storeAfter(
   const end = (lastSlot ?? -1) + 1;
   const ofSlots = replays.get(slots) ?? new Map<NodeId | null, Replay>();
   const kept = ofSlots.get(replica);
-  const replay = kept !== undefined && kept.nextSlot <= end ? kept : { executor: createExecutor(app), nextSlot: 0 };
+  const replay =
+    kept !== undefined && kept.nextSlot <= end ? kept : { executor: createExecutor(app), nextSlot: 0, store: null };
   replays.set(slots, ofSlots.set(replica, replay));
   for (; replay.nextSlot < end; replay.nextSlot++) {
     const batch = decidedBatchAt(slots, replay.nextSlot);
     if (batch === null) return { kind: 'missing-slot', slot: replay.nextSlot };
+    replay.store = null;
     // A change of the members leaves the data alone.
     executeBatch(
       replay.executor,
@@ -47,7 +50,8 @@ export function storeAfter(
       () => {},
     );
   }
-  return { kind: 'known', entries: [...entriesOfSavedState[app](replay.executor.app.save())] };
+  replay.store ??= { kind: 'known', entries: [...entriesOfSavedState[app](replay.executor.app.save())] };
+  return replay.store;
 }
 
 const entriesOfSavedState: { readonly [Name in AppName]: (saved: string) => Iterable<StoreEntry> } = {
