@@ -63,6 +63,8 @@ export type Arrangement = {
   readonly walls: readonly Wall[];
   readonly log: LogPlace | null;
   readonly captionY: number | null;
+  /** The row of the picture's `brokenRule`; null if there is none, or no room. It may be the caption's row. */
+  readonly ruleY: number | null;
 };
 
 /** One way to draw the picture. With `wireWidth`, strips of cells get all the room but that of two such wires. */
@@ -99,8 +101,9 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
       below: { x: belowX, y: stacking.height, width: width - belowX, isBeside: false },
     };
     const captionY = picture.captions.length === 0 || end >= heightMax ? null : end + 2 <= heightMax ? end + 1 : end;
-    const height = captionY === null ? end : captionY + 1;
-    return { ...placed, width, height, log: plan.log === null ? null : logPlaces[plan.log], captionY };
+    const ruleY = picture.brokenRule === undefined || end >= heightMax ? null : end;
+    const height = (captionY ?? ruleY ?? end - 1) + 1;
+    return { ...placed, width, height, log: plan.log === null ? null : logPlaces[plan.log], captionY, ruleY };
   }
   return null;
 }

@@ -59,6 +59,8 @@ export const textRow = (label: string, ...spans: readonly Span[]): CardRow => ({
   spans: spans.some(({ text }) => text !== '') ? spans : [nothing],
 });
 
+export const withTopic = (about: string, each: Span): Span => (each.text === '' ? each : { ...each, about });
+
 export const minor = (row: CardRow): CardRow => ({ ...row, isMinor: true });
 
 /** A meter of the answers in `tally`. It is empty unless the tally is about this decree and ballot. */

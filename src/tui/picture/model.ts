@@ -15,6 +15,10 @@ export type Span = {
   readonly isValue?: boolean;
   /** What the value is the decision of, such as "slot 3". Two values that decide the same are red. */
   readonly decides?: string;
+  /** What else the text tells: a vote or proposal for "slot 3", a 'promise', or a client's 'answer'. */
+  readonly about?: string;
+  /** Whether it is part of a violation (`violation.ts`). It is red then. */
+  readonly isWrong?: boolean;
 };
 
 export const span = (text: string, look: LookName = 'plain'): Span => ({ text, look });
@@ -77,9 +81,9 @@ export type PictureColumn = 'left' | 'right';
 
 export type LogCell =
   | { readonly state: 'empty' | 'snapshot' }
-  | { readonly state: 'voted'; readonly text: string; readonly ballot: string }
+  | { readonly state: 'voted'; readonly text: string; readonly ballot: string; readonly isWrong?: boolean }
   /** `text` is empty if the trace does not say which value was decided. */
-  | { readonly state: 'decided'; readonly text: string };
+  | { readonly state: 'decided'; readonly text: string; readonly isWrong?: boolean };
 
 /** A row of cells for each of some nodes, with aligned positions. */
 export type CellLog = {
@@ -91,6 +95,8 @@ export type CellLog = {
   readonly end: number;
   /** One above the highest position that any node knows to be decided. */
   readonly decidedEnd: number;
+  /** A position that stays in sight, though newer ones then do not. */
+  readonly keptInSight?: number;
   cellAt(node: NodeId, position: number): LogCell;
 };
 
@@ -115,6 +121,8 @@ export type Picture = {
   readonly otherDecisions?: readonly Span[];
   /** The row under the cards, in several lengths, the longest first. */
   readonly captions: readonly (readonly Span[])[];
+  /** Says which rule a violation has broken. It stands under the cards, before the caption. */
+  readonly brokenRule?: string;
   /** A few words for the corner of the frame. */
   readonly cornerText: string;
   /** Whether the protocol needs a leader, and has none. */

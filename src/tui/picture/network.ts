@@ -90,14 +90,16 @@ const lostLingerRatio = 3;
 const overdueMs = 1_500;
 
 /** The messages that the picture shows at the moment `facts.elapsedMs`. */
-export function visibleFlights({ cluster, elapsedMs, viewedEvent, endReason }: RunFacts): readonly Flight[] {
+export function visibleFlights({ cluster, elapsedMs, viewedEvent, endReason, playState }: RunFacts): readonly Flight[] {
   if (endReason !== null) return [];
-  const isStill = cluster.isPaused || viewedEvent !== null;
+  const isStill = cluster.isPaused || viewedEvent !== null || playState !== null;
   const isVisible = (flight: Flight): boolean => {
     const { state, durationMs, to } = flight;
     if (state === 'held') return true;
     if (durationMs < visibleFlightMinMs && !isStill) return false;
     const ageMs = flightStateAgeMs(flight, cluster, elapsedMs);
+    // In a scenario, a message takes no time, but waits for its command however long. Each command is one instant.
+    if (durationMs === 0) return state !== 'lost' || ageMs === 0;
     if (state === 'lost')
       return cluster.isPaused
         ? ageMs <= durationMs / 2

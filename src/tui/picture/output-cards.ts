@@ -1,6 +1,6 @@
 /** The picture of a cluster whose clients submit values, and whose learners print them. */
 import { type CardContent, cardOf, minor, nodesWithRole, progressOf, textRow } from './cards.js';
-import { type CardGroup, type CellLog, type Span, span, valueSpan } from './model.js';
+import { type CardGroup, type CellLog, decisionSpan, type Span, span } from './model.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../state/facts.js';
 import { formatThousands } from '../../views/words/words.js';
@@ -98,7 +98,10 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const count = span(isKnown ? formatThousands(progress.lineCount) : slot === null ? '' : `slot ${slot}`, 'good');
   const lag = isKnown ? learnerLag(node, facts) : 0;
   const summary = textRow('learned', count);
-  const last = textRow('last', valueSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), 'good'));
+  const last = textRow(
+    'last',
+    decisionSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), `line ${progress.lineCount}`),
+  );
   return {
     rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatThousands(lag), 'warn')))])],
     summary,

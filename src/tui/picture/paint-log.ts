@@ -36,7 +36,8 @@ export function logWindow(log: CellLog, place: LogPlace): LogWindow {
   const count = Math.min(cellsMax, Math.floor((place.width + 1) / (cellWidth + 1)));
   // The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
   // undecided, they leave half of the cells to the newest decisions.
-  const first = Math.max(0, Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2)));
+  const usual = Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2));
+  const first = Math.max(0, Math.min(usual, log.keptInSight ?? usual));
   const rows = log.nodes.map((node) => ({
     node,
     cells: Array.from({ length: count }, (_, index) => log.cellAt(node, first + index)),
@@ -82,7 +83,12 @@ export function paintLog(
     }
     for (const [index, cell] of cells.entries()) {
       const { text, look } = cellSpan(cell, valueIn(cell, index, window), cellWidth, values);
-      grid.put(xOf(index), y, text, look === 'faint' || look === 'badChip' ? look : (staleLook(card) ?? look));
+      grid.put(
+        xOf(index),
+        y,
+        text,
+        look === 'faint' || look === 'bad' || look === 'badChip' ? look : (staleLook(card) ?? look),
+      );
       if (cell.state === 'voted' && place.isBeside && at.height > 1)
         grid.put(xOf(index), y + 1, centred(cell.ballot, cellWidth), 'dim');
     }
@@ -96,9 +102,11 @@ function cellSpan(cell: LogCell, value: Span | null, width: number, values: Valu
     case 'snapshot':
       return span('░'.repeat(width), 'good');
     case 'voted':
-      return span(centred(`(${values.cut(cell.text || '?', width - 2)})`, width), 'voted');
+      return cell.isWrong === true
+        ? span(centred(`!(${values.cut(cell.text || '?', width - 3)})`, width), 'bad')
+        : span(centred(`(${values.cut(cell.text || '?', width - 2)})`, width), 'voted');
     case 'decided':
-      return value !== null && values.isInConflict(value)
+      return cell.isWrong === true || (value !== null && values.isInConflict(value))
         ? span(centred(`!${values.cut(cell.text, width - 1)}`, width), 'badChip')
         : span(centred(values.cut(cell.text || '✓', width), width), 'goodChip');
   }

@@ -18,7 +18,7 @@ export type Selection = {
 };
 
 export function paintPicture(picture: Picture, arrangement: Arrangement, network: Network, selection: Selection): Grid {
-  const { width, height, titles, captionY } = arrangement;
+  const { width, height, titles, captionY, ruleY } = arrangement;
   const grid = new Grid(width, height);
   const cards = picture.groups.flatMap((group) => group.cards);
   const selectedKey = selection.message?.key ?? null;
@@ -45,11 +45,13 @@ export function paintPicture(picture: Picture, arrangement: Arrangement, network
   const isTopRowFree = [...arrangement.cards.values()].every(({ y }) => y > 0);
   if (isTopRowFree) paintEarlierDecisions(grid, picture.earlierDecisions ?? [], arrangement, values);
   const caption = picture.captions.find((spans) => spansWidth(spans) <= width - 2) ?? picture.captions.at(-1);
+  if (ruleY !== null) grid.putSpans(1, ruleY, [span(`✕ ${picture.brokenRule}`, 'bad')], width - 2);
   const messageY = captionY ?? (isTopRowFree ? 0 : null);
   if (selection.message !== null && messageY !== null) {
     grid.fill(0, width - 1, messageY, ' ', 'plain');
     grid.putSpans(1, messageY, [span('› ', 'key'), span(selection.message.text, 'bold')], width - 2);
-  } else if (captionY !== null && caption !== undefined) grid.putSpans(1, captionY, caption, width - 2);
+  } else if (captionY !== null && captionY !== ruleY && caption !== undefined)
+    grid.putSpans(1, captionY, caption, width - 2);
   return grid;
 }
 

@@ -27,8 +27,8 @@ export class ValuesInSight {
     }
   }
 
-  isInConflict({ decides }: Pick<Span, 'decides'>): boolean {
-    return decides !== undefined && this.#conflicts.has(decides);
+  isInConflict({ decides, isWrong = false }: Pick<Span, 'decides' | 'isWrong'>): boolean {
+    return isWrong || (decides !== undefined && this.#conflicts.has(decides));
   }
 
   /** The value in at most `room` columns. */

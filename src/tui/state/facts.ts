@@ -61,6 +61,8 @@ export type BranchComparison = {
 export type RunFacts = {
   readonly cluster: ClusterView;
   readonly verdict: Verdict;
+  /** Set while the evidence is open: its violation, or null at an event before it. */
+  readonly openViolation?: Violation | null;
   /** The slots of a replicated log; empty for clusters that decide single decrees. */
   readonly slots: SlotsView;
   readonly traffic: TrafficView;

@@ -2,7 +2,15 @@
 import { ballotText, wordingIn } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import { wholeBatchWords } from '../../../views/words/log-words.js';
-import { type CardContent, minor, nothing, progressOf, textRow, timerRow } from '../../../tui/picture/cards.js';
+import {
+  type CardContent,
+  minor,
+  nothing,
+  progressOf,
+  textRow,
+  timerRow,
+  withTopic,
+} from '../../../tui/picture/cards.js';
 import { decisionSpan, type Picture, span } from '../../../tui/picture/model.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import {
@@ -51,8 +59,8 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
 
 function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
   const slot = node.replica?.lastAcceptedSlot ?? null;
-  const promised = textRow('promised', span(ballotText(node.promisedBallot, facts)));
-  const voted = textRow('voted', span(slot === null ? '' : `slot ${slot}`, 'voted'));
+  const promised = textRow('promised', withTopic('promise', span(ballotText(node.promisedBallot, facts))));
+  const voted = textRow('voted', withTopic(`slot ${slot}`, span(slot === null ? '' : `slot ${slot}`, 'voted')));
   return {
     rows: [promised, voted, minor(textRow('decided', span(slotsBelow(node.replica?.decidedBelow), 'good')))],
     summary: slot === null ? promised : voted,

@@ -15,6 +15,7 @@ import {
   progressOf,
   textRow,
   timerRow,
+  withTopic,
 } from '../../../tui/picture/cards.js';
 import {
   type Card,
@@ -140,6 +141,9 @@ function manyRolesCard(node: NodeView, facts: RunFacts): Card {
 const decidedSpan = ({ decidedProposal }: NodeView, { cluster }: RunFacts): Span | null =>
   decidedProposal === null ? null : decisionSpan(decidedProposal.value, `decree ${cluster.decree}`);
 
+const undecidedSpan = (text: string, { cluster }: RunFacts): Span =>
+  withTopic(`decree ${cluster.decree}`, valueSpan(text, 'voted'));
+
 /** The values that any node has decided in the current decree, or that a quorum has chosen. */
 function decisionsOfDecree({ cluster, chosenProposal }: RunFacts): readonly Span[] {
   const decided = cluster.activity?.decrees.summaryOf(cluster.decree).decidedValues ?? [];
@@ -188,7 +192,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
     tag: ballotText(ballot, facts),
     rows: [
       textRow('ballot', span(ballotText(ballot, facts))),
-      minor(textRow('value', valueSpan(value, 'voted'))),
+      minor(textRow('value', undecidedSpan(value, facts))),
       meter === promises ? promises : minor(promises),
       meter === votes ? votes : minor(votes),
       ...(last === null ? [] : [last]),
@@ -200,11 +204,11 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
 
 function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
   const { promisedBallot, acceptedProposal: vote } = node;
-  const promised = textRow('promised', span(ballotText(promisedBallot, facts)));
+  const promised = textRow('promised', withTopic('promise', span(ballotText(promisedBallot, facts))));
   const voted =
     vote === null
       ? textRow('voted')
-      : textRow('voted', valueSpan(vote.value, 'voted'), span(` in ${ballotText(vote.ballot, facts)}`));
+      : textRow('voted', undecidedSpan(vote.value, facts), span(` in ${ballotText(vote.ballot, facts)}`));
   const decided = decidedRow(node, facts);
   const hasMovedOn = vote !== null && ballotText(vote.ballot, facts) !== ballotText(promisedBallot, facts);
   const promise = promisedBallot === null ? nothing : span(ballotText(promisedBallot, facts), 'accent');
@@ -212,7 +216,7 @@ function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
     standing: hasMovedOn ? span(`promised ${promise.text}`, 'accent') : null,
     rows: [promised, voted, ...(decided === null ? [] : [decided])],
     summary: decided ?? (vote === null ? promised : voted),
-    brief: decidedSpan(node, facts) ?? (vote === null ? promise : valueSpan(`(${vote.value})`, 'voted')),
+    brief: decidedSpan(node, facts) ?? (vote === null ? promise : undecidedSpan(`(${vote.value})`, facts)),
   };
 }
 

@@ -17,6 +17,7 @@ import {
   progressOf,
   textRow,
   timerRow,
+  withTopic,
 } from '../../../tui/picture/cards.js';
 import { type LogCell, type Picture, type Span, span, decisionSpan, valueSpan } from '../../../tui/picture/model.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
@@ -126,7 +127,11 @@ function replicaContent(node: NodeView, facts: RunFacts): CardContent {
   return {
     standing: replicaStanding(node, facts),
     isLeader: isLeading(node) || diedAsLeader(node, facts),
-    rows: [minor(textRow('promised', span(ballotText(node.promisedBallot, facts)))), busy ?? executed, decided],
+    rows: [
+      minor(textRow('promised', withTopic('promise', span(ballotText(node.promisedBallot, facts))))),
+      busy ?? executed,
+      decided,
+    ],
     footnote: storeFootnote(node.node, replica, facts),
     summary: busy ?? decided,
     brief: lastAppliedSlot === null ? nothing : span(`0..${lastAppliedSlot}`, 'good'),
@@ -155,7 +160,7 @@ function clientContent(node: NodeView, facts: RunFacts): CardContent {
     return { rows, summary: done, brief: span(formatThousands(answeredOperations), 'good') };
   }
   if (open === 0) {
-    const answer = valueSpan(wholeOperation(plainResult(lastResult)), 'good');
+    const answer = withTopic('answer', valueSpan(wholeOperation(plainResult(lastResult)), 'good'));
     const summary = textRow('', { ...operation, look: 'dim' }, span(': ', 'dim'), answer);
     return { rows: [textRow('', operation), textRow('got', answer)], summary, brief: answer };
   }
