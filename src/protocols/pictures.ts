@@ -4,6 +4,7 @@
  */
 import { coursePicture, hostedPicture } from '../guests/screen/cards.js';
 import type { Picture } from '../tui/picture/model.js';
+import { withViolation } from '../tui/picture/violation.js';
 import type { RunFacts } from '../tui/state/facts.js';
 import { broadcastPicture } from './broadcast/screen/cards.js';
 import { decreePicture } from './decrees/screen/cards.js';
@@ -21,4 +22,4 @@ const pictures: { readonly [Name in Protocol]: (facts: RunFacts) => Picture } = 
 };
 
 /** The cards, cells and labels of the cluster, at the moment `facts.elapsedMs`. */
-export const pictureOf = (facts: RunFacts): Picture => pictures[facts.cluster.protocol](facts);
+export const pictureOf = (facts: RunFacts): Picture => withViolation(pictures[facts.cluster.protocol](facts), facts);

@@ -11,20 +11,14 @@ import { hostedScreen } from '../guests/screen/hosted.js';
 import { logScreen } from './log/screen/screen.js';
 import { ownScreen } from './own/screen/screen.js';
 import type { ProtocolScreen } from '../tui/parts/protocol-screen.js';
-import { withViolation } from '../tui/picture/violation.js';
-
-const showingViolations = (screen: ProtocolScreen): ProtocolScreen => ({
-  ...screen,
-  picture: (facts) => withViolation(screen.picture(facts), facts),
-});
 
 const protocolScreens: { readonly [Name in Protocol]: ProtocolScreen } = {
-  decrees: showingViolations(decreesScreen),
-  log: showingViolations(logScreen),
-  broadcast: showingViolations(broadcastScreen),
-  own: showingViolations(ownScreen),
-  guests: showingViolations(hostedScreen),
-  course: showingViolations(courseScreen),
+  decrees: decreesScreen,
+  log: logScreen,
+  broadcast: broadcastScreen,
+  own: ownScreen,
+  guests: hostedScreen,
+  course: courseScreen,
 };
 
 export const protocolScreenOf = ({ cluster }: RunFacts): ProtocolScreen => protocolScreens[cluster.protocol];

@@ -100,6 +100,7 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
       ...initialState({
         entries: options.homeEntries,
         filter: 'search' in options.initialContent ? options.initialContent.search : '',
+        asksQuestion: 'search' in options.initialContent && options.initialContent.asksQuestion === true,
         columns: screen.columns,
         rows: screen.rows,
         isAscii: options.asciiBorders,

@@ -26,6 +26,7 @@ import { accent, dim, good, looks, paintAs, plainPaint } from './terminal/look.j
 import { protocolScreenOf } from '../protocols/screens.js';
 import { playInputHint, playInputPrompt } from './keys/play-input.js';
 import { helpCaretColumn } from './help.js';
+import { shownGuide } from './state/guide.js';
 import { selectedMessage } from './state/selected-message.js';
 import { tryLineOf } from './state/tries.js';
 import { printable } from '../views/words/printable.js';
@@ -192,7 +193,8 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
     key: footerKeyName(name, state),
     hint,
   });
-  const first = [...new Set([...ofPage, ...ofGuide, ...urgent, ...ofMessage])];
+  const ofView = shownGuide(state) === null ? [] : withKey('5');
+  const first = [...new Set([...ofPage, ...ofGuide, ...ofView, ...urgent, ...ofMessage])];
   const others = [...new Set([...ofWhy, ...ofEnd, ...ofTime, ...ofRun, ...bindings])].filter(
     (binding) => !first.includes(binding) && !ofPause.includes(binding),
   );

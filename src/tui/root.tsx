@@ -1,7 +1,7 @@
 /** The root component: header, content and footer. */
 import { Box, Text } from 'ink';
 import { useSyncExternalStore } from 'react';
-import { type Glyphs, accent, bad, bold, goodChip, inverse, looks, warnChip } from './terminal/look.js';
+import { type Glyphs, accent, bold, goodChip, inverse, looks, warnChip } from './terminal/look.js';
 import type { Store } from './store.js';
 import { type ScreenCanvas, PaintedRows, type LivePanes, paintLivePanes } from './panes/live-panes.js';
 import type { RunFacts } from './state/facts.js';
@@ -28,6 +28,7 @@ import { Line, Rows } from './parts/rows.js';
 import { protocolScreenOf } from '../protocols/screens.js';
 import { closeFrame } from './parts/frame.js';
 import { nodePaneTitle, paintPicturePane } from './panes/node-pane.js';
+import { paintStory } from './panes/story-pane.js';
 import { withTimeLine } from './panes/time-line.js';
 import type { OverlaidRows } from './parts/overlay.js';
 import { stylePattern } from './terminal/width.js';
@@ -120,7 +121,7 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
   }
   const layout = currentLayout(state, facts);
   const { columns, picture: arrangement, nodePaneRows: rows } = layout;
-  const isAlone = layout.livePanes.rows === 0;
+  const isAlone = layout.livePanes.rows === 0 && layout.storyRows === 0;
   const paintNodes = (now: RunFacts, momentMs: number): readonly string[] => {
     if (arrangement !== null)
       return paintPicturePane(state, { ...now, elapsedMs: momentMs }, { arrangement, rows, isAlone });
@@ -135,12 +136,13 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
       <PaintedRows
         canvas={canvas}
         overlay={framedPage(state, facts, glyphs)}
-        paint={(now) => [
-          ...(rows === 0
-            ? []
-            : withTimeLine(paintNodes(now.facts, now.momentMs ?? now.facts.elapsedMs), state, now.facts)),
-          ...paintLivePanes(now.panes, now.state, now.facts, layout, glyphs),
-        ]}
+        paint={(now) => {
+          const story = paintStory(now.state, now.facts, layout.storyRows, (arrangement?.ruleY ?? null) === null);
+          const panes = paintLivePanes(now.panes, now.state, now.facts, layout, glyphs);
+          if (rows === 0) return [...panes, ...story];
+          const nodes = paintNodes(now.facts, now.momentMs ?? now.facts.elapsedMs);
+          return [...withTimeLine(nodes, state, now.facts), ...story, ...panes];
+        }}
       />
     </>
   );
@@ -148,12 +150,12 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
 
 function TourLine({ state, facts }: Pick<Props, 'state' | 'facts'>) {
   const { tour, columns, tourRows } = state;
-  const guide = state.evidence ?? state.guide;
-  if (guide !== null) {
+  const { guide } = state;
+  if (guide !== null && state.screen === 'play') {
     const { label, texts } = formatGuide(guide, columns, tourRows);
     const [first = '', ...others] = texts.map(bold);
     const chip = inverse(bold(label));
-    return <Rows rows={[`${state.evidence === null ? chip : bad(chip)} ${first}`, ...others]} />;
+    return <Rows rows={[`${chip} ${first}`, ...others]} />;
   }
   if (tour === null) return null;
   const { label, texts } = formatTour(tour, facts.playState?.playedCommands.length ?? null, columns, tourRows);

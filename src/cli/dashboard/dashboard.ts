@@ -41,6 +41,10 @@ export async function openDashboard(
 export const showHome = (search: string, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ search }, null, options, installation);
 
+/** Like `showHome`, but what the user types is a question. */
+export const showQuestions = (search: string, options: RunOptions, installation: Installation): Promise<number> =>
+  startDashboard({ search, asksQuestion: true }, null, options, installation);
+
 /** Starts the dashboard directly on a playground, a lecture or the like, instead of on the home screen. */
 export const showTarget = (to: HomeTarget, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ to }, null, options, installation);

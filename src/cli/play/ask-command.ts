@@ -48,11 +48,13 @@ export function addAskCommand(program: Command, installation: Installation, setE
         const { printAnswers } = await import('./ask.js');
         setExitCode(await printAnswers(typed, options, installation));
       } else {
-        const { showHome, showTarget } = await import('../dashboard/dashboard.js');
+        const { showQuestions, showTarget } = await import('../dashboard/dashboard.js');
         const to = { type: 'question', number: number ?? 1, withoutRule: rule } as const;
         const search = typed === '' ? 'questions' : typed;
         setExitCode(
-          await (number === null ? showHome(search, options, installation) : showTarget(to, options, installation)),
+          await (number === null
+            ? showQuestions(search, options, installation)
+            : showTarget(to, options, installation)),
         );
       }
     });

@@ -44,7 +44,7 @@ export async function openPlayground(scenario: string | null, installation: Inst
     const { title, script } = source;
     return { ok: true, playground: createPlayground({ title, script, createMachine }) };
   }
-  const guide = { title: 'Step', steps: guideSteps(source.steps, source.trace), index: 0, isLecture: false };
+  const guide = { title: 'Story', steps: guideSteps(source.steps, source.trace), index: 0, isLecture: false };
   return openRecords(source.trace, guide);
 }
 
@@ -195,13 +195,12 @@ export async function openBrokenVersion(text: string, installation: Installation
   const name = findBug(text);
   if (name === undefined) return { ok: false, reason: unknownBugText(text) };
   const { script, trace } = await replayBrokenVersion(name, installation);
-  const keys = 'Press Space to step forward, Backspace to go back, and E to jump to the end of the run.';
   const firstEvent = script.steps[0]?.eventCount ?? 1;
   const steps = [
-    { text: `${brokenVersionOf(name).sentence} ${keys}`, event: firstEvent },
+    { text: `${brokenVersionOf(name).sentence} Press Space to see how it goes wrong.`, event: firstEvent },
     ...brokenVersionSteps(script, trace),
     {
-      text: 'This is the end of the run. Press v to see which properties of Paxos were violated, and why.',
+      text: 'This is the end of the run. Press v to see what was violated, and why.',
       event: null,
     },
   ];

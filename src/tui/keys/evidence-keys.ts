@@ -7,7 +7,7 @@ import type { Direction } from '../state/list-window.js';
 import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
-import { leaveEvidence, showEvidence, stepGuide } from '../state/tour.js';
+import { leaveEvidence, showEvidence, stepGuide } from '../state/guide.js';
 import type { KeySection, Permission } from './key-row.js';
 
 export const guideKeys: readonly KeySection[] = [
@@ -17,8 +17,8 @@ export const guideKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'enter esc',
-        hint: 'go to this event',
-        label: 'return to the full diagram at the selected event',
+        hint: 'close',
+        label: 'close the evidence, and stay at this event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -50,9 +50,8 @@ export const guideKeys: readonly KeySection[] = [
   },
 ];
 
-/** Shows the evidence of the next or previous violation. If no evidence is open, shows that of the first violation. */
-export function stepEvidence(direction: Direction): KeyEffect {
-  return (state, facts) => transitionTo(showEvidence(state, facts, (state.evidence?.index ?? -1) + direction));
+function stepEvidence(direction: Direction): KeyEffect {
+  return (state, facts) => transitionTo(showEvidence(state, facts, (state.evidence?.index ?? 0) + direction));
 }
 
 export const violationKey: KeySection = {
@@ -105,11 +104,10 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts), state, facts);
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
-  if (node === null) return 'No node is selected.';
   // The user can press `y` as soon as any node has learned the decision, or a quorum has accepted a value.
-  if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
+  if (node?.decidedProposal != null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
-  return `${node.label} has not decided ${yetText(facts)}.`;
+  return `${node === null ? 'Nothing is chosen' : `${node.label} has not decided`} ${yetText(facts)}.`;
 };
 
 export const certificateKey: KeySection = {

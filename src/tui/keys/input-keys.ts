@@ -13,6 +13,7 @@ import {
 } from './command-line.js';
 import { ratioExpectedText } from '../../faults/grammar/parse-fault.js';
 import {
+  awaitsQuestion,
   type InputLine,
   type InputPurpose,
   isDiagramFocused,
@@ -26,7 +27,7 @@ import {
   withFocusedListSettings,
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
-import { chosenEntry, withHomeFilter, moveChosenEntry } from '../state/menu.js';
+import { chosenEntry, isSearching, withHomeFilter, moveChosenEntry } from '../state/menu.js';
 import { type KeySection, mayControl } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
 import { askForScenarioFile, maySavePlay } from './play-keys.js';
@@ -103,7 +104,9 @@ function editInput(state: State, edit: (line: EditedLine) => EditedLine): State 
   if (overlay?.type !== 'input') return state;
   const line = edit(overlay);
   const edited = { ...state, overlay: { ...overlay, text: line.text, cursor: line.cursor, problem: null } };
-  return overlay.purpose === 'home-filter' ? { ...edited, home: withHomeFilter(state.home, line.text) } : edited;
+  return overlay.purpose === 'home-filter'
+    ? { ...edited, home: withHomeFilter(state.home, line.text || (state.home.askedFilter ?? '')) }
+    : edited;
 }
 
 export function typeText(state: State, text: string): State {
@@ -241,10 +244,13 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
     parse: parseFaultInput,
   },
   'home-filter': {
-    prompt: () => 'Search:',
-    hint: () => 'Select with Up/Down, open with Enter. Tab goes to the results. Esc cancels.',
-    parse(text, { home }) {
-      if (text.trim() === '') return parsedCommands();
+    prompt: ({ home }) => (home.askedFilter ? 'Ask:' : 'Search:'),
+    hint: (_text, state) =>
+      awaitsQuestion(state)
+        ? 'Type a question, or select one with Up/Down. Enter opens it. Ctrl-C quits.'
+        : 'Select with Up/Down, open with Enter. Tab goes to the results. Esc cancels.',
+    parse(_text, { home }) {
+      if (!isSearching(home)) return parsedCommands();
       return chosenEntry(home) === undefined
         ? requestRejected('No entry matches. Try other words, or press Esc to show all entries.')
         : parsedEffect((state) => openChosenEntry(state, false));

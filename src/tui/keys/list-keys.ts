@@ -28,7 +28,8 @@ import {
   withoutDiagram,
 } from '../state/state.js';
 import { selectAdjacentOnPicture } from '../state/selected-message.js';
-import { stepGuide } from '../state/tour.js';
+import { closeDiagram, shownGuide, stepGuide } from '../state/guide.js';
+import { scrollStory } from '../panes/story-pane.js';
 import { ask, type KeySection, perform, type Permission } from './key-row.js';
 import { goToEvent } from './time-keys.js';
 
@@ -39,7 +40,8 @@ export const diagramKeys: KeySection = {
     {
       keys: '5',
       hint: 'diagram',
-      currentHint: (state) => (isDiagramFocused(state) ? 'log and messages' : null),
+      currentHint: (state) =>
+        !isDiagramFocused(state) ? null : shownGuide(state) === null ? 'log and messages' : 'picture',
       label: 'replace the event log with a diagram of who sends what to whom; press again to close it',
       effect: toggleDiagram,
     },
@@ -57,7 +59,7 @@ export const diagramKeys: KeySection = {
 function toggleDiagram(state: State): Transition {
   return transitionTo(
     isDiagramFocused(state)
-      ? withoutDiagram(state)
+      ? closeDiagram(state)
       : { ...state, focus: 'eventLog', diagram: { ...state.diagram, isShown: true, follow: true } },
   );
 }
@@ -84,11 +86,12 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether Enter goes to the next step of a guided run. It does if the diagram has the focus and no row is selected.
+ * Whether Enter goes to the next step of a guided run. It does until the user selects a node or a row of the diagram.
  * Users open a guide with Enter, so they expect Enter to continue it.
  */
 const isAtGuideStep = (state: State): boolean =>
-  state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
+  state.guide !== null &&
+  (isDiagramFocused(state) ? state.diagram.follow : state.focus === 'nodes' && state.selected === null);
 
 function mayShowDetails(state: State, facts: RunFacts): string | null {
   if (state.screen === 'opening') return 'The run is still starting. Try again in a moment.';
@@ -330,6 +333,11 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
     if (overlay !== null)
       return transitionTo(selectAdjacentNode({ ...state, overlay: { type: 'node' } }, by, direction, facts));
     if (state.screen === 'home') return transitionTo({ ...state, home: moveChosenEntry(state.home, by, direction) });
+    const isForStory =
+      by === 'page' &&
+      (state.focus === 'nodes' || (isDiagramFocused(state) && state.diagram.follow && direction === 1));
+    const read = isForStory ? scrollStory(state, facts, direction) : null;
+    if (read !== null) return transitionTo(read);
     if (isDiagramFocused(state)) return scrollPane(state, 'diagram', { by, direction });
     if (isSlotPaneFocused(state, facts)) return scrollPane(state, 'slots', { by, direction });
     if (state.focus !== 'nodes') return scrollPane(state, state.focus, { by, direction });

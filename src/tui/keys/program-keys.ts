@@ -21,9 +21,8 @@ import {
   withEventLogSettings,
   withFooterNotice,
   withListSettings,
-  withoutDiagram,
 } from '../state/state.js';
-import { showEvidence } from '../state/tour.js';
+import { closeDiagram, showProof } from '../state/guide.js';
 import { skipTry } from '../state/tries.js';
 import { ask, type KeySection, mayControl, perform, type Permission } from './key-row.js';
 import { interruptDashboard, quitDashboard } from './run-keys.js';
@@ -208,7 +207,7 @@ export function showHelp(state: State): Transition {
 
 function leavePage(state: State, facts: RunFacts): Transition {
   const { overlay } = state;
-  if (overlay?.type === 'violation') return transitionTo(showEvidence(state, facts, overlay.index));
+  if (overlay?.type === 'violation') return transitionTo(showProof(state, facts, overlay.index));
   return overlay?.type === 'line' && facts.expandedLine !== null
     ? goToEvent({ ...state, overlay: null }, facts, facts.expandedLine.event)
     : closeInnermost(state, facts);
@@ -220,9 +219,9 @@ function leavePage(state: State, facts: RunFacts): Transition {
  * 2. Cancel a running search.
  * 3. Clear one search text or filter.
  * 4. Make all panes follow new events.
- * 5. In a lecture, show a notice that says how to quit.
- * 6. Hide the diagram.
- * 7. Show a notice that names the key for the home screen.
+ * 5. Hide the diagram.
+ * 6. In a guided run, return to the nodes, and select none.
+ * 7. Show a notice that names the key for the home screen, or in a lecture the key that quits.
  */
 function closeInnermost(state: State, facts: RunFacts): Transition {
   const { overlay, backgroundSearch, eventLog, messages, diagram, slots } = state;
@@ -244,9 +243,11 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (eventLog.level !== 'info') return transitionTo(withEventLogSettings(state, { level: 'info' }));
   if (![eventLog, messages, diagram, slots].every(({ follow }) => follow)) return transitionTo(followAllPanes(state));
   if (state.screen !== 'run') return transitionTo(state);
+  if (diagram.isShown) return transitionTo(closeDiagram(state));
+  if (state.guide !== null && (state.selected !== null || state.focus !== 'nodes'))
+    return transitionTo({ ...state, focus: 'nodes', selected: null });
   if (state.guide?.isLecture === true)
     return transitionTo(withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'));
-  if (diagram.isShown) return transitionTo(withoutDiagram(state));
   const end = facts.kind === 'recorded' ? 'the end' : 'the present';
   const text = `${state.atEvent === null ? '' : `Press E to return to ${end}. `}Press P to go to the home screen.`;
   return transitionTo(withFooterNotice(state, text, 'info'));

@@ -34,7 +34,7 @@ import {
   titleRow,
 } from '../parts/list-pane.js';
 import { isDiagramFocused, type State } from '../state/state.js';
-import { shownEvidence } from '../state/tour.js';
+import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import { alignLeft, truncate, padStyled, wrapText } from '../terminal/width.js';
 import type { DiagramNames } from '../../views/diagram/diagram-words.js';
 
@@ -121,7 +121,9 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
 
 function rowLines(row: DiagramRow, layout: DiagramLayout, state: State): readonly DiagramLine[] {
   const evidence = shownEvidence(state);
-  return evidence === undefined ? diagramRowLines(row, layout) : evidenceRowLines(row, layout, evidence);
+  if (evidence === undefined || row.nodes.length === 0) return diagramRowLines(row, layout);
+  const nodes = diagramEvidence(state)?.nodes ?? [...layout.lifelineOffsets.keys()];
+  return evidenceRowLines(row, layout, { ...evidence, nodes });
 }
 
 /** The visible page of the diagram as plain text, for the clipboard. */
@@ -151,7 +153,7 @@ function cachedDiagramLayout(
   width: number,
 ): DiagramLayout {
   const { eventLog, diagram, screen } = state;
-  const ofEvidence = shownEvidence(state)?.nodes;
+  const ofEvidence = diagramEvidence(state)?.nodes;
   const shown = ofEvidence ?? tableOrder(cluster.nodes.values()).map(({ node }) => node);
   const key = [
     shown.length,

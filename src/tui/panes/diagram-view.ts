@@ -20,7 +20,7 @@ import {
 import { type Direction, ListWindow } from '../state/list-window.js';
 import type { RunFacts } from '../state/facts.js';
 import type { State } from '../state/state.js';
-import { shownEvidence } from '../state/tour.js';
+import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/cluster/waits.js';
 import { formatSeconds } from '../../views/words/words.js';
@@ -126,14 +126,18 @@ export class DiagramView {
     const holds = rowFilterOf(filter, diagramNames);
     // In the playground, hide rows that have no text. Such rows come from setup commands.
     const isPlayground = state.screen === 'play';
-    const evidence = shownEvidence(state);
+    const evidence = diagramEvidence(state);
+    const { firstEvent = 0 } = state.guide ?? {};
+    // Until more has happened, the start of the nodes is all that there is to show.
+    const hiddenUpTo = state.atEvent !== null && state.atEvent <= firstEvent ? 0 : firstEvent;
     const key = `${level} ${onlySelectedNode ? selected : ''} ${filter} ${state.evidence?.index}`;
     const matches = (row: DiagramRow): boolean => {
       if (evidence !== undefined)
         return (
           row.nodes.length > 0 && [...evidence.proof, ...evidence.senders].some((event) => coversEvent(row, event))
         );
-      if (row.event <= (state.guide?.firstEvent ?? 0) && row.turningPoint === null) return false;
+      if (shownEvidence(state)?.proof.some((event) => coversEvent(row, event)) === true) return true;
+      if (row.event <= hiddenUpTo && row.turningPoint === null) return false;
       if (!isShownAtLevel(row, level) || (isPlayground && rowSentence(row, diagramNames) === '')) return false;
       if (wanted === null && filter === '') return true;
       const drawn = { ...row, messages: visibleMessages(row, isWhole) };

@@ -33,7 +33,7 @@ export function Header({ state, facts, rows, glyphs }: Props) {
   const alarm = facts.verdict.state === 'violated' ? looks.alarm : null;
   const row = { columns, glyphs, look: alarm };
   // A sentence that matters takes the place of the outcome, unless there are rows for both.
-  const isStepping = facts.viewedEvent !== null;
+  const isStepping = facts.viewedEvent !== null && !isToldByGuide(state);
   const needsRow = sentence.isUrgent || isStepping;
   const hasOutcome = rows === 2 ? !needsRow : rows > 2 && (isStepping || widthOf(sentence.text) < columns);
   const sentenceRows = rows - (hasOutcome ? 2 : 1);
@@ -70,6 +70,10 @@ export function Header({ state, facts, rows, glyphs }: Props) {
     </Box>
   );
 }
+
+/** Whether the story under the picture tells of the event on the screen, so that the header need not. */
+const isToldByGuide = ({ guide, atEvent }: State): boolean =>
+  atEvent !== null && guide?.steps[guide.index]?.event === atEvent;
 
 /** An urgent sentence that does not fit names the key of the page that has all of it. */
 function sentenceRowsOf({ text, isUrgent }: HeaderSentence, columns: number, rowsMax: number): readonly string[] {
@@ -354,9 +358,9 @@ function isElecting(facts: RunFacts): boolean {
 }
 
 /** Describes the past event that the screen shows. The header's sentence starts with this text. */
-function viewedEventText({ viewedEvent }: RunFacts): string {
+function viewedEventText(state: State, { viewedEvent }: RunFacts): string {
   const text = `${viewedEvent?.nodeLabel ?? ''} ${viewedEvent?.text ?? ''}`.trim();
-  return text === '' ? '' : `${text}. `;
+  return text === '' || isToldByGuide(state) ? '' : `${text}. `;
 }
 
 type HeaderSentence = Segment & { readonly isUrgent: boolean };
@@ -399,7 +403,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
     const activity =
       decisionUnitIn(facts) === 'decree' ? 'Starting up: assigning the Paxos roles' : 'Electing a leader';
-    return { text: `${viewedEventText(facts)}${activity} ...`, look: looks.dim, isUrgent: false };
+    return { text: `${viewedEventText(state, facts)}${activity} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.
   const isUselessAdvice = state.guide !== null && isObstacle(verdict.obstacle, 'no-value');
@@ -408,7 +412,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const isOfTypedValue = typed?.isStuck === true && isObstacle(verdict.obstacle, 'no-value');
   if (verdict.stuck !== null && !isUselessAdvice && !isOfTypedValue) {
     return {
-      text: `${viewedEventText(facts)}${obstacleHeading(verdict.obstacle)}: ${verdict.stuck}`,
+      text: `${viewedEventText(state, facts)}${obstacleHeading(verdict.obstacle)}: ${verdict.stuck}`,
       look: looks.warn,
       isUrgent: true,
     };
@@ -424,6 +428,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const text = `${verdict.pending} events are not checked yet: some nodes have not reported what they did`;
     return { text, look: looks.warn, isUrgent: true };
   }
+  if (isToldByGuide(state)) return { text: '', look: looks.dim, isUrgent: false };
   if (facts.viewedEvent !== null) {
     const { nodeLabel, text } = facts.viewedEvent;
     return { text: `${nodeLabel} ${text}`.trimStart(), look: looks.accent, isUrgent: false };

@@ -9,6 +9,8 @@ import { pictureOf } from '../../protocols/pictures.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { widthOf } from '../terminal/width.js';
 import { printable } from '../../views/words/printable.js';
+import { storyRowsOf } from './story-pane.js';
+import { shownGuide } from '../state/guide.js';
 import { currentListPage, type State } from '../state/state.js';
 
 export const screenColumnsMin = 40;
@@ -44,6 +46,8 @@ export type Layout = {
   readonly statisticsRows: number;
   /** Height of the diagram between the picture and the lists, including its frame; 0 unless the screen is tall. */
   readonly smallDiagramRows: number;
+  /** Height of a guide's text with its frame. It stands under the nodes, or if they are hidden, above the footer. */
+  readonly storyRows: number;
   readonly livePanes: {
     /** Height of the lists, including their frame; 0 if they are hidden. */
     readonly rows: number;
@@ -75,6 +79,7 @@ export function screenLayoutOf(options: {
   readonly nodeCount: number;
   /** Number of proposers, acceptors, replicas and hosted programs. In a crowded table, these nodes get a row first. */
   readonly voterCount: number;
+  readonly headerRows?: number;
   readonly footerRows: number;
   /** Preferred height of the statistics pane of a replicated log. */
   readonly statisticsRows: number;
@@ -89,8 +94,7 @@ export function screenLayoutOf(options: {
   /** The picture, if it is wanted. Where it does not fit, the table takes its place. */
   readonly picture: Picture | null;
 }): Layout {
-  const { columns, rows, footerRows, isDiagramShown } = options;
-  const headerRows = headerRowsOf(options);
+  const { columns, rows, headerRows = headerRowsOf(options), footerRows, isDiagramShown } = options;
   const between = rows - headerRows - footerRows;
   const hasTwoPanes = rows >= twoPanesRowsMin;
   // The lists make room for a longer footer as long as they can, so that the nodes keep their shape.
@@ -120,6 +124,7 @@ export function screenLayoutOf(options: {
     nodeTable: { ...table.nodeTable, rows: hasTable ? nodePaneRows - frameRows - 1 - table.statisticsRows : 0 },
     statisticsRows: hasTable ? table.statisticsRows : 0,
     smallDiagramRows,
+    storyRows: 0,
     livePanes: {
       rows: between - nodePaneRows - smallDiagramRows,
       arrangement: isBeside ? 'beside' : 'one',
@@ -127,6 +132,45 @@ export function screenLayoutOf(options: {
     },
   };
 }
+
+/**
+ * The layout of a guided run. While the nodes have the focus, the story takes the place of the lists, and the diagram
+ * gets what is left.
+ */
+function guidedLayoutOf(options: Parameters<typeof screenLayoutOf>[0], wantedStoryRows: number): Layout {
+  const { columns, rows, footerRows, picture, isDiagramShown, areNodesFocused } = options;
+  const headerRows = headerRowsOf(options);
+  const room = rows - headerRows - 1 - wantedStoryRows;
+  // A higher footer takes its rows from the story, so that the picture keeps its shape.
+  const left = wantedStoryRows - (footerRows - 1);
+  const storyRows = left > frameRows || left === wantedStoryRows ? left : 0;
+  const between = rows - headerRows - footerRows - storyRows;
+  const isOnPicture = picture !== null && areNodesFocused && !isDiagramShown;
+  const pictureRoom = room >= guidedDiagramRoomMin ? room - smallDiagramRowsMin : room;
+  const arrangement = isOnPicture ? arrange(picture, columns - 2, pictureRoom - frameRows) : null;
+  if (arrangement === null) {
+    const above = { rows: rows - storyRows, headerRows, wantsSmallDiagram: false };
+    return { ...screenLayoutOf({ ...options, ...above }), rows, storyRows };
+  }
+  const spareRows = between - frameRows - arrangement.height;
+  const smallDiagramRows = options.wantsSmallDiagram && spareRows >= guidedDiagramRowsMin ? spareRows : 0;
+  return {
+    columns,
+    rows,
+    headerRows,
+    nodePaneRows: between - smallDiagramRows,
+    picture: arrangement,
+    nodeTable: { shape: 'rows', rows: 0, cellsPerRow: 1 },
+    statisticsRows: 0,
+    smallDiagramRows,
+    storyRows,
+    livePanes: { rows: 0, arrangement: 'one', eventLogColumns: columns },
+  };
+}
+
+/** With this much room, the picture of a guided run leaves rows for the diagram. */
+const guidedDiagramRoomMin = 36;
+const guidedDiagramRowsMin = 7;
 
 /** The height of the header depends only on the size of the screen, so that no sentence moves the picture. */
 function headerRowsOf({ columns, rows }: Pick<State, 'columns' | 'rows'>): number {
@@ -139,8 +183,11 @@ const smallDiagramRowsMin = 13;
 const rowsBelowDiagram = 8;
 
 /** Whether the screen is tall enough for a diagram under the picture, and the trace has messages to draw there. */
-export const wantsSmallDiagram = ({ rows, screen, nodeView }: State, { cluster }: RunFacts): boolean =>
-  rows >= tallRowsMin && screen !== 'play' && nodeView === 'picture' && (cluster.preset?.trace ?? 'steps') === 'steps';
+export const wantsSmallDiagram = (state: State, { cluster }: RunFacts): boolean =>
+  (state.rows >= tallRowsMin || shownGuide(state) !== null) &&
+  state.screen !== 'play' &&
+  state.nodeView === 'picture' &&
+  (cluster.preset?.trace ?? 'steps') === 'steps';
 
 /** The keys, and a row for the thing to try. The picture never takes that row, so hiding it moves nothing. */
 const usualFooterRows = (rows: number): number => (rows < tryLineRowsMin ? 1 : 2);
@@ -199,7 +246,7 @@ const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
 
 export function currentLayout(state: State, facts: RunFacts): Layout {
   const nodes = tableOrder(facts.cluster.nodes.values());
-  return screenLayoutOf({
+  const options = {
     columns: state.columns,
     rows: state.rows,
     nodeCount: nodes.length,
@@ -210,7 +257,8 @@ export function currentLayout(state: State, facts: RunFacts): Layout {
     areNodesFocused: state.focus === 'nodes',
     picture: state.nodeView === 'picture' && nodes.length > 0 ? pictureOf(facts) : null,
     statisticsRows: protocolScreenOf(facts).statisticsRowsWanted,
-  });
+  };
+  return shownGuide(state) === null ? screenLayoutOf(options) : guidedLayoutOf(options, storyRowsOf(state));
 }
 
 /** The view that fills the screen between header and footer. */

@@ -94,7 +94,6 @@ export function paintLivePanes(
   glyphs: Glyphs,
 ): readonly string[] {
   const { livePanes, columns } = layout;
-  if (livePanes.rows === 0) return [];
   const { highlightedEvent } = panes;
   const framed = (
     width: number,
@@ -111,8 +110,9 @@ export function paintLivePanes(
     const paint = (pane: PaneOptions) => paintDiagram({ ...pane, tabs, view, highlightedEvent });
     return framed(columns, isDiagramFocused(state), paint, rows);
   };
-  if (state.diagram.isShown) return diagram(livePanes.rows);
   const above = layout.smallDiagramRows === 0 ? [] : diagram(layout.smallDiagramRows);
+  if (livePanes.rows === 0) return above;
+  if (state.diagram.isShown) return diagram(livePanes.rows);
   const isOnlyPane = livePanes.arrangement === 'one';
   const shown = isOnlyPane && state.focus === 'messages' ? 'Messages' : areSlotsShown(state, facts) ? 'Slots' : 'Log';
   const tab = (key: string, name: string): FrameTab => ({ key, name, isShown: name === shown });

@@ -9,7 +9,9 @@ import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diag
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
-import type { SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import { messageKeyText } from '../../views/trace/step.js';
+import type { RunFacts, SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
 import type { State } from '../state/state.js';
@@ -18,7 +20,7 @@ import type { PastMoment } from '../../timeline/timeline.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
 import { explainLastRecord } from '../../views/sentences/explanations.js';
 
-type ShownState = {
+type ShownState = Pick<RunFacts, 'comesLater'> & {
   readonly cluster: ClusterView;
   readonly verdict: Verdict;
   readonly viewedEvent: ViewedEvent | null;
@@ -38,6 +40,8 @@ export class PastView {
    * unavailable, this is the nearest available state.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
+  /** The messages that have reached a receiver by the end of the run. Made when the moment needs it. */
+  #receivedKeys: ReadonlySet<string> | null = null;
   #row: SelectedRow | null = null;
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
@@ -77,6 +81,7 @@ export class PastView {
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
+      this.#receivedKeys = null;
       const { eventLog, messages, turns } = this.#moment;
       // The slot view keeps its cursor while the user steps through past events.
       this.panes = { ...createLivePanes(eventLog, messages, turns), slots: this.#live.slots };
@@ -94,8 +99,18 @@ export class PastView {
       viewedEvent,
       decisionReasons,
       chosenProposal: chosenProposalIn(moment.turns.turningPoints, moment.cluster),
+      comesLater: this.#comesLater,
     };
   }
+
+  readonly #comesLater = (key: MessageKey): boolean => {
+    this.#receivedKeys ??= new Set(
+      this.#feed.messages.messages
+        .filter(({ endedAtMs }) => endedAtMs !== null)
+        .map((each) => messageKeyText(each.key)),
+    );
+    return this.#receivedKeys.has(messageKeyText(key));
+  };
 
   /** The row at the cursor of the diagram, with its explanation. The explanation is computed once for each row. */
   selectedRow(): SelectedRow | null {

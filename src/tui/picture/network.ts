@@ -35,7 +35,7 @@ export type Network = {
 export function networkOf(facts: RunFacts): Network {
   const { cluster, elapsedMs, endReason } = facts;
   const isTooFast = paces[cluster.pace].baseDelayMaxMs === 0 || (cluster.preset?.trace ?? 'steps') !== 'steps';
-  const showsRates = isTooFast && endReason === null && !cluster.isPaused;
+  const showsRates = isTooFast && endReason === null && !cluster.isPaused && facts.viewedEvent === null;
   const runningMs = cluster.runningTime.msAt(elapsedMs);
   return {
     messages: visibleFlights(facts).map((flight) => ({
@@ -90,7 +90,8 @@ const lostLingerRatio = 3;
 const overdueMs = 1_500;
 
 /** The messages that the picture shows at the moment `facts.elapsedMs`. */
-export function visibleFlights({ cluster, elapsedMs, viewedEvent, endReason, playState }: RunFacts): readonly Flight[] {
+export function visibleFlights(facts: RunFacts): readonly Flight[] {
+  const { cluster, elapsedMs, viewedEvent, endReason, playState, comesLater } = facts;
   if (endReason !== null) return [];
   const isStill = cluster.isPaused || viewedEvent !== null || playState !== null;
   const isVisible = (flight: Flight): boolean => {
@@ -106,5 +107,8 @@ export function visibleFlights({ cluster, elapsedMs, viewedEvent, endReason, pla
         : ageMs < Math.max(visibleFlightMinMs, durationMs) * lostLingerRatio;
     return ageMs < durationMs + overdueMs || cluster.nodes.get(to)?.processState === 'paused';
   };
-  return [...(cluster.activity?.flights() ?? [])].filter(isVisible);
+  // A message is given up when its receiver ends. But it may outlast a restart, and in a scenario it often does.
+  const withHindsight = (flight: Flight): Flight =>
+    flight.fate.end === 'no receiver' && comesLater?.(flight.key) ? { ...flight, state: 'flying', copies: 1 } : flight;
+  return Array.from(cluster.activity?.flights() ?? [], withHindsight).filter(isVisible);
 }

@@ -32,7 +32,10 @@ export function logWindow(log: CellLog, place: LogPlace): LogWindow {
     widest = Math.max(widest, widthOf(printable(cell?.text ?? '')));
   }
   const roomy = Math.floor((place.width + 1) / Math.max(cellsMin, Math.floor(place.width / 18))) - 1;
-  const cellWidth = Math.max(cellWidthMin, Math.min(widest + 2, cellWidthMax, roomy));
+  const cellWidth = Math.max(
+    cellWidthMin,
+    Math.min(widest + (log.keptInSight === undefined ? 2 : 3), cellWidthMax, roomy),
+  );
   const count = Math.min(cellsMax, Math.floor((place.width + 1) / (cellWidth + 1)));
   // The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
   // undecided, they leave half of the cells to the newest decisions.

@@ -56,6 +56,7 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
   const place = topics.includes('value') && position !== null ? `${unit} ${position}` : null;
   const witnesses = new Set(evidence.flatMap((each) => [each.node, ...(each[subject]?.nodes ?? [])]));
   const lastAtMs = facts.cluster.runningTime.msAt(evidence.reduce((last, { atMs }) => Math.max(last, atMs), 0));
+  const isAtViolation = facts.endReason !== null || facts.cluster.runningTime.msAt(facts.elapsedMs) <= lastAtMs;
 
   const isWrong = (node: NodeId, { decides, about = decides }: Pick<Span, 'decides' | 'about'>): boolean => {
     if (!witnesses.has(node)) return property === 'agreement' && decides === place;
@@ -66,7 +67,10 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
   const markedCard = (card: Card): Card => {
     const marked = (each: Span): Span => (isWrong(card.node, each) ? { ...each, isWrong: true } : each);
     const markedRow = (row: CardRow): CardRow => (row.type === 'text' ? { ...row, spans: row.spans.map(marked) } : row);
-    return { ...card, rows: card.rows.map(markedRow), summary: markedRow(card.summary), brief: marked(card.brief) };
+    const [rows, summary] = [card.rows.map(markedRow), markedRow(card.summary)];
+    // A small card shows what is wrong, but while the run goes on, it must not hide what happens next.
+    const wrong = isAtViolation ? [summary, ...rows].find(hasWrongSpan) : undefined;
+    return { ...card, rows, summary: wrong ?? summary, brief: marked(card.brief) };
   };
   const markedLog = (log: CellLog): CellLog => ({
     ...log,
@@ -88,3 +92,5 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
     brokenRule: brokenRuleText(violation, facts),
   };
 }
+
+const hasWrongSpan = (row: CardRow): boolean => row.type === 'text' && row.spans.some(({ isWrong }) => isWrong);

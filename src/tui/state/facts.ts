@@ -4,6 +4,7 @@
  */
 import { findNamedNode } from '../../faults/grammar/fault-grammar.js';
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
 import type { PlayState } from '../../schema/playground.js';
@@ -103,6 +104,8 @@ export type RunFacts = {
   >;
   /** The past event on the screen; null while the screen follows the newest event. */
   readonly viewedEvent: ViewedEvent | null;
+  /** At a past event: whether a message whose receiver has ended reaches it later in the run. */
+  readonly comesLater?: ((key: MessageKey) => boolean) | undefined;
   /** The speed setting, from 'slow' to 'full'. For a simulation, this is `SessionClock.pace`. */
   readonly pace: PaceName;
   /** Above 1 while the clock runs that many times as fast as the pace says, because only timers are awaited. */

@@ -66,6 +66,8 @@ export type Home = {
   /** Index of the chosen row in `homeRows`. */
   readonly chosenIndex: number;
   readonly filter: string;
+  /** What `ask` has searched for. While its line is open and empty, this is the filter. */
+  readonly askedFilter?: string;
   /** Whether scenarios, recordings and other files have been listed yet. */
   readonly isLoaded: boolean;
 };
@@ -173,7 +175,7 @@ export const withHomeFilter = (home: Home, filter: string): Home => ({ ...home, 
 
 /** Clears the search filter. The selected entry stays selected. */
 export function withoutHomeFilter(home: Home): Home {
-  return withChosenEntry({ ...home, filter: '' }, chosenEntry(home));
+  return withChosenEntry({ ...home, filter: '', askedFilter: '' }, chosenEntry(home));
 }
 
 /** Replaces the entries. The selected entry stays selected if it still exists. */

@@ -182,10 +182,9 @@ export type Tour = {
 
 /**
  * A step-by-step walkthrough of a finished run. Lectures, scenarios and the "Questions" section use guides. The text of
- * the current step appears at the top of the terminal.
+ * the current step stands under the picture.
  */
 export type Guide = {
-  /** The title, shown before the number of the step. */
   readonly title: string;
   /** The steps. There is at least one. */
   readonly steps: readonly GuideStep[];
@@ -197,6 +196,10 @@ export type Guide = {
    * leader.
    */
   readonly firstEvent?: number;
+  /** Number of rows by which the text of the step is scrolled. */
+  readonly scrolledRows?: number;
+  /** Whether the diagram of a violation has the whole run, and not only the events that prove it. */
+  readonly showsAllEvents?: boolean;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
   readonly neighbours?: { readonly [direction in Direction]: HomeTarget };
 };
@@ -412,16 +415,32 @@ export type Transition = { readonly state: State; readonly commands: readonly Sc
 
 export const transitionTo = (state: State, ...commands: readonly ScreenCommand[]): Transition => ({ state, commands });
 
+export const emptySearchLine: InputLine = {
+  type: 'input',
+  purpose: 'home-filter',
+  text: '',
+  cursor: 0,
+  problem: null,
+  pageBehind: null,
+  replacedFault: null,
+};
+
+/** Whether the line of `ask` is open, and nothing has been typed into it. */
+export const awaitsQuestion = ({ overlay, home }: State): boolean =>
+  overlay?.type === 'input' && overlay.purpose === 'home-filter' && overlay.text === '' && Boolean(home.askedFilter);
+
 export function initialState(options: {
   readonly entries: readonly HomeEntry[];
   /** The filter of the home screen. */
   readonly filter?: string;
+  /** Whether the home screen opens with the line for a question. */
+  readonly asksQuestion?: boolean;
   readonly columns: number;
   readonly rows: number;
   readonly isAscii?: boolean;
   readonly nowMs: number;
 }): State {
-  const { entries, filter = '', isAscii = false, ...screen } = options;
+  const { entries, filter = '', asksQuestion = false, isAscii = false, ...screen } = options;
   return {
     ...screen,
     isAscii,
@@ -433,7 +452,7 @@ export function initialState(options: {
     reachedTourSteps: [],
     tourRows: 0,
     screen: 'home',
-    home: withHomeFilter(createHome(entries), filter),
+    home: { ...withHomeFilter(createHome(entries), filter), askedFilter: asksQuestion ? filter : '' },
     openedTarget: null,
     playView: null,
     focus: 'nodes',
@@ -443,7 +462,7 @@ export function initialState(options: {
     releasedMessageKeys: [],
     atEvent: null,
     playbackSpeed: null,
-    overlay: null,
+    overlay: asksQuestion ? emptySearchLine : null,
     eventLog: {
       follow: true,
       filter: '',

@@ -1,19 +1,10 @@
 /** The lines at the top of the terminal. They show the tour's current task, or a step-by-step guide to a run. */
 import { maxOf } from '../../collections/long-lists.js';
 import { alignLeft, shorten, widthOf, wrapText } from '../terminal/width.js';
-import type { RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
 import type { PlayState } from '../../schema/playground.js';
 import type { HomeEntry, HomeTarget } from './menu.js';
-import {
-  type Guide,
-  type GuideStep,
-  type State,
-  type Tour,
-  type Transition,
-  transitionTo,
-  withFooterNotice,
-} from './state.js';
+import type { Guide, State, Tour } from './state.js';
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
@@ -128,8 +119,8 @@ export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
 
 /** Sets the size of the screen. `rows` is its whole height, including `tourRows`. */
 export function withScreenSize(state: State, columns: number, rows: number): State {
-  const guide = state.evidence ?? state.guide;
-  const guideRows = guide === null ? 0 : guideHeight(guide, columns, rows);
+  const { guide } = state;
+  const guideRows = guide === null || state.screen !== 'play' ? 0 : guideHeight(guide, columns, rows);
   const tourRows = state.tour === null ? guideRows : tourHeight(columns, rows);
   const left = rows - tourRows;
   return { ...state, columns, rows: left, tourRows };
@@ -170,88 +161,6 @@ export function formatTour(
   return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };
 }
 
-/** Opens `guide` at its current step. If the step has an event, also opens the space-time diagram at that event. */
-export function withGuide(before: State, guide: Guide): State {
-  const state = withScreenSize({ ...before, guide }, before.columns, before.rows + before.tourRows);
-  const event = guide.steps[guide.index]?.event ?? null;
-  if (event === null) return state;
-  return { ...state, focus: 'eventLog', diagram: { ...state.diagram, isShown: true, follow: true }, atEvent: event };
-}
-
-export function stepGuide(state: State, direction: Direction): Transition {
-  const { guide } = state;
-  if (guide === null) return transitionTo(state);
-  const index = adjacentGuideIndex(guide, state.atEvent, direction);
-  const step = guide.steps[index];
-  if (step === undefined) {
-    const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
-    return transitionTo(withFooterNotice(state, text, 'info'));
-  }
-  // Opening the step's run takes time. Update `guide.index` right away, so that a second key press during the wait
-  // moves on from the new step.
-  if (step.target !== undefined)
-    return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
-  const { eventLog, messages, diagram } = state;
-  return transitionTo({
-    ...state,
-    guide: { ...guide, index },
-    overlay: null,
-    playbackSpeed: null,
-    atEvent: step.event,
-    eventLog: { ...eventLog, follow: true },
-    messages: { ...messages, follow: true },
-    diagram: { ...diagram, follow: true },
-  });
-}
-
-/**
- * Returns the next or previous step. If the user has moved through the events by hand, skips the steps that they have
- * passed, so that "next" never goes back in time. A lecture skips none of its texts.
- */
-function adjacentGuideIndex({ steps, index, isLecture }: Guide, atEvent: number | null, direction: Direction): number {
-  let next = index + direction;
-  if (isLecture || atEvent === null || atEvent === steps[index]?.event) return next;
-  const isPassed = (step: GuideStep | undefined): boolean =>
-    step?.event != null && step.target === undefined && (step.event - atEvent) * direction <= 0;
-  while (isPassed(steps[next]) && steps[next + direction] !== undefined) next += direction;
-  return next;
-}
-
-/** Shows the diagram with only the events that prove a violation. `index` counts violations from 0. */
-export function showEvidence(before: State, { verdict, events }: RunFacts, index: number): State {
-  const { violations } = verdict;
-  if (violations.length === 0) return before;
-  const shown = (index + violations.length) % violations.length;
-  const steps = violations.map((violation, place): GuideStep => {
-    const text = `${violation.property}: ${violation.text}.`;
-    if (place !== shown) return { text, event: null };
-    const evidence = events.eventsOfEvidence(violation);
-    return { text, event: maxOf(evidence.proof, events.first), evidence };
-  });
-  const evidence: Guide = { title: 'VIOLATED', steps, index: shown, isLecture: false };
-  return withScreenSize(
-    {
-      ...before,
-      evidence,
-      overlay: null,
-      playbackSpeed: null,
-      focus: 'eventLog',
-      diagram: { ...before.diagram, isShown: true, follow: true },
-      atEvent: steps[shown]?.event ?? null,
-    },
-    before.columns,
-    before.rows + before.tourRows,
-  );
-}
-
-/** The events that prove the currently shown violation; undefined if no violation is shown. */
-export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
-
-export function leaveEvidence(before: State): State {
-  const state: State = { ...before, evidence: null, focus: 'nodes', diagram: { ...before.diagram, isShown: false } };
-  return withScreenSize(state, before.columns, before.rows + before.tourRows);
-}
-
 const guideRowsMax = 6;
 
 /** Returns the height of a step-by-step guide. All steps get the same height, so that the panes below never move. */
@@ -262,10 +171,7 @@ function guideHeight(guide: Guide, columns: number, rows: number): number {
   return Math.min(longest, rows < 20 ? 1 : guideRowsMax);
 }
 
-const guideLabel = ({ title, steps, index }: Guide): string =>
-  steps.length === 1
-    ? ` ${title} `
-    : ` ${title}${/^Step$|\?$/.test(title) ? '' : ','} ${index + 1} of ${steps.length} `;
+const guideLabel = ({ title }: Guide): string => ` ${title} `;
 
 /** Returns the guide's label, such as "Step 2 of 5", and the current step's text, wrapped to fit beside the label. */
 export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {

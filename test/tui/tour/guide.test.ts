@@ -10,7 +10,7 @@ import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js
 import { reduce } from '../../../src/tui/reduce.js';
 import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';
-import { formatGuide, stepGuide } from '../../../src/tui/state/tour.js';
+import { stepGuide } from '../../../src/tui/state/guide.js';
 import { factsOf, feedAt, feedOf, stateAt } from '../scene.js';
 
 const facts = factsOf(await feedAt('run3', 2_000), { kind: 'recorded', mayControl: false, ownsProcesses: false });
@@ -43,9 +43,13 @@ test('Space goes on, Backspace goes back', () => {
   expect(press(opened, 'space', 'backspace').atEvent).toBe(10);
 });
 
-test('Enter goes on, too, until the user chooses a row of the diagram', () => {
+test('Enter goes on, too, until the user chooses a node or a row of the diagram', () => {
   expect(press(opened, 'enter', 'enter').atEvent).toBe(30);
-  const atRow: State = { ...opened, diagram: { ...opened.diagram, follow: false } };
+  expect(press(opened, 'down', 'enter')).toMatchObject({ atEvent: 10, overlay: { type: 'node' } });
+  expect(press(opened, 'down', 'esc', 'enter').atEvent).toBe(20);
+  const inDiagram = press(opened, '5');
+  expect(press(inDiagram, 'enter').atEvent).toBe(20);
+  const atRow: State = { ...inDiagram, diagram: { ...inDiagram.diagram, follow: false } };
   expect(press(atRow, 'enter').atEvent).toBe(10);
 });
 
@@ -72,9 +76,10 @@ test('the header labels a violation, so that it does not read as the current ste
   expect(sentenceAt(replay.trace.length)).toMatch(/^Worst violation: two different values, x and y, are decided/);
 });
 
-test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
-  expect(press(opened, 'esc', 'esc')).toMatchObject({
-    diagram: { isShown: true },
+test('Esc returns to the picture of a lecture, and then says how to leave', () => {
+  expect(press(opened, '5', 'esc', 'esc')).toMatchObject({
+    focus: 'nodes',
+    diagram: { isShown: false },
     notice: { text: 'To leave the lecture, you must quit the program. Press q.' },
   });
 });
@@ -98,10 +103,6 @@ test.each([']', '['])('%s opens another step of the tour while the certificate i
   const action = actionForKey({ type: 'key', name, text: null }, page, facts);
   if (action === null) expect.fail(`${name} does nothing`);
   expect(reduce(page, action, facts).commands).toMatchObject([{ type: 'open', to: { type: 'step' } }]);
-});
-
-test('the steps of a scenario are counted without a comma', () => {
-  expect(formatGuide({ ...guide, title: 'Step' }, 100, 1).label).toBe(' Step 1 of 3 ');
 });
 
 test('the footer offers the home key in a question, but not in a lecture', () => {
