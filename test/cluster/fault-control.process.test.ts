@@ -98,12 +98,11 @@ describe('faults of a running cluster', () => {
     await seen.until(processEvent(3, 'disk-lies'));
     const notes = seen.records.flatMap((record) => (record.kind === 'note' ? [record.text] : []));
     expect(notes).toEqual([
-      'at 1 ms, as planned in the preset: split the network into the groups {p0} and {a1}',
-      'at 2 ms, as planned in the preset: end the partition',
-      'at 3 ms, as planned in the preset: cut the link from p0 to a1',
-      'at 4 ms, as planned in the preset: ' +
-        'a2 will crash while handling the next prepare message, halfway through writing to disk',
-      'at 5 ms, as planned in the preset: a lying disk for a3',
+      'at 1 ms, as planned in the preset: partition p0 | a1',
+      'at 2 ms, as planned in the preset: heal',
+      'at 3 ms, as planned in the preset: cut p0 -> a1',
+      'at 4 ms, as planned in the preset: crash a2 torn prepare',
+      'at 5 ms, as planned in the preset: lie a3',
     ]);
   });
 });

@@ -79,12 +79,10 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /** The node's state, such as "has a lying disk". This text and the next two are shown after the node's label. */
+  /** The node's state, such as "has a lying disk". This text and the next are shown after the node's label. */
   stateText(fault: NodeFault<Name>): string;
   /** Reports that the fault was set or cleared, and the consequence. For the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
-  /** Describes the fault in a preset's schedule, such as "a lying disk for a3". */
-  planText(fault: NodeFault<Name>, label: string): string;
   readonly nodeTableText: string;
   readonly panelLines: readonly PanelLine[];
 };
@@ -147,7 +145,6 @@ function onOffFault<Name extends NodeFaultName>({
     },
     stateText,
     eventText: (fault) => `${stateText(fault)} ${isOn(fault) ? 'now' : 'again'}: ${stateOf(fault).effect}`,
-    planText: (fault, label) => `${stateOf(fault).has} for ${label}`,
     nodeTableText: name,
     panelLines: [[name, panelSentence, ({ nodeLabel }) => `${on.verb} ${nodeLabel}`]],
   };
@@ -174,8 +171,6 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     stateText: ({ crash }) => (crash === null ? 'has no planned crash' : plannedCrashText(crash)),
     eventText: ({ crash }) =>
       crash === null ? 'will not crash: the planned crash is cancelled' : plannedCrashText(crash),
-    planText: ({ crash }, label) =>
-      crash === null ? `${label} is no longer set to crash` : `${label} ${plannedCrashText(crash)}`,
     nodeTableText: 'will crash',
     panelLines: [
       [
@@ -271,9 +266,6 @@ export const nodeFaultStateText = <Name extends NodeFaultName>(fault: NodeFault<
 
 export const nodeFaultText = <Name extends NodeFaultName>(fault: NodeFault<Name>): string =>
   nodeFaultKinds[fault.type].eventText(fault);
-
-export const nodeFaultPlanText = <Name extends NodeFaultName>(fault: NodeFault<Name>, label: string): string =>
-  nodeFaultKinds[fault.type].planText(fault, label);
 
 export const nodeTableTextOf = (name: NodeFaultName): string => nodeFaultKinds[name].nodeTableText;
 
