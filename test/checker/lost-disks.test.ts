@@ -21,7 +21,8 @@ test('a broadcast that is started anew says so before its violations, in every r
     clients: [{ values: ['x'] }, { values: ['y'], after: '2s' }],
     faults: [...wiping('1s', 'a1', 'a2', 'a3'), { at: '1.5s', restart: 'p1' }],
   };
-  const sentence = 'more disks were lost than Paxos survives (1 of 3): a1, a2 and a3 lost their disks';
+  const sentence =
+    'more disks were lost than Paxos survives: a1, a2 and a3 lost their disks, and only 1 of 3 may be lost';
   expect(simulate({ preset }).verdict.text.slice(0, sentence.length)).toBe(sentence);
   const [file, recording] = [join(folder, 'anew.yaml'), join(folder, 'anew.ndjson')];
   writeFileSync(file, JSON.stringify(preset));
@@ -32,7 +33,7 @@ test('a broadcast that is started anew says so before its violations, in every r
     ['why', recording],
   ]) {
     const { stdout } = await runHere(...words);
-    expect(stdout.slice(0, stdout.indexOf('VIOLATED')), words[0]).toContain(sentence);
+    expect(stdout.slice(0, stdout.indexOf('VIOLATED')).replace(/\s+/g, ' '), words[0]).toContain(sentence);
   }
 });
 
@@ -60,7 +61,7 @@ const lie = (lies: boolean) => ({ ...ready(a2, ''), event: { type: 'disk-lies', 
 const exit = { ...ready(a2, ''), event: { type: 'exited' } };
 
 test.each([
-  ['two losses of three', [ready(a2, 'new'), ready(a3, 'new')], 'agreement', /a2 and a3 lost their disks$/],
+  ['two losses of three', [ready(a2, 'new'), ready(a3, 'new')], 'agreement', /a2 and a3 lost their disks, and/],
   ['one loss', [ready(a2, 'new'), ready(a2, 'newer'), ready(a3, 'old')], 'agreement', /^null$/],
   ['a loss that was repaired', [ready(a2, 'new'), vote(a2), ready(a3, 'new')], 'agreement', /^null$/],
   ['a stall', [ready(a2, 'new'), ready(a3, 'new')], 'progress', /^null$/],

@@ -69,9 +69,10 @@ export class LostDisks {
     const [names, isOne] = [this.#labels(this.#lost), this.#lost.size === 1];
     const lost = `${names} lost ${isOne ? 'its disk' : 'their disks'}`;
     const empty = this.#lost.size > lostMax ? '' : ` before ${this.#labels(this.#empty)} had voted`;
+    const allowed = `${lostMax === 0 ? 'none' : `only ${lostMax}`} of ${nodes.length}`;
     const text =
       this.preset.configuration.guests === undefined
-        ? `more disks were lost than Paxos survives (${lostMax} of ${nodes.length}): ${lost}${empty}`
+        ? `more disks were lost than Paxos survives: ${lost}${empty}, and ${allowed} may be lost`
         : `the ${isOne ? 'disk' : 'disks'} of ${names} ${isOne ? 'was' : 'were'} lost, ` +
           'which Paxos survives only if such a node stops voting';
     this.#excess = { atMs: this.#excess?.atMs ?? atMs, text };
