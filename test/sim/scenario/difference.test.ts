@@ -1,4 +1,5 @@
 /** The difference between a scenario and its replay: the first different line, and no more lines than necessary. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { type AnswerDifference, compareReplay } from '../../../src/sim/scenario/comparison.js';
@@ -24,6 +25,16 @@ function differencesOf(text: string): readonly AnswerDifference[] {
 }
 
 const changed = (text: string): AnswerDifference | undefined => differencesOf(text)[0];
+
+test.each([
+  ['progress is violated: nodes=c3', 0],
+  ['progress is violated: nodes=r2,c3', 0],
+  ['progress is violated: nodes=c4', 1],
+  ['progress is violated: slot=7 nodes=c3', 1],
+])('a stall of c3 differs from "%s" in %i places', (expected, count) => {
+  const text = readFileSync('gallery/answers-end-once.txt', 'utf8').replace(/^progress is violated.*$/m, expected);
+  expect(differencesOf(text)).toHaveLength(count);
+});
 
 describe('a scenario', () => {
   test('has no difference if its output is correct or omitted', () => {

@@ -18,15 +18,25 @@ export function verdictKinds(lines: readonly string[]): readonly string[] {
 
 /**
  * Whether two verdicts differ only in how they name a stall. Its nodes include whichever one reported when the time ran
- * out. And releases up to 92d5f9f0 counted a learner's stall, which names no slot there, as `all-learned`.
+ * out, so one node in common is enough. Releases up to 92d5f9f0 counted a learner's stall, which names no slot there,
+ * as `all-learned`.
  */
 export function isSameStall(expected: readonly string[], actual: readonly string[]): boolean {
   const isOfLearner = actual.some((line) => line.startsWith('progress is violated: slot='));
   const isStall = (line: string): boolean =>
     line.startsWith('progress is violated') || (isOfLearner && /^all-learned is violated(?!: slot=)/.test(line));
   const others = (lines: readonly string[]): string => lines.filter((line) => !isStall(line)).join('\n');
-  return expected.some(isStall) && actual.some(isStall) && others(expected) === others(actual);
+  const [before, now] = [expected.find(isStall), actual.find(isStall)];
+  if (before === undefined || now === undefined) return false;
+  const agreesIn = (field: string): boolean => {
+    const stated = valuesOf(field, before);
+    return stated.length === 0 || stated.some((value) => valuesOf(field, now).includes(value));
+  };
+  return agreesIn('slot') && agreesIn('nodes') && others(expected) === others(actual);
 }
+
+const valuesOf = (field: string, line: string): readonly string[] =>
+  new RegExp(` ${field}=(\\S+)`).exec(line)?.[1]?.split(',') ?? [];
 
 /** Whether the line can be the output of `verdict`. */
 export const isVerdictLine = (line: string): boolean =>
