@@ -155,6 +155,33 @@ describe("a user's protocol", () => {
     expect(await judged('examples/raft.mjs', 'rules=[{delay: 400ms}]')).toMatchObject({ code: 3, state: 'blocked' });
   });
 
+  /** n0 asks n1 for ever, and `onTimer` is what else it does each time. The goal is out of reach. */
+  const asking = (onTimer: string): string =>
+    written(
+      'mjs',
+      `export const nodes = 2;
+      export const create = (id) => ({
+        round: 0,
+        start: () => (id === 0 ? [{ timer: 'ask', afterMs: 100 }, { timer: 'tidy', afterMs: 5000 }] : []),
+        timer(name) {
+          if (name === 'tidy') return [{ timer: 'tidy', afterMs: 5000 }];
+          ${onTimer};
+          return [{ send: this.round, to: 1 }, { timer: 'ask', afterMs: 100 }];
+        },
+        message() {},
+      });
+      export const invariants = { fine: () => true };
+      export const goal = () => false;`,
+    );
+
+  test.each([
+    ['resends the same message', '', '200ms', 'violated'],
+    ['begins a new round too early', 'this.round++', '200ms', 'blocked'],
+    ['begins a new round after two round trips', 'this.round++', '20ms', 'violated'],
+  ])('on slow links, a timer that %s', async (_what, onTimer, delay, state) => {
+    expect(await judged(asking(onTimer), `rules=[{delay: ${delay}}]`)).toMatchObject({ state });
+  });
+
   test('work that takes longer than the limit is no stall while it moves forward', async () => {
     const raft = readFileSync('examples/raft.mjs', 'utf8');
     const many = raft.replace(/^const requests = .*$/m, "const requests = Array.from({ length: 150 }, () => 'get a');");

@@ -60,14 +60,14 @@ export class ProgressReport {
 
   #progress(): Progress {
     const { judge } = this;
-    const open = judge.standstills().map((each) => ({ wait: each.wait, hindrances: judge.hindrancesOf(each) }));
+    const open = judge.standstills().map((each) => ({ ...each, hindrances: judge.hindrancesOf(each) }));
     const first = open.find(({ hindrances }) => hindrances.length > 0) ?? open[0];
     if (first === undefined) return judge.isUndone ? { state: 'not judged', text: undoneText } : { state: 'holds' };
-    const { wait, hindrances } = first;
+    const { wait, isOwed, hindrances } = first;
     const who = waitText(wait.waiting.map(this.#label), wait);
-    return hindrances.length === 0
-      ? { state: 'not judged', text: `${who}, but the run ends too early to call that a stall` }
-      : { state: 'blocked', text: `${who}: ${hindrancesText(hindrances, this.#label)}` };
+    if (hindrances.length > 0) return { state: 'blocked', text: `${who}: ${hindrancesText(hindrances, this.#label)}` };
+    const why = isOwed ? 'the run ends too early to call that a stall' : 'the cluster may lack something that it needs';
+    return { state: 'not judged', text: `${who}, but ${why}` };
   }
 
   readonly #label = (node: NodeId): string => this.violations.label(node);

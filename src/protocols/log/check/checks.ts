@@ -19,7 +19,7 @@ export const logChecks: ProtocolChecks = {
     const checker = createLogChecker(violations, run.preset, logSettingsOf(run.preset.configuration));
     return allowingForWalks(checker, run, false);
   },
-  createWork: () => new LogWork(),
+  createWork: ({ preset }) => new LogWork(logSettingsOf(preset.configuration).members),
   createObstacleFinder: () => new LogObstacles(),
   createAnswerTracker: () => new LogAnswerTracker(),
   certificates: {

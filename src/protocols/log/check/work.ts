@@ -1,4 +1,7 @@
-/** The work of a replicated log: clients wait for answers, and need a quorum of each configuration still in use. */
+/**
+ * The work of a replicated log: clients wait for answers. They need all founders until the log has begun, and then a
+ * quorum of each configuration still in use.
+ */
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
 import type { Conditions, OpenWait } from '../../../checker/progress/work.js';
 import { maxOf } from '../../../collections/long-lists.js';
@@ -19,9 +22,13 @@ export class LogWork {
   private nextSlots = new Map<NodeId, number>();
   /** Whether the leader has said that a membership change waits for some nodes. */
   private isChangeWaiting = false;
+  /** The replicas that were seen to start with an empty disk. Others may know members that the trace lacks. */
+  private startedEmpty = new Set<NodeId>();
+
+  constructor(private readonly founders: readonly NodeId[]) {}
 
   fork(): LogWork {
-    return forkInto(new LogWork(), this);
+    return forkInto(new LogWork(this.founders), this);
   }
 
   get isUndone(): boolean {
@@ -35,7 +42,10 @@ export class LogWork {
     if (input.type === 'boot') {
       this.requests.forget(node);
       this.nextSlots.delete(node);
-      if (input.recovered.length === 0) this.initiated.delete(node);
+      if (input.recovered.length === 0) {
+        this.initiated.delete(node);
+        this.startedEmpty.add(node);
+      }
     }
     for (const effect of effects) {
       if (effect.type === 'applied') this.nextSlots.set(node, effect.decree + 1);
@@ -57,6 +67,10 @@ export class LogWork {
   }
 
   #hasQuorums(nodes: NodeConditions): boolean {
+    if (this.configurations.length === 0)
+      return (
+        this.founders.length > 0 && this.founders.every((id) => this.startedEmpty.has(id) && nodes.runsWithDisk(id))
+      );
     // A stopped replica cannot pass its decisions on, so they may have to be found again.
     const running = nodes.servers.filter((node) => nodes.runs(node));
     const next = maxOf(

@@ -9,11 +9,7 @@ import { goalWithinMs } from '../../../schema/protocol-finding.js';
 import type { RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { OwnProtocolOutcome } from './own-protocol-outcome.js';
-
-/** Two round trips, as in Paxos. If no timeout is that long, each try is given up before it can succeed. */
-const delaysPerTry = 4;
-/** So many timers without a step forward show that the nodes keep trying. */
-const retryTimersMin = 20;
+import { Tries } from './tries.js';
 
 export class OwnWork {
   readonly outcome = new OwnProtocolOutcome();
@@ -24,8 +20,7 @@ export class OwnWork {
   private highestSlot = -1;
   /** The highest slot at the latest answer. */
   private answeredSlot = 0;
-  private longestTimerMs = 0;
-  private timerCount = 0;
+  private tries = new Tries();
   private movedMs = 0;
 
   constructor(
@@ -52,11 +47,10 @@ export class OwnWork {
     if (outcome.isWorkDone) return [];
     const clients = outcome.hasOpenRequest ? this.run.preset.configuration.clients : [];
     const absent = clients.filter((node) => !nodes.runs(node));
-    const isTimingOut = this.timerCount >= retryTimersMin && delaysPerTry * links.delayMs > this.longestTimerMs;
     const hindrances: readonly Hindrance[] = [
       ...(absent.length > 0 ? [{ kind: 'down', nodes: absent } as const] : []),
       ...links.lastingHindrances(nodes),
-      ...(isTimingOut ? [{ kind: 'slow-links' } as const] : []),
+      ...(this.tries.areTooShortFor(links.delayMs) ? [{ kind: 'slow-links' } as const] : []),
     ];
     const able = nodes.servers.filter((node) => nodes.runsWithDisk(node));
     const awaited = outcome.isGoalOpen ? 'goal' : outcome.hasOpenRequest ? 'answer' : 'decision';
@@ -72,7 +66,9 @@ export class OwnWork {
     return some.length >= (this.nodesNeeded ?? all.length);
   }
 
-  #foldStep({ node, input, effects }: StepRecord, nowMs: number): void {
+  #foldStep(record: StepRecord, nowMs: number): void {
+    const { node, input, effects } = record;
+    this.tries.fold(record);
     if (input.type === 'boot') this.decidedSlots.delete(node);
     if (input.type === 'propose') this.hasTypedRequest = true;
     for (const effect of effects) {
@@ -80,9 +76,6 @@ export class OwnWork {
       else if (effect.type === 'respond') {
         this.answeredSlot = Math.max(0, this.highestSlot);
         this.#move(nowMs);
-      } else if (effect.type === 'set-timer' && effect.timer.type !== 'operation-retry') {
-        this.longestTimerMs = Math.max(this.longestTimerMs, effect.maxMs);
-        this.timerCount++;
       }
     }
   }
@@ -98,6 +91,6 @@ export class OwnWork {
 
   #move(nowMs: number): void {
     this.movedMs = nowMs;
-    this.timerCount = 0;
+    this.tries.reset();
   }
 }
