@@ -7,7 +7,7 @@ import type { ClusterView } from '../views/trace/node-view.js';
 import type { BatchedCall, LatestDecrees, VoterSet } from './certificate/decree-events.js';
 import type { Work } from './progress/work.js';
 import type { Obstacle } from './verdict/obstacle.js';
-import type { ExpectationState, PropertyName, PropertySentences } from './verdict/verdict.js';
+import type { ExpectationState, PropertyName, PropertySentences, Verdict, Violation } from './verdict/verdict.js';
 import type { Violations } from './verdict/violations.js';
 
 export type ProtocolChecks = {
@@ -17,6 +17,8 @@ export type ProtocolChecks = {
   createWork?(run: RunStartRecord): Work;
   /** Set if the judge of progress runs beside the nodes, and writes a stall into the trace. */
   readonly areStallsInTrace?: true;
+  /** Absent unless the protocol can state assumptions. */
+  createAssumptionWatch?(run: RunStartRecord): RunAssumptions;
   /** Absent if we cannot tell what blocks the nodes. */
   createObstacleFinder?(): ObstacleFinder;
   /** Absent if we cannot explain why a value was chosen. */
@@ -42,6 +44,14 @@ export type RunChecker = {
   readonly unknownCount: number;
   fold(record: TraceRecord): void;
   unknownReasons(): readonly string[];
+};
+
+/** Tells what the protocol of a run assumes, and whether the run keeps to it. */
+export type RunAssumptions = {
+  /** Changes whenever `report` may have. It is 0 while there is nothing to report. */
+  readonly version: number;
+  fold(record: TraceRecord): void;
+  report(violations: readonly Violation[]): Pick<Verdict, 'assumptions' | 'leftAssumptions'>;
 };
 
 /** Finds out what keeps the nodes of one protocol from deciding. */

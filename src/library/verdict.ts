@@ -1,16 +1,20 @@
 /** Converts the checker's verdict to the form that the library returns. */
-import type { Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
+import { assumedLines, type Verdict as CheckerVerdict, unclaimedFaults } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { Verdict } from './paxos-tui.js';
 
 export function toVerdict(verdict: CheckerVerdict, nameOf: (node: NodeId) => string): Verdict {
-  const { state, violations, unknown, lostDisks } = verdict;
+  const { state, violations, unknown, assumptions, leftAssumptions } = verdict;
   const [first] = violations;
-  const cause = lostDisks === undefined ? '' : `${lostDisks}. So the run violates `;
-  const text = first === undefined ? 'no property was violated' : `${cause}${first.property}: ${first.text}`;
+  const causes = unclaimedFaults(verdict).join('; ');
+  const cause = causes === '' ? '' : `${causes}. ${first === undefined ? 'Apart from that, ' : 'So the run violates '}`;
+  const found = first === undefined ? 'no property was violated' : `${first.property}: ${first.text}`;
+  const assumed = assumedLines(verdict).map((line) => ` (${line})`);
   return {
     holds: state === 'holds',
-    text: state === 'unknown' ? `unknown: ${unknown[0]}` : text,
+    text: `${cause}${state === 'unknown' ? `unknown: ${unknown[0]}` : found}${assumed.join('')}`,
+    ...(assumptions === undefined ? {} : { assumptions }),
+    ...(leftAssumptions === undefined ? {} : { leftAssumptions }),
     violations: violations.map(({ evidence, ...violation }) => ({
       ...violation,
       evidence: evidence.map(({ atMs, node, text: shown }) => ({

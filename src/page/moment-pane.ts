@@ -2,6 +2,8 @@
  * The pane that describes the selected event: the state of the nodes after the event, the checker's verdict, and why a
  * value was decided.
  */
+import { asSentence } from '../faults/grammar/fault-command.js';
+import { assumedLines } from '../checker/verdict/verdict.js';
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
 import { sortAgreementFirst } from '../checker/verdict/verdict.js';
 import { propertySentenceOf } from '../protocols/checkers.js';
@@ -119,12 +121,19 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
   pill.className = verdict.state;
   pill.textContent = verdictTexts[verdict.state];
   const [worst] = verdict.violations;
-  const cause = whole.lostDisks === undefined ? [] : [`In this run, ${whole.lostDisks}. `];
+  const left = (hidesFuture ? at : whole).leftAssumptions;
+  const cause = [
+    ...(left === undefined ? [] : [`${asSentence(left)} `]),
+    ...(whole.lostDisks === undefined ? [] : [`In this run, ${whole.lostDisks}. `]),
+  ];
   elementById('warning').className = verdict.state;
   fill(
     'warning',
     worst === undefined
-      ? verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`)
+      ? [
+          ...cause,
+          ...verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`),
+        ]
       : happened.length > 0
         ? cause
         : [...cause, `This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')],
@@ -133,6 +142,7 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
     'judged',
     [
       hidesFuture ? 'The checks cover the run up to this event.' : 'The checks cover the whole run.',
+      ...assumedLines(whole).map(asSentence),
       ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
       ...(at.stuck === null ? [] : [`${obstacleHeading(at.obstacle)} yet: ${at.stuck}.`]),
     ].join(' '),

@@ -54,6 +54,8 @@ export type StateDump = {
 export type Machine = {
   /** Handles one input and returns the effects. The caller may keep or change the returned array. */
   step(input: Input): Effect[];
+  /** Set if the messages of each sender must reach the node in their order, however they are delayed. */
+  readonly needsOrderedLinks?: boolean;
   /** Dumps the current state. Absent in clients and in nodes of single-decree Paxos. */
   dumpState?(): StateDump;
   /**

@@ -3,6 +3,7 @@
  * the same verdict without the user's file.
  */
 import type { NodeId } from '../paxos/ballot.js';
+import type { Assumptions } from '../paxos/settings/assumptions.js';
 
 /** Names a step of the trace. */
 export type StepPlace = {
@@ -20,6 +21,8 @@ export type ProtocolFinding =
       readonly hasGoal: boolean;
       readonly requests: number;
     }
+  /** Comes just before `checks`, if the file assumes anything. */
+  | { readonly type: 'assumptions'; readonly assumptions: Assumptions }
   | { readonly type: 'goal-reached' }
   /** A fault has ended, and the goal, which was reached before, has to be reached again. */
   | { readonly type: 'goal-lost' }

@@ -1,5 +1,6 @@
 /** A simulated world whose nodes run a user's code, and whose trace a monitor reads and adds to. */
 import type { Pace } from '../faults/pace.js';
+import { noAssumptions } from '../paxos/settings/assumptions.js';
 import type { MonitorOutput, RunMonitor } from '../schema/run-monitor.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { WorldOptions } from './world/nodes.js';
@@ -9,7 +10,7 @@ import { createWorld, type World } from './world/world.js';
 export type CreateUserCode = (
   output: MonitorOutput,
   virtualMs: () => number,
-) => Pick<WorldOptions, 'createMachine'> & { readonly monitor: RunMonitor };
+) => Pick<WorldOptions, 'createMachine' | 'assumptions'> & { readonly monitor: RunMonitor };
 
 /** After `onCutOff`, the nodes do nothing more. The caller ends the run. */
 export function createMonitoredWorld(
@@ -22,7 +23,11 @@ export function createMonitoredWorld(
   const unread: TraceRecord[] = [];
   let isCutOff = false;
   let alarmAtMs: number | null = null;
-  const { createMachine, monitor } = createUserCode(
+  const {
+    createMachine,
+    monitor,
+    assumptions = noAssumptions,
+  } = createUserCode(
     {
       report: (finding) => world?.nodes.trace.writeSupervisorRecord({ kind: 'finding', finding }),
       warn: (text) => world?.nodes.trace.writeSupervisorRecord({ kind: 'note', level: 'warning', text }),
@@ -42,6 +47,7 @@ export function createMonitoredWorld(
   };
   world = createWorld({
     ...options,
+    assumptions,
     // An endless chain of messages from a node to itself must not freeze virtual time.
     isSentToSelf: () => true,
     createMachine(machineOptions) {

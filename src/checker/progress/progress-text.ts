@@ -28,6 +28,8 @@ function hindranceText(hindrance: Hindrance, label: Label): string {
       const disks = hindrance.nodes.length === 1 ? 'its disk' : 'their disks';
       return `${formatList(hindrance.nodes.map(label))} lost ${disks}`;
     }
+    case 'recovering':
+      return `${formatList(hindrance.nodes.map(label))} crashed, and may have been down or recovering at the same time`;
     case 'partition':
       return `the partition lost messages ${linksText(hindrance.links, label)}`;
     case 'lost':

@@ -8,7 +8,10 @@ export type MessageLoss = 'partition' | 'lost' | 'held' | 'missing';
 
 /** A fault that has acted, or another reason for which the protocol need not answer. */
 export type Hindrance =
-  | { readonly kind: 'down' | 'paused' | 'not-reporting' | 'lost-disk'; readonly nodes: readonly NodeId[] }
+  | {
+      readonly kind: 'down' | 'paused' | 'not-reporting' | 'lost-disk' | 'recovering';
+      readonly nodes: readonly NodeId[];
+    }
   | { readonly kind: MessageLoss; readonly links: readonly Link[] }
   | { readonly kind: 'duel' | 'slow-links' | 'long-timeouts' };
 

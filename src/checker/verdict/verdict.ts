@@ -123,7 +123,20 @@ export type Verdict = {
   readonly limits?: readonly string[];
   /** Set if safety was violated after more disks were lost than the protocol survives. It is said first. */
   readonly lostDisks?: string;
+  /** What a user's protocol assumes, such as "no loss". Absent if it assumes nothing. */
+  readonly assumptions?: readonly string[];
+  /** A sentence about the first fault that the assumptions rule out. It is said before all else. */
+  readonly leftAssumptions?: string;
 };
+
+type Premises = Pick<Verdict, 'lostDisks' | 'assumptions' | 'leftAssumptions'>;
+
+/** Returns the sentences about faults that the protocol never claimed to survive. */
+export const unclaimedFaults = ({ leftAssumptions, lostDisks }: Premises): readonly string[] =>
+  [leftAssumptions, lostDisks].filter((sentence) => sentence !== undefined);
+
+export const assumedLines = ({ assumptions }: Premises): readonly string[] =>
+  assumptions === undefined ? [] : [`assumed: ${assumptions.join(', ')}`];
 
 /** A healthy node reports at least every 50 ms. If a record waits this long for its cause, one is paused or broken. */
 export const verdictDelayMaxMs = 1_500;

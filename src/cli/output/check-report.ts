@@ -1,7 +1,13 @@
 /** Formats the per-property results of `check` as JSON, as text or as a JUnit report. */
 import { basename } from 'node:path';
 import { maxOf } from '../../collections/long-lists.js';
-import type { PropertyName, Verdict, Violation } from '../../checker/verdict/verdict.js';
+import {
+  assumedLines,
+  type PropertyName,
+  unclaimedFaults,
+  type Verdict,
+  type Violation,
+} from '../../checker/verdict/verdict.js';
 import type { Progress } from '../../checker/verdict/progress.js';
 import { propertySentenceOf } from '../../protocols/checkers.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
@@ -37,6 +43,8 @@ export type CheckReport = {
   readonly unknown: readonly string[];
   readonly limits?: readonly string[];
   readonly lostDisks?: string;
+  readonly assumptions?: readonly string[];
+  readonly leftAssumptions?: string;
   readonly properties: readonly PropertyFinding[];
   /**
    * Message counts and request latencies. Null unless the run comes from `paxos-tui host`, which runs the user's own
@@ -111,12 +119,13 @@ export function checkReportLines(report: CheckReport, textOf: TextOf): readonly 
     `${file}: ${preset}, seed ${seed}, ${size}${cutShort ? ' (the file is incomplete)' : ''}`,
     ...(report.core === null ? [] : [decidedValuesText(report, textOf)]),
     '',
-    ...(report.lostDisks === undefined ? [] : [report.lostDisks, '']),
+    ...unclaimedFaults(report).flatMap((sentence) => [sentence, '']),
     ...properties.flatMap((finding) => propertyFindingLines(finding, width)),
     ...(unchecked.length === 0 ? [] : [`(unchecked: ${notCheckedReason(unchecked)})`]),
     '',
     ...(report.core === null ? [] : [...replayFindingLines(report.core), '']),
     ...unknown.map((reason) => `unknown: ${reason}`),
+    ...assumedLines(report),
     ...(report.limits ?? []),
     ...(report.state === 'violated' ? seeItLines(file) : []),
     closingText(report),

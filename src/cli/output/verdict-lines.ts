@@ -1,6 +1,6 @@
 /** The verdict of a run, as lines of text and as an exit code. */
 import { noReasonFoundText } from '../../checker/expectation.js';
-import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
+import { assumedLines, unclaimedFaults, type Verdict, type Violation } from '../../checker/verdict/verdict.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { printable } from '../../views/words/printable.js';
 import { formatQuantity } from '../../views/words/words.js';
@@ -47,9 +47,10 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [
-      ...(verdict.lostDisks === undefined ? [] : [verdict.lostDisks]),
+      ...unclaimedFaults(verdict),
       ...violations,
       ...(verdict.state === 'holds' ? [`checked: ${checked.join(', ')}`] : []),
+      ...assumedLines(verdict),
       safety,
       ...(progress.state === 'holds' || verdict.state !== 'holds'
         ? []

@@ -93,6 +93,8 @@ class RecordingCheck {
       unknown: verdict.unknown,
       ...(verdict.limits === undefined ? {} : { limits: verdict.limits }),
       ...(verdict.lostDisks === undefined ? {} : { lostDisks: verdict.lostDisks }),
+      ...(verdict.assumptions === undefined ? {} : { assumptions: verdict.assumptions }),
+      ...(verdict.leftAssumptions === undefined ? {} : { leftAssumptions: verdict.leftAssumptions }),
       properties: propertyFindings(verdict, protocolOf(run.preset.configuration)),
       cost: this.#cost.cost(),
       core: this.#retracer === null ? null : replayFindingOf(run, this.#retracer.result),

@@ -9,7 +9,7 @@ import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import { errorReason } from '../../system/system-reason.js';
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays, oneUndelayedCopy } from '../../faults/fate.js';
 import { createHeldMessages, isSameMessageKey, type ReleaseAction } from '../../faults/held-messages.js';
-import { hasTypedRule, isHeldByRule, type MessageCopy } from '../../faults/rules.js';
+import { hasTypedRule, isHeldByRule, isReorderedByRule, type MessageCopy } from '../../faults/rules.js';
 import type { FaultSettings, RuleMessageType } from '../../faults/settings.js';
 import type { MessageKey, NodeRunner } from '../../paxos/node-runner.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -266,6 +266,8 @@ export function createDatagramReceiver(options: {
   readonly runner: NodeRunner<NodeObservation>;
   /** Null unless the worker watches for a type of message. Otherwise it is called before each message is handled. */
   readonly watcher: () => ((type: RuleMessageType) => void) | null;
+  /** Whether a delayed message holds up the later ones of its sender. */
+  readonly hasOrderedLinks?: boolean;
 }): DatagramReceiver {
   const { identity, scheduler, runner } = options;
   const { subscription } = identity;
@@ -309,7 +311,9 @@ export function createDatagramReceiver(options: {
     const settings = options.faultSettings();
     const bad = links.updateLinkBursts(settings, copy);
     const delaysMs = drawDeliveryDelays(settings, scheduler.pace, copy, bad);
-    if (delaysMs === oneUndelayedCopy && !isPaused) {
+    const isOrdered = options.hasOrderedLinks === true && !isReorderedByRule(settings, copy);
+    const mustWait = isPaused || (isOrdered && scheduler.hasOrderedMessageOf(key.from));
+    if (delaysMs === oneUndelayedCopy && !mustWait) {
       deliver(admitted, key);
       return;
     }
@@ -323,13 +327,13 @@ export function createDatagramReceiver(options: {
     // The message ends a silence, and the supervisor's order to slow down may come too late for it.
     if (delaysMs.length > 0 && !isBackgroundMessage(copy.type)) scheduler.setSpeed(1);
     for (const [index, delayMs] of delaysMs.entries()) {
-      if (delayMs === 0 && !isPaused) deliver(admitted, key);
+      if (delayMs === 0 && !mustWait) deliver(admitted, key);
       else {
         // The scheduler calls this function again if the user changes the speed (`pace`). A second call cannot lose the
         // message: the random draw for loss uses a fixed seed.
         const delayAt = (pace: Pace): number =>
           Math.max(isPaused ? pausedDelayMinMs : 0, drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0);
-        delay(admitted, copy, type, delayAt);
+        delay(admitted, copy, type, delayAt, isOrdered);
       }
     }
   };
@@ -339,11 +343,13 @@ export function createDatagramReceiver(options: {
     { key, to }: MessageCopy,
     type: MessageType,
     delayAt: (pace: Pace) => number,
+    isOrdered: boolean,
   ): void => {
     // Rules that come later may name the type.
     const copy = { key, to, type: ruleTypeOf(admitted.datagram, type) };
     const message: DelayedMessage = {
       copy,
+      isOrdered,
       isPartOfWave: isPartOfWave(type) && key.from !== to,
       deliver: () => deliver(admitted, key),
     };

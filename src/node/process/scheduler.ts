@@ -9,6 +9,7 @@
 import type { Pace } from '../../faults/pace.js';
 import { machineClockMs } from '../../system/machine-clock.js';
 import { firstPlace } from '../../collections/binary-search.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import type { MessageCopy } from '../../faults/rules.js';
 import { neverPausedClock, type RunningClock, runningMsAt } from '../../faults/running-clock.js';
 
@@ -24,6 +25,8 @@ export type Clock = {
 /** A message that the scheduler delays. In a pause, the user and new faults can reach it. */
 export type DelayedMessage = {
   readonly copy: MessageCopy;
+  /** Whether it waits for the ordered messages of its sender that came before it. */
+  readonly isOrdered?: boolean;
   /** Whether a step waits for it (views/trace/pause-step.ts). */
   readonly isPartOfWave: boolean;
   /** Hands the message to the node, whatever the rules say. */
@@ -53,6 +56,7 @@ export type Scheduler = {
   nextAtMs(): number | null;
   /** Returns the delayed messages, the earliest first. */
   delayedMessages(): readonly { readonly dueAtMs: number; readonly message: DelayedMessage }[];
+  hasOrderedMessageOf(sender: NodeId): boolean;
   /** Ends the waits of these messages without delivering them. */
   cancel(messages: ReadonlySet<DelayedMessage>): void;
   /** Adds a copy that is due at the same time as `message`. */
@@ -63,6 +67,8 @@ export type Scheduler = {
 
 type ScheduledWait = {
   readonly kind: 'timer' | 'datagram';
+  /** Counts the waits in the order in which they began. */
+  readonly serial: number;
   /** Returns the total length of the wait, in milliseconds, at the given speed setting (`pace`). */
   readonly durationMs: (pace: Pace) => number;
   readonly onDue: () => void;
@@ -98,6 +104,7 @@ export function createScheduler(options: {
   const waits = createWaitQueue();
   let pace = options.pace;
   let speed = 1;
+  let waitCount = 0;
   let isDraining = false;
   let runningClock = neverPausedClock;
   const runningMs = (): number => runningMsAt(runningClock, clock.nowMs() - zeroMs);
@@ -110,6 +117,7 @@ export function createScheduler(options: {
   ): void => {
     waits.add({
       kind,
+      serial: waitCount++,
       durationMs,
       onDue,
       message,
@@ -215,6 +223,7 @@ export function createScheduler(options: {
     runningMs,
     nextAtMs: waits.firstDueAtMs,
     delayedMessages: () => waits.all().flatMap(({ dueAtMs, message }) => (message ? { dueAtMs, message } : [])),
+    hasOrderedMessageOf: (sender) => waits.all().some((wait) => orderedSenderOf(wait) === sender),
     cancel(messages) {
       for (const wait of waits.takeAll()) if (!(wait.message && messages.has(wait.message))) waits.add(wait);
       setAlarm();
@@ -244,6 +253,10 @@ function createWaitQueue() {
   let waits: ScheduledWait[] = [];
   return {
     add(wait: ScheduledWait): void {
+      const sender = orderedSenderOf(wait);
+      const isAhead = (other: ScheduledWait): boolean =>
+        other.serial < wait.serial && orderedSenderOf(other) === sender;
+      if (sender !== null) wait.dueAtMs = Math.max(wait.dueAtMs, waits.findLast(isAhead)?.dueAtMs ?? 0);
       const place = firstPlace(waits, (other) => isDueBefore(wait, other));
       waits.splice(place, 0, wait);
     },
@@ -260,6 +273,9 @@ function createWaitQueue() {
     },
   };
 }
+
+const orderedSenderOf = ({ message }: ScheduledWait): NodeId | null =>
+  message?.isOrdered === true ? message.copy.key.from : null;
 
 function isDueBefore(wait: ScheduledWait, other: ScheduledWait): boolean {
   if (wait.dueAtMs !== other.dueAtMs) return wait.dueAtMs < other.dueAtMs;

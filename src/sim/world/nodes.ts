@@ -12,6 +12,7 @@ import type { joinSends } from '../../paxos/joined-sends.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
 import { bugsOf } from '../../paxos/bugs.js';
 import type { Message } from '../../paxos/message.js';
+import type { Assumptions } from '../../paxos/settings/assumptions.js';
 import { firstDecree, nodesStartedLater, type Preset } from '../../schema/preset.js';
 import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
 import { crashDisk, type Disk, formatDisk, setDiskLying, syncBatch, hexId } from './disk.js';
@@ -70,6 +71,8 @@ export type WorldOptions = {
    * its outgoing messages.
    */
   readonly joinSends?: typeof joinSends;
+  /** What a user's protocol assumes. The network keeps to it, unless a fault says otherwise. */
+  readonly assumptions?: Assumptions;
 };
 
 export type SimulatedNode = {
@@ -298,7 +301,7 @@ export function deliverDatagram(nodes: SimulatedNodes, datagram: Datagram, fate:
   const simulatedNode = simulatedNodeOf(nodes, datagram.to);
   if (simulatedNode.state === 'down') return false;
   if (simulatedNode.state === 'up') simulatedNode.process?.receive(datagram, fate);
-  else if (simulatedNode.deferredActions.length < socketDatagramsMax)
+  else if (simulatedNode.deferredActions.length < socketDatagramsMax || nodes.options.assumptions?.noLoss === true)
     runOrDefer(simulatedNode, (process) => process.receive(datagram, fate));
   return true;
 }

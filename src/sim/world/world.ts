@@ -3,9 +3,10 @@
  * timers and disks in one event queue. The same preset, seed and calls give an identical trace on any computer.
  */
 import { ruleMessageTypeOf } from '../../views/words/json-words.js';
+import { maxOf } from '../../collections/long-lists.js';
 import { createHeap, type Heap } from '../../collections/heap.js';
-import type { Decree, NodeId } from '../../paxos/ballot.js';
-import { hasTypedRule, isHeldByRule } from '../../faults/rules.js';
+import { type Decree, type NodeId, nodeIdLimit } from '../../paxos/ballot.js';
+import { hasTypedRule, isHeldByRule, isReorderedByRule } from '../../faults/rules.js';
 import {
   createBurstLossTracker,
   deliveryFaultOf,
@@ -92,6 +93,7 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
   const random = seededRandom(hashNumbers(seed, 0xc10c));
   const heap = createHeap<DueEvent>();
   const links = createBurstLossTracker();
+  const orderedLinks = options.assumptions?.orderedLinks === true ? new Map<number, number>() : null;
   let settings: FaultSettings = { seed, rules: preset.rules, groups: preset.groups };
   let isAnyHeld = hasHoldRule(settings);
   const clock = { nowMs: 0, events: 0 };
@@ -102,7 +104,7 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
     nowMs: () => clock.nowMs,
     sendDatagram: (datagram) => {
       pause.noteSent(datagram);
-      scheduleDelivery(heap, clock.nowMs, settings, links, pause.isPaused ? pausedPace : pace, datagram);
+      scheduleDelivery(heap, clock.nowMs, settings, links, pause.isPaused ? pausedPace : pace, datagram, orderedLinks);
     },
     setTimer: (node, incarnation, timer, minMs, maxMs) => {
       const delayMs = random.between(minMs, maxMs) * pace.timeScale;
@@ -182,6 +184,8 @@ function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs:
 /**
  * Decides at random whether a datagram is lost or delayed, and schedules its arrival. A lost datagram also "arrives",
  * marked as lost, so that the receiver can write the loss to its trace.
+ *
+ * @param orderedLinks When the latest message of each link arrives. Null if messages may overtake each other.
  */
 function scheduleDelivery(
   heap: Heap<DueEvent>,
@@ -190,6 +194,7 @@ function scheduleDelivery(
   links: BurstLossTracker,
   pace: Pace,
   datagram: Datagram,
+  orderedLinks: Map<number, number> | null,
 ): void {
   const { key, to, header, message } = datagram;
   const copy = {
@@ -197,7 +202,12 @@ function scheduleDelivery(
     to,
     type: header.type === 'json' && hasTypedRule(settings) ? ruleMessageTypeOf(message) : header.type,
   };
-  const delaysMs = drawDeliveryDelays(settings, pace, copy, links.updateLinkBursts(settings, copy));
+  let delaysMs = drawDeliveryDelays(settings, pace, copy, links.updateLinkBursts(settings, copy));
+  if (orderedLinks !== null && delaysMs.length > 0 && !isReorderedByRule(settings, copy)) {
+    const link = key.from * nodeIdLimit + to;
+    delaysMs = delaysMs.map((delayMs) => Math.max(delayMs, (orderedLinks.get(link) ?? 0) - nowMs));
+    orderedLinks.set(link, nowMs + maxOf(delaysMs));
+  }
   heap.push(nowMs + (delaysMs[0] ?? pace.baseDelayMaxMs), {
     type: 'datagram',
     datagram,

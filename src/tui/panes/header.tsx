@@ -1,4 +1,5 @@
 /** The header. One row has the verdict, the name of the run and its clock. The next says how the run stands. */
+import { unclaimedFaults } from '../../checker/verdict/verdict.js';
 import { verdictDelayMaxMs } from '../../checker/verdict/verdict.js';
 import { isObstacle, lacksQuorum, obstacleHeading } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
@@ -384,8 +385,9 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     // An agreement violation may not be the earliest one, because `verdict.violations` always lists agreement first.
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
     const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
-    if (verdict.lostDisks !== undefined && state.evidence === null)
-      return { text: asSentence(verdict.lostDisks), look: looks.bad, isUrgent: true };
+    const [cause] = unclaimedFaults(verdict);
+    if (cause !== undefined && state.evidence === null)
+      return { text: asSentence(cause), look: looks.bad, isUrgent: true };
     return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };
   }
   if (state.screen === 'opening') return { text: 'Starting the run...', look: looks.dim, isUrgent: false };
@@ -434,6 +436,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `${nodeLabel} ${text}`.trimStart(), look: looks.accent, isUrgent: false };
   }
   if (typed !== null) return { ...outcomeSegment(typed), isUrgent: true };
+  if (verdict.leftAssumptions !== undefined)
+    return { text: asSentence(verdict.leftAssumptions), look: looks.warn, isUrgent: true };
   const text = cluster.preset === null ? 'Starting the run...' : (cluster.preset.teaches ?? '');
   return { text: fitWholeClauses(text, state.columns - 1), look: looks.dim, isUrgent: false };
 }

@@ -5,6 +5,7 @@ import { hindrancesText } from '../../../checker/progress/progress-text.js';
 import type { Hindrance } from '../../../checker/verdict/progress.js';
 import { labelOf } from '../../../paxos/configuration.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
+import { AssumptionWatch } from './assumption-watch.js';
 import { OwnProtocolChecker } from './own-protocol-checker.js';
 import { OwnProtocolOutcome } from './own-protocol-outcome.js';
 import { OwnWork } from './work.js';
@@ -17,6 +18,7 @@ export const ownChecks: ProtocolChecks = {
   },
   createChecker: (violations) => new OwnProtocolChecker(violations),
   createWork: (run) => new OwnWork(run),
+  createAssumptionWatch: (run) => new AssumptionWatch(run),
   areStallsInTrace: true,
   createAnswerTracker,
 };

@@ -8,6 +8,8 @@ import type { Hindrance } from '../../../checker/verdict/progress.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { RunStartRecord, TraceRecord } from '../../../schema/trace.js';
 import { allNodes } from '../../../paxos/configuration.js';
+import { noAssumptions } from '../../../paxos/settings/assumptions.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import { nodesNeededOf, type UserProtocol } from '../core/user-protocol.js';
 import { OwnWork } from './work.js';
 
@@ -33,6 +35,8 @@ export class GoalFindings {
     this.#judge = new ProgressJudge(() => this.#work, run.url === null ? Number.POSITIVE_INFINITY : liveSilenceMaxMs);
     this.#judge.fold(run);
     this.#unstarted = new Set(allNodes(run.preset.configuration).filter((node) => this.#judge.nodes.runs(node)));
+    const assumptions = assumptionsOf(protocol);
+    if (assumptions !== noAssumptions) this.note({ type: 'assumptions', assumptions });
   }
 
   /** Whether the caller should evaluate the goal, and call `noteResult`. */

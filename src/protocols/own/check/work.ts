@@ -22,6 +22,8 @@ export class OwnWork {
   private answeredSlot = 0;
   private tries = new Tries();
   private movedMs = 0;
+  private nodesDownMax: number | null = null;
+  private restarted = new Set<NodeId>();
 
   constructor(
     private readonly run: RunStartRecord,
@@ -40,6 +42,8 @@ export class OwnWork {
     this.outcome.fold(record);
     if (record.kind === 'step') this.#foldStep(record, nowMs);
     else if (record.kind === 'finding' && record.finding.type === 'goal-lost') this.#move(nowMs);
+    else if (record.kind === 'finding' && record.finding.type === 'assumptions')
+      this.nodesDownMax = record.finding.assumptions.nodesDownMax;
   }
 
   waits({ nodes, links }: Conditions): readonly OpenWait[] {
@@ -50,6 +54,7 @@ export class OwnWork {
     const hindrances: readonly Hindrance[] = [
       ...(absent.length > 0 ? [{ kind: 'down', nodes: absent } as const] : []),
       ...links.lastingHindrances(nodes),
+      ...this.#recoveries(nodes),
       ...(this.tries.areTooShortFor(links.delayMs) ? [{ kind: 'slow-links' } as const] : []),
     ];
     const able = nodes.servers.filter((node) => nodes.runsWithDisk(node));
@@ -66,10 +71,18 @@ export class OwnWork {
     return some.length >= (this.nodesNeeded ?? all.length);
   }
 
+  /** A node that recovers is as good as down, and we cannot tell when it has recovered. */
+  #recoveries(nodes: Conditions['nodes']): readonly Hindrance[] {
+    if (this.nodesDownMax === null || !nodes.servers.some((node) => this.restarted.has(node))) return [];
+    const crashed = nodes.servers.filter((node) => this.restarted.has(node) || !nodes.runs(node));
+    return crashed.length > this.nodesDownMax ? [{ kind: 'recovering', nodes: crashed }] : [];
+  }
+
   #foldStep(record: StepRecord, nowMs: number): void {
     const { node, input, effects } = record;
     this.tries.fold(record);
     if (input.type === 'boot') this.decidedSlots.delete(node);
+    if (input.type === 'boot' && input.incarnation > 1) this.restarted.add(node);
     if (input.type === 'propose') this.hasTypedRequest = true;
     for (const effect of effects) {
       if (effect.type === 'decide') this.#foldDecision(node, effect.decree, nowMs);

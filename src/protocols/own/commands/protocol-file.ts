@@ -10,6 +10,7 @@ import type { CreateUserCode } from '../../../sim/monitored-world.js';
 import { runUserCode as runGuarded } from '../../../system/user-code.js';
 import { loadUserModule, userFileDigest } from '../../../system/user-module.js';
 import { ProtocolMonitor } from '../check/protocol-monitor.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import { createGuardedMachine, type RunUserCode } from '../core/guarded-machine.js';
 import { clientOf } from '../core/protocol-machine.js';
 import { protocolProblem, type UserProtocol } from '../core/user-protocol.js';
@@ -49,6 +50,7 @@ export function openProtocolFile(
     const now = (): number => Math.floor(virtualMs() / paces[preset.pace].timeScale);
     return {
       monitor: createMonitor(output),
+      assumptions: assumptionsOf(protocol),
       createMachine({ self }) {
         const start = (startCounts.get(self) ?? 0) + 1;
         startCounts.set(self, start);

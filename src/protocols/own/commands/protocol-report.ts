@@ -6,6 +6,8 @@ import { formatRatio, namedNodesIn } from '../../../faults/grammar/fault-grammar
 import { type FaultRule, noFault } from '../../../faults/settings.js';
 import { actionCommandText } from '../../../faults/grammar/fault-command.js';
 import type { UserProtocol } from '../core/user-protocol.js';
+import type { Assumptions } from '../../../paxos/settings/assumptions.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { shrinkFailure } from '../lab/search.js';
@@ -104,7 +106,7 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
   const { seed, mode, run, shrunk } = shown;
   const { records, verdict } = run;
   const command = `${commandOf(job, seed, mode)}${shrunk === null ? '' : ' --shrink'}`;
-  if (shrunk !== null) printLines([shrunkText(shrunk, run)], options);
+  if (shrunk !== null) printLines([shrunkText(shrunk, run, assumptionsOf(job.protocol))], options);
   const lines = options.json === true ? records.map(recordingLine) : stepLines(shown, options.seeds === undefined);
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
   if (options.json !== true && verdict.state !== 'violated' && run.outcome.state === 'failed')
@@ -118,12 +120,18 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
   printLines([...(needed.length > 0 ? ['with these faults:', ...needed] : []), `to watch this run: ${watch}`], options);
 }
 
-function shrunkText({ isByHand, eventsBefore }: NonNullable<ShownRun['shrunk']>, run: ProtocolRun): string {
+function shrunkText(
+  { isByHand, eventsBefore }: NonNullable<ShownRun['shrunk']>,
+  run: ProtocolRun,
+  { noLoss }: Assumptions,
+): string {
   if (!isByHand) return 'the run is shrunk to the fewest faults that break it:';
+  const late = 'late, or lost in a crash';
+  const until = (run.lastFaultMs / 1000).toFixed(3);
   if (run.verdict.violations[0]?.property === 'progress')
-    return `the run is shrunk. Until ${(run.lastFaultMs / 1000).toFixed(3)} s, a message that is not shown is lost:`;
+    return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;
   const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(run.events, 'step')}`;
-  return `the run is shrunk ${sizes}. A message that is not shown is lost or late:`;
+  return `the run is shrunk ${sizes}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;
 }
 
 /** Of a long run that a sweep found, or that was shrunk or cut off, only the beginning and the end are printed. */

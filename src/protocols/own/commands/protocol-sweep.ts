@@ -1,4 +1,7 @@
 /** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
+import { assumedLines, unclaimedFaults } from '../../../checker/verdict/verdict.js';
+import { assumptionsOf } from '../core/assumptions.js';
+import { assumptionNames } from '../view/own-protocol-words.js';
 import { noFaults } from '../lab/protocol-faults.js';
 import { isFailure, type ProtocolFailure, runInMode, searchModes } from '../lab/search.js';
 import { notRepeatedWarning } from '../lab/shrink.js';
@@ -54,7 +57,7 @@ function failureLines(job: ProtocolJob, { seed, mode, verdict, outcome, differen
   const reason = violation === undefined ? unknown : `${violation.property} is VIOLATED: ${violation.text}`;
   return [
     `seed ${seed} FAILED`,
-    ...(verdict.lostDisks === undefined ? [] : [`  ${verdict.lostDisks}`]),
+    ...unclaimedFaults(verdict).map((sentence) => `  ${sentence}`),
     `  ${(difference ?? reason ?? outcome.text).slice(0, lineLengthMax)}`,
     `  see it: ${commandOf(job, seed, mode)}${violation === undefined ? '' : ' --shrink'}`,
   ];
@@ -74,6 +77,7 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
   const saved = shown === null ? null : saveRun(job, shown);
   if (options.json === true) printJson(job, result, failure, shown, saved?.file ?? null);
   else {
+    if (shown === null) printLines(assumedLines(assumedBy(job)), options);
     if (shown === null || options.keepGoing === true) printReport();
     if (shown !== null) {
       const verdict = verdictOfSearch(shown.run.verdict, endedEarly);
@@ -82,6 +86,11 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
     }
   }
   return saved?.problem ?? null;
+}
+
+function assumedBy({ protocol }: ProtocolJob): { readonly assumptions?: readonly string[] } {
+  const assumptions = assumptionNames(assumptionsOf(protocol));
+  return assumptions.length === 0 ? {} : { assumptions };
 }
 
 /** Returns the failing run, shrunk. Returns null if the seed does not fail again. */
@@ -111,7 +120,7 @@ function printJson(
   const { runs, undecided, unchecked } = runCountsOf(kept);
   const counts = { seeds, runs, undecided, unchecked, failed, failedSeeds: failures.map(({ seed }) => seed) };
   const state = failed === 0 && endedEarly !== null ? 'unknown' : stateOfCode(reportExitCode(kept));
-  const result = { file: job.file, first, last, state, ...counts };
+  const result = { file: job.file, first, last, state, ...counts, ...assumedBy(job) };
   const told = failure === undefined ? {} : { failure: failureJson(job, failure, shown, recording) };
   process.stdout.write(`${JSON.stringify({ ...result, ...told })}\n`);
 }
@@ -127,6 +136,7 @@ function failureJson(job: ProtocolJob, failure: ProtocolFailure, shown: ShownRun
   return {
     seed,
     command: `${commandOf(job, seed, mode)}${verdict.state === 'violated' ? ' --shrink' : ''}`,
+    ...(verdict.leftAssumptions === undefined ? {} : { leftAssumptions: verdict.leftAssumptions }),
     violations: verdict.violations,
     unknown: difference === null ? verdict.unknown : [difference],
     outcome,

@@ -2,6 +2,7 @@
  * The format of a protocol file. A file may use any plain name for a purpose of its own, so a name gets a meaning only
  * in files that export `paxosTuiFormat`. A file without this mark has format 1, and keeps its meaning.
  */
+import { noAssumptions } from '../../../paxos/settings/assumptions.js';
 import { decisionText } from './user-values.js';
 
 export type FileFormat = 1 | 2;
@@ -11,6 +12,7 @@ export const formatMark = `export const paxosTuiFormat = ${latestFormat}`;
 
 /** The exports that only marked files have. Each function tells whether a value looks as if it was meant as one. */
 const markedExports = {
+  assumptions: (value: unknown): boolean => Object.keys(value ?? {}).some((name) => name in noAssumptions),
   nodesNeeded: (value: unknown): boolean => Number.isInteger(value),
 } as const;
 

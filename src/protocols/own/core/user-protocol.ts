@@ -1,5 +1,6 @@
 /** What a user's protocol file exports. src/library/paxos-tui.d.ts has the same shapes with types for users. */
-import { formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
+import { assumptionsProblem } from './assumptions.js';
+import { formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
 
 export type UserProtocol = {
   /** The mark of the file's format. Read it, and the exports that need it, with file-format.ts. */
@@ -46,6 +47,8 @@ export function protocolProblem(given: unknown): string | null {
     return 'a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)';
   if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
     return `nodes: expected a whole number from 1 to ${nodesMax}, found ${String(nodes)}`;
+  const unassumable = assumptionsProblem(given as UserProtocol);
+  if (unassumable !== null) return unassumable;
   if (typeof invariants !== 'object' || invariants === null)
     return `invariants: expected an object with a function for each invariant, found ${typeof invariants}`;
   const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
@@ -78,6 +81,9 @@ export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
     ? [`"nodesNeeded" has no effect: it is not a whole number from 1 to ${protocol.nodes}`]
     : []),
   ...unmarkedExportWarnings(protocol),
+  ...['assume', 'assumes', 'assumption']
+    .filter((wrong) => wrong in protocol && formatOf(protocol) === 2 && !('assumptions' in protocol))
+    .map((wrong) => `"${wrong}" has no effect; did you mean "assumptions"?`),
   ...Object.entries(namesByMisspelling)
     .filter(([wrong, right]) => wrong in protocol && protocol[right] === undefined)
     .map(([wrong, right]) => `"${wrong}" has no effect; did you mean "${right}"?`),

@@ -1,7 +1,7 @@
 /**
- * A stage without a clock of its own: nothing happens until a director delivers a message, fires a timer or restarts a
+ * A stage without a clock of its own: nothing happens until a director delivers a message, fires a timer or crashes a
  * node. Whatever it does could also happen to real processes that are slow enough. A timer may fire late, but never
- * early, and the timers of one node keep their order.
+ * early, and the timers of one node keep their order. What the protocol's assumptions rule out does not happen.
  */
 import { createHeap } from '../../../collections/heap.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
@@ -12,13 +12,17 @@ import {
   completeSync,
   createNodes,
   deliverDatagram,
+  endNode,
   expireTimer,
+  isDown,
   restartNode,
   type SimulatedNodes,
   startAllNodes,
 } from '../../../sim/world/nodes.js';
 import type { Datagram } from '../../../sim/world/process.js';
 import { loopbackPace } from '../../../sim/world/world.js';
+import { AssumedLinks } from './assumed-links.js';
+import { crashedMaxOf } from './protocol-faults.js';
 import type { Stage, StageOptions } from './stage.js';
 
 /** Yields after each event that it causes. Once it returns, the faults are over. */
@@ -49,6 +53,8 @@ export class ManualStage implements Stage {
   readonly #unsynced: { readonly node: NodeId; readonly incarnation: number }[] = [];
   /** The events after the faults, when messages and timers come on time. */
   readonly #calm = createHeap<Datagram | PendingTimer>();
+  /** Null if the protocol assumes nothing of its links. */
+  readonly #links: AssumedLinks | null;
   readonly #random: Random;
   readonly #moves: Iterator<void, void>;
   #nowMs = 0;
@@ -58,11 +64,14 @@ export class ManualStage implements Stage {
 
   /** Without `calmsDown`, the run ends with the director's last move. */
   constructor(
-    private readonly options: StageOptions,
+    readonly options: StageOptions,
     director: Director,
     private readonly calmsDown: boolean,
   ) {
     this.#random = seededRandom(hashNumbers(options.seed, 0xca13));
+    const { assumptions } = options;
+    const isAssumed = assumptions.orderedLinks || assumptions.noLoss || assumptions.noDuplicates;
+    this.#links = isAssumed ? new AssumedLinks(assumptions) : null;
     this.nodes = createNodes(options, {
       nowMs: () => this.#nowMs,
       sendDatagram: (datagram) => this.#send(datagram),
@@ -100,9 +109,25 @@ export class ManualStage implements Stage {
     this.#nowMs = Math.max(this.#nowMs, atMs);
   }
 
+  /** Returns the messages that must arrive before this one, and then this one. Empty if it can arrive no more. */
+  arrivalsUpTo(datagram: Datagram): readonly Datagram[] {
+    return this.#links?.arrivalsUpTo(datagram) ?? [datagram];
+  }
+
+  /** Returns the list with the messages of each ordered link in their order. */
+  inLinkOrder(datagrams: readonly Datagram[]): readonly Datagram[] {
+    return this.#links?.inOrder(datagrams) ?? datagrams;
+  }
+
+  /** The message must be the first of its `arrivalsUpTo`. */
   deliver(datagram: Datagram): void {
     this.#nowMs++;
+    this.#links?.noteDelivered(datagram);
     this.#deliver(datagram);
+  }
+
+  hasTimer(node: NodeId): boolean {
+    return this.#timersOf(node).some(({ timer }) => !this.options.isCancelled(node, timer));
   }
 
   /** Fires the node's next timer, and with `untilSent` those after it, until the node sends something. */
@@ -121,11 +146,21 @@ export class ManualStage implements Stage {
     }
   }
 
-  /** Kills the node, and starts it again on its disk. */
-  restart(node: NodeId): void {
+  mayCrash(node: NodeId): boolean {
+    const { assumptions, preset } = this.options;
+    const members = preset.configuration.guests?.nodes ?? [];
+    if (!members.includes(node)) return true;
+    const down = members.filter((each) => isDown(this.nodes, each));
+    return !down.includes(node) && down.length < crashedMaxOf(assumptions, members.length);
+  }
+
+  /** Kills a node that `mayCrash`, and starts it again on its disk unless the protocol assumes no restarts. */
+  crash(node: NodeId): void {
     this.#nowMs++;
     this.#timers.delete(node);
-    restartNode(this.nodes, node, false, true);
+    this.#links?.noteCrash(node);
+    if (this.options.assumptions.noRestarts) endNode(this.nodes, node, 'kill', true);
+    else restartNode(this.nodes, node, false, true);
     this.#endEvent();
   }
 
@@ -133,18 +168,24 @@ export class ManualStage implements Stage {
     return this.#lastFaultMs !== Number.POSITIVE_INFINITY;
   }
 
-  /** Whatever the director has not delivered is lost. */
+  /** Whatever the director has not delivered is lost, if it may be. */
   #calmDown(): void {
     this.#lastFaultMs = this.#nowMs;
     if (!this.calmsDown) return;
+    for (const datagram of this.#links?.owed() ?? []) this.#send(datagram);
     for (const pending of [...this.#timers.values()].flat())
       if (!this.options.isCancelled(pending.node, pending.timer)) this.#setTimer(pending);
   }
 
   #send(datagram: Datagram): void {
     const { baseDelayMinMs, baseDelayMaxMs } = loopbackPace;
-    if (this.#isCalm()) this.#calm.push(this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs), datagram);
-    else this.sent.push(datagram);
+    if (this.#isCalm()) {
+      const atMs = this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs);
+      this.#calm.push(this.#links?.dueAtMs(datagram, atMs) ?? atMs, datagram);
+      return;
+    }
+    this.#links?.noteSent(datagram);
+    this.sent.push(datagram);
   }
 
   #setTimer(pending: PendingTimer): void {

@@ -8,7 +8,7 @@ import type { ManualStage } from './manual-stage.js';
 
 /** A move keeps its `id` when others are left out. It happens no earlier than `atMs`. */
 export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: number } & (
-  | { readonly type: 'restart' }
+  | { readonly type: 'crash' }
   | { readonly type: 'timer'; readonly didSend: boolean }
   /** `sentBy` is the id of the move in which the message was sent. */
   | { readonly type: 'message'; readonly from: NodeId; readonly body: string; readonly sentBy: number }
@@ -17,11 +17,14 @@ export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: 
 /** Stands for the first start of all nodes. */
 const firstStart = -1;
 
-export function movesOf(records: readonly TraceRecord[]): readonly Move[] {
+/** A crash takes its move at the restart, or with `staysDown` at the exit. */
+export function movesOf(records: readonly TraceRecord[], staysDown: boolean): readonly Move[] {
   const idsByStep = new Map<string, number>();
   const timers = new TimerNames();
   const moves: Move[] = [];
   for (const record of records) {
+    if (staysDown && record.kind === 'process' && record.event.type === 'exited')
+      moves.push({ id: moves.length, node: record.subject, atMs: record.atMs, type: 'crash' });
     if (record.kind !== 'step') continue;
     // A cancelled timer takes no move.
     if (timers.fold(record) === null && record.input.type === 'timer' && record.effects.length === 0) continue;
@@ -34,7 +37,7 @@ export function movesOf(records: readonly TraceRecord[]): readonly Move[] {
 
 function moveOf(record: StepRecord, id: number, idsByStep: ReadonlyMap<string, number>): Move | null {
   const { node, atMs, input, effects, cause } = record;
-  if (input.type === 'boot') return record.incarnation === 1 ? null : { id, node, atMs, type: 'restart' };
+  if (input.type === 'boot') return record.incarnation === 1 ? null : { id, node, atMs, type: 'crash' };
   if (input.type !== 'message' || cause === null)
     return { id, node, atMs, type: 'timer', didSend: effects.some(({ type }) => type === 'send') };
   const sentBy = idsByStep.get(`${cause.from} ${cause.incarnation} ${cause.step}`) ?? firstStart;
@@ -56,17 +59,18 @@ export function* playMoves(stage: ManualStage, moves: readonly Move[], played: M
   collect(firstStart);
   for (const move of moves) {
     if (move.type === 'message') {
-      const found = closestMessage(sentTo.get(move.node) ?? [], move);
+      const ofLink = sentTo.get(move.node)?.filter(({ datagram }) => datagram.from === move.from) ?? [];
+      const found = closestMessage(ofLink, move, ({ datagram }) => stage.arrivalsUpTo(datagram).length === 1);
       if (found === undefined) continue;
       found.isDelivered = true;
       played.push({ ...move, sentBy: found.sentBy, body: bodyOf(found.datagram.message) });
       stage.waitUntil(move.atMs - 1);
       yield stage.deliver(found.datagram);
-    } else {
+    } else if (move.type === 'timer' || stage.mayCrash(move.node)) {
       played.push(move);
       stage.waitUntil(move.atMs - 1);
       if (move.type === 'timer') yield* stage.fireTimers(move.node, move.didSend);
-      else yield stage.restart(move.node);
+      else yield stage.crash(move.node);
     }
     collect(move.id);
   }
@@ -76,20 +80,23 @@ export function* playMoves(stage: ManualStage, moves: readonly Move[], played: M
  * Leaving out a move changes the numbers in later messages, and some are never sent. So a message is known by the move
  * that sent it. Failing that, the latest one of the same kind takes its place.
  */
-function closestMessage(messages: readonly SentMessage[], move: Move & { type: 'message' }): SentMessage | undefined {
+function closestMessage(
+  messages: readonly SentMessage[],
+  move: Move & { type: 'message' },
+  canArrive: (message: SentMessage) => boolean,
+): SentMessage | undefined {
   const kind = kindOf(move.body);
-  const ofSender = messages.filter(({ datagram, sentBy }) => sentBy === move.sentBy && datagram.from === move.from);
-  const isAlike = ({ datagram }: SentMessage): boolean =>
-    datagram.from === move.from && kindOf(bodyOf(datagram.message)) === kind;
+  const ofMove = messages.filter((message) => message.sentBy === move.sentBy && canArrive(message));
+  const isAlike = ({ datagram }: SentMessage): boolean => kindOf(bodyOf(datagram.message)) === kind;
   return (
-    ofSender.find(({ datagram }) => bodyOf(datagram.message) === move.body) ??
-    ofSender.find(isAlike) ??
-    messages.findLast((message) => !message.isDelivered && isAlike(message)) ??
-    ofSender[0]
+    ofMove.find(({ datagram }) => bodyOf(datagram.message) === move.body) ??
+    ofMove.find(isAlike) ??
+    messages.findLast((message) => !message.isDelivered && isAlike(message) && canArrive(message)) ??
+    ofMove[0]
   );
 }
 
-const bodyOf = (message: Message): string => (message.type === 'json' ? message.body : '');
+export const bodyOf = (message: Message): string => (message.type === 'json' ? message.body : '');
 
 /** The first string among the values of a message, as in `{"type":"vote"}` or `["vote"]`, tells its kind. */
-const kindOf = (json: string): string => /(?:^|[:[])"([^"]*)"/.exec(json)?.[1] ?? '';
+export const kindOf = (json: string): string => /(?:^|[:[])"([^"]*)"/.exec(json)?.[1] ?? '';

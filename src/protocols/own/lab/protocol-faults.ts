@@ -6,6 +6,8 @@ import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { NodeAction, Preset, TimedEvent } from '../../../schema/preset.js';
 import { drawFaultRules, pick } from '../../../sim/schedules/faults.js';
 import { defaultProfile } from '../../../sim/schedules/profile.js';
+import type { Assumptions } from '../../../paxos/settings/assumptions.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
 export type ProtocolFaults = {
@@ -30,42 +32,73 @@ export const lastFaultMsOf = ({ rules, events }: ProtocolFaults): number =>
 
 /**
  * Draws random faults: messages are lost, duplicated, delayed and reordered, and nodes are killed, paused and cut off.
- * Each fault ends by itself before `faultsEndMs`.
+ * Each fault ends by itself before `faultsEndMs`, but for a crash that no restart may follow. Together with the `given`
+ * events, they keep to the protocol's assumptions: what these rule out becomes a pause.
  */
-export function drawProtocolFaults({ nodes }: UserProtocol, seed: number): ProtocolFaults {
+export function drawProtocolFaults(
+  protocol: UserProtocol,
+  seed: number,
+  given: readonly TimedEvent[] = [],
+): ProtocolFaults {
   const random = seededRandom(hashNumbers(seed, 0xfa17));
-  const ids = Array.from({ length: nodes }, (_, id) => nodeId(id));
-  const events = Array.from({ length: random.between(0, 6) }, () => drawFaultWithEnd(random, ids)).flat();
-  return { rules: drawFaultRules(random, defaultProfile), events: events.toSorted((a, b) => a.atMs - b.atMs) };
+  const assumptions = assumptionsOf(protocol);
+  const ids = Array.from({ length: protocol.nodes }, (_, id) => nodeId(id));
+  const crashed = new Set(given.flatMap(({ action }) => crashedBy(action)).filter((node) => ids.includes(node)));
+  const mayCrash = (node: NodeId): boolean =>
+    (crashed.has(node) || crashed.size < crashedMaxOf(assumptions, protocol.nodes)) && crashed.add(node).has(node);
+  const faults = Array.from({ length: random.between(0, 6) }, () =>
+    drawFaultWithEnd(random, ids, assumptions, mayCrash),
+  );
+  const rules = drawFaultRules(random, defaultProfile).map((rule) => ({
+    ...rule,
+    ...(assumptions.noLoss ? { lossRatio: 0, burst: null } : {}),
+    ...(assumptions.noDuplicates ? { duplicateRatio: 0 } : {}),
+    ...(assumptions.orderedLinks ? { reorderRatio: 0 } : {}),
+  }));
+  return { rules, events: faults.flat().toSorted((a, b) => a.atMs - b.atMs) };
 }
 
-function drawFaultWithEnd(random: Random, nodes: readonly NodeId[]): readonly TimedEvent[] {
+/** How many nodes a search may take down. If they stay down, one must be left to judge. */
+export const crashedMaxOf = ({ nodesDownMax, noRestarts }: Assumptions, nodeCount: number): number =>
+  Math.min(nodesDownMax ?? nodeCount, noRestarts ? nodeCount - 1 : nodeCount);
+
+const crashedBy = (action: TimedEvent['action']): readonly NodeId[] =>
+  action.type === 'kill' || action.type === 'stop' || action.type === 'restart' ? [action.node] : [];
+
+type FaultWithEnd = readonly [begin: NodeAction, end: NodeAction];
+
+function drawFaultWithEnd(
+  random: Random,
+  nodes: readonly NodeId[],
+  { noLoss, noRestarts }: Assumptions,
+  mayCrash: (node: NodeId) => boolean,
+): readonly TimedEvent[] {
   const node = pick(random, nodes);
   const other = pick(random, nodes);
-  const choices: readonly (readonly [begin: NodeAction, end: NodeAction])[] = [
-    [
-      { type: 'kill', node },
-      { type: 'restart', node, wipe: false },
-    ],
-    [
-      { type: 'pause', node },
-      { type: 'resume', node },
-    ],
-    [
-      { type: 'cut', from: node, to: other, isCut: true },
-      { type: 'cut', from: node, to: other, isCut: false },
-    ],
-    [
-      { type: 'partition', groups: [[node], nodes.filter((each) => each !== node)] },
-      { type: 'partition', groups: [] },
-    ],
+  const crash: FaultWithEnd = [
+    { type: 'kill', node },
+    { type: 'restart', node, wipe: false },
   ];
-  const [begin, end] = pick(random, choices);
+  const pause: FaultWithEnd = [
+    { type: 'pause', node },
+    { type: 'resume', node },
+  ];
+  const cut: FaultWithEnd = [
+    { type: 'cut', from: node, to: other, isCut: true },
+    { type: 'cut', from: node, to: other, isCut: false },
+  ];
+  const partition: FaultWithEnd = [
+    { type: 'partition', groups: [[node], nodes.filter((each) => each !== node)] },
+    { type: 'partition', groups: [] },
+  ];
+  const drawn = pick(random, [crash, pause, cut, partition]);
+  const fault = (drawn === crash ? mayCrash(node) : !noLoss) ? drawn : pause;
   const atMs = random.between(0, faultsEndMs / 2);
-  return [
-    { atMs, action: begin },
-    { atMs: atMs + random.between(1, faultsEndMs / 2), action: end },
+  const [begin, end] = [
+    { atMs, action: fault[0] },
+    { atMs: atMs + random.between(1, faultsEndMs / 2), action: fault[1] },
   ];
+  return fault === crash && noRestarts ? [begin] : [begin, end];
 }
 
 export function* withOneFaultLess(faults: ProtocolFaults): Generator<ProtocolFaults> {

@@ -18,6 +18,7 @@ import { isDown, isUp } from '../../../sim/world/nodes.js';
 import { createProtocolClient } from '../core/protocol-client.js';
 import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
 import { brokenRule, clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
@@ -70,14 +71,8 @@ export const runProtocol = (setup: ProtocolSetup, faults: ProtocolFaults): Proto
   runOnStage(setup, (options) => createTimedStage(options, faults), faults);
 
 /** Takes a random walk, and then lets the nodes finish their work. */
-export function walkProtocol(setup: ProtocolSetup): ProtocolRun {
-  const { protocol, seed } = setup;
-  return runOnStage(
-    setup,
-    (options) =>
-      new ManualStage(options, (stage) => walkAtRandom(stage, seed, membersOf(protocol), clientOf(protocol)), true),
-  );
-}
+export const walkProtocol = (setup: ProtocolSetup): ProtocolRun =>
+  runOnStage(setup, (options) => new ManualStage(options, (stage) => walkAtRandom(stage, setup.seed), true));
 
 type CreateStage = (options: StageOptions) => Stage;
 
@@ -219,6 +214,7 @@ class ProtocolRunner {
     return this.createStage({
       preset: this.#preset,
       seed: this.setup.seed,
+      assumptions: assumptionsOf(this.setup.protocol),
       onRecord: (record) => this.#onRecord(record),
       // A node may send a message to itself. We pass that message through the network too, so that it is delayed like
       // any other. Otherwise an endless chain of such messages would freeze virtual time.
@@ -330,8 +326,6 @@ function stepText({ node, input }: StepRecord): string {
   if (input.type === 'message') return `n${node} got a message`;
   return input.type === 'timer' ? `a timer of n${node} fired` : `n${node} started`;
 }
-
-const membersOf = ({ nodes }: UserProtocol): NodeId[] => Array.from({ length: nodes }, (_, id) => nodeId(id));
 
 /**
  * Returns the preset (the description of the cluster and its faults) to store in the recording. It contains none of the

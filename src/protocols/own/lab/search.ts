@@ -3,6 +3,7 @@ import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../../sim/seeds/seeds.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import { requestsOf } from '../core/user-protocol.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';
@@ -13,7 +14,7 @@ import { type IdleFault, IdleFaults } from '../../../views/trace/idle-faults.js'
 export function runInMode(setup: ProtocolSetup, mode: RunMode, given: ProtocolFaults): ProtocolRun {
   if (mode === 'strokes') return walkProtocol(setup);
   if (mode === 'plain') return runProtocol(setup, given);
-  const { rules, events } = drawProtocolFaults(setup.protocol, setup.seed);
+  const { rules, events } = drawProtocolFaults(setup.protocol, setup.seed, given.events);
   const all = [...given.events, ...events].toSorted((a, b) => a.atMs - b.atMs);
   return runProtocol(setup, { ...given, rules, events: all });
 }
@@ -27,10 +28,19 @@ export function runOneSeed(setup: ProtocolSetup, mode: RunMode, given: ProtocolF
 /** Random faults find stalls and mistakes of timing. Walks find the rare orders of events that break safety. */
 export const searchModes: readonly RunMode[] = ['swarm', 'strokes'];
 
-/** A run in which nothing is decided does not fail. After a walk, only a goal and requests are owed. */
+/**
+ * A run in which nothing is decided does not fail. After a walk, only a goal and requests are owed, and
+ * likewise after crashes that the assumptions allow, and that the nodes need not get over.
+ */
 export function isFailure({ protocol }: ProtocolSetup, mode: RunMode, run: ProtocolRun): boolean {
   if (run.verdict.state === 'violated' || run.isCutOff) return true;
-  const isWorkOwed = mode !== 'strokes' || (requestsOf(protocol) !== null && run.obstacles.length === 0);
+  const hasCrashes =
+    run.obstacles.some(({ kind }) => kind === 'recovering') ||
+    (assumptionsOf(protocol).noRestarts && run.states.includes(null));
+  const isWorkOwed =
+    mode === 'plain' ||
+    (mode === 'swarm' && !hasCrashes) ||
+    (requestsOf(protocol) !== null && run.obstacles.length === 0);
   return isWorkOwed && run.outcome.state === 'failed';
 }
 
@@ -74,6 +84,8 @@ export type ProtocolFailure = {
 /** The `sightings` of a search: runs with a clock, walks, runs in which no node decided, and runs that checked nothing. */
 export type RunCounts = Record<'swarm' | 'strokes' | 'undecided' | 'unchecked', number>;
 
+const leftWarning = "the faults that you have added leave the protocol's assumptions";
+
 /** One seed of a user's protocol. `onRun` sees each run, but not its repetition. */
 export function runProtocolSeed(
   setup: ProtocolSetup,
@@ -83,7 +95,8 @@ export function runProtocolSeed(
   const { seed } = setup;
   const runIn = (mode: RunMode): SeedRun<ProtocolFailure> => {
     const run = runInMode(setup, mode, given);
-    const { verdict, outcome, events, warnings } = run;
+    const { verdict, outcome, events } = run;
+    const warnings = verdict.leftAssumptions === undefined ? run.warnings : [leftWarning, ...run.warnings];
     const sightings: RunCounts = {
       swarm: Number(mode !== 'strokes'),
       strokes: Number(mode === 'strokes'),

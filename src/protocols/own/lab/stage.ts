@@ -1,6 +1,7 @@
 /** A stage decides what happens next to the nodes of a user's protocol. The runner around it judges what they do. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
+import type { Assumptions } from '../../../paxos/settings/assumptions.js';
 import type { SimulatedNodes, WorldOptions } from '../../../sim/world/nodes.js';
 import { createWorld, loopbackPace } from '../../../sim/world/world.js';
 import { lastFaultMsOf, type ProtocolFaults } from './protocol-faults.js';
@@ -24,6 +25,7 @@ export type Stage = {
 };
 
 export type StageOptions = WorldOptions & {
+  readonly assumptions: Assumptions;
   /** Whether the node has cancelled this timer. */
   isCancelled(node: NodeId, timer: Timer): boolean;
 };

@@ -1,11 +1,13 @@
 /** Words for the findings and states in a run of a user's own protocol. */
+import { type Assumptions, noAssumptions } from '../../../paxos/settings/assumptions.js';
 import { goalWithinMs, type ProtocolFinding, type GoalExcuse } from '../../../schema/protocol-finding.js';
-import { formatThousands } from '../../../views/words/words.js';
+import { formatQuantity, formatThousands } from '../../../views/words/words.js';
 
 /** Returns a sentence about the finding, or null if it is not worth one. */
 export function findingText(finding: ProtocolFinding, atMs: number): string | null {
   switch (finding.type) {
     case 'checks':
+    case 'assumptions':
       return null;
     case 'goal-reached':
       return 'the goal was reached';
@@ -35,6 +37,17 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
       return 'paxos-tui was held up in the middle of your code, so invariants and goal are judged no further';
   }
 }
+
+export function assumptionWords(name: keyof Assumptions, { nodesDownMax }: Assumptions): string {
+  const nodesDown = nodesDownMax ? `at most ${formatQuantity(nodesDownMax, 'node')} down` : 'no crashes';
+  const ofLinks = { orderedLinks: 'ordered links', noLoss: 'no loss', noDuplicates: 'no duplicates' };
+  return { ...ofLinks, nodesDownMax: nodesDown, noRestarts: 'no restarts' }[name];
+}
+
+export const assumptionNames = (assumptions: Assumptions): readonly string[] =>
+  (Object.keys(noAssumptions) as (keyof Assumptions)[])
+    .filter((name) => assumptions[name] !== noAssumptions[name])
+    .map((name) => assumptionWords(name, assumptions));
 
 const determinismAdvice = 'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
 

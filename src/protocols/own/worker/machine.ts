@@ -10,6 +10,7 @@ import { jsonBytesMax } from '../../../schema/wire/datagram.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { loadUserModule, userFileDigest } from '../../../system/user-module.js';
 import { formatThousands } from '../../../views/words/words.js';
+import { assumptionsOf } from '../core/assumptions.js';
 import { createGuardedMachine } from '../core/guarded-machine.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
@@ -33,6 +34,7 @@ export function createUserMachine(
   if (protocol.nodes >= crowdNodesMin) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop: process.stop });
   return {
+    needsOrderedLinks: assumptionsOf(protocol).orderedLinks,
     step(input) {
       const effects = machine.step(input);
       const body = effects.map(bodyOf).find((each) => Buffer.byteLength(each) > jsonBytesMax);

@@ -27,6 +27,7 @@ export function runPage(state: State, facts: RunFacts): Page {
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('your access', rights), ...attach] };
   const { expect } = preset;
+  const { assumptions, leftAssumptions } = facts.verdict;
   const { text: now, isUrgent } = headerSentence(state, facts);
   return {
     title: `This run: ${preset.name}`,
@@ -41,6 +42,8 @@ export function runPage(state: State, facts: RunFacts): Page {
       pageRow('storage', preset.storage),
       pageRow('events', eventCountText(facts)),
       pageRow('expected', `${expectedOutcomeTexts[expect.outcome]} within ${limitText(expect.withinMs, facts)}`),
+      ...(assumptions === undefined ? [] : [pageRow('assumed', assumptions.join(', '))]),
+      ...(leftAssumptions === undefined ? [] : [pageRow('', leftAssumptions)]),
       ...facts.verdict.unknown.map((reason, index) => pageRow(index === 0 ? 'unknown' : '', reason)),
       ...checkedPropertyRows(facts),
       ...faultRows(faultsInForce(facts), facts),

@@ -1,19 +1,20 @@
 /** The page about a violated property, with its evidence. */
-import type { Evidence } from '../../../checker/verdict/verdict.js';
+import { type Evidence, unclaimedFaults } from '../../../checker/verdict/verdict.js';
 import { type Page, pageRow } from '../../state/state.js';
 import { type RunFacts, decreeOfViolation, nodeLabelIn } from '../../state/facts.js';
 import { formatOrdinal, formatSeconds, formatThousands } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 
 export function violationPage(facts: RunFacts, index: number): Page {
-  const { violations, violationCount, lostDisks } = facts.verdict;
+  const { violations, violationCount, assumptions } = facts.verdict;
   const violation = violations[Math.min(index, violations.length - 1)];
   if (violation === undefined) return { title: 'No property was violated', rows: [] };
   return {
     title: `Violated: ${violation.property} (${Math.min(index, violations.length - 1) + 1} of ${violations.length})`,
     rows: [
-      ...(lostDisks === undefined ? [] : [pageRow('why', lostDisks)]),
+      ...unclaimedFaults(facts.verdict).map((sentence) => pageRow('why', sentence)),
       pageRow('what', violation.text),
+      ...(assumptions === undefined ? [] : [pageRow('assumed', assumptions.join(', '))]),
       pageRow('', ''),
       ...violation.evidence.flatMap((each, place) => [
         pageRow(`evidence ${place + 1}`, each.text),
