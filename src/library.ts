@@ -12,7 +12,7 @@ const packageFolder = fileURLToPath(new URL('..', import.meta.url));
 const presetsFolder = fileURLToPath(new URL('../presets', import.meta.url));
 
 const connect: typeof Library.connect = (options = {}) => connectClient(options, presetsFolder);
-const simulate: typeof Library.simulate = (options) =>
+const simulate: typeof Library.simulate = (options: unknown) =>
   // Only the caller's types know the classes of the user's nodes.
   simulatePreset(options as Library.SimulateOptions, presetsFolder) as Library.Run<never>;
 const startCluster: typeof Library.startCluster = (options = {}) => startOwnedCluster(options, packageFolder);

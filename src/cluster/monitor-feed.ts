@@ -26,6 +26,7 @@ export class MonitorFeed {
     this.#monitor = createMonitor({
       report: (finding) => journal.add({ kind: 'finding', finding }),
       warn: (text) => journal.note('warning', text),
+      print: (line) => journal.note('info', line),
       cutOff,
     });
     run.subscribe((records) => {

@@ -17,11 +17,13 @@ import { appSettings } from '../preset/app-settings.js';
 import { writeWholeLines } from '../system/line-file.js';
 import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { loadStateMachine, loadUserModule } from '../system/user-module.js';
-import { watchdog } from '../system/watchdog.js';
+import { loadStateMachine, requireUserModule } from '../system/user-module.js';
+import { runUserCode } from '../system/user-code.js';
+import { errorMessageOf } from '../paxos/user-error.js';
+import { printable } from '../views/words/printable.js';
 import {
   noFaults,
-  protocolProblem,
+  readProtocol,
   clientOf,
   idleFaultsOf,
   ownLayoutOf,
@@ -204,10 +206,8 @@ function prepareRun(
 }
 
 function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed = 1, faults }: SimulateOptions): Run {
-  const protocol = (typeof given === 'string' ? loadProtocol(given) : given) as UserProtocol;
-  const problem = protocolProblem(protocol);
-  if (problem !== null) throw new TypeError(`protocol: ${problem}`);
-  const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog };
+  const protocol = protocolOf(given);
+  const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog: runUserCode };
   const isRandom = faults === 'random' || (faults === undefined && seeds !== null);
   const planned = isRandom
     ? noFaults
@@ -226,18 +226,27 @@ function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed
   });
 }
 
-function loadProtocol(file: string): unknown {
-  try {
-    return loadUserModule(file);
-  } catch (error) {
-    throw new TypeError(`${file}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
-  }
+function protocolOf(given: Protocol | string): UserProtocol {
+  const refusing = <Result>(subject: string, read: () => Result): Result => {
+    try {
+      return read();
+    } catch (error) {
+      throw new TypeError(`${subject}: ${errorMessageOf(error)}`, { cause: error });
+    }
+  };
+  if (typeof given !== 'string') return refusing('protocol', () => readProtocol({ main: given }, runUserCode));
+  const printed: string[] = [];
+  const module = refusing(given, () => requireUserModule(given, (line) => printed.push(line)));
+  for (const line of printed) process.stderr.write(`${given}: ${printable(line)}\n`);
+  for (const warning of module.warnings) warn(warning);
+  return refusing('protocol', () => readProtocol(module, runUserCode));
 }
 
 function createRun({ configuration, seed, records, verdict, outcome, states = [], idleFaults = [] }: FinishedRun): Run {
   const warnings = idleFaultWarnings(idleFaults);
   for (const warning of warnings) warn(warning);
   const nameOf = (node: NodeId): string => labelOf(configuration, node);
+  const log = configuration.guests === undefined ? [] : logIn(records, nameOf);
   return {
     seed,
     verdict: toVerdict(verdict, nameOf),
@@ -245,12 +254,22 @@ function createRun({ configuration, seed, records, verdict, outcome, states = []
     answers: answersIn(records, configuration.clients, nameOf),
     states,
     ...(warnings.length === 0 ? {} : { idleFaults: warnings }),
+    ...(log.length === 0 ? {} : { log }),
     save(file) {
       const problem = writeWholeLines(file, { lines: linesOf(records), canOverwrite: true, mode: 0o666 });
       if (problem !== null) throw new Error(problem);
     },
   };
 }
+
+/** What a user's protocol has logged or printed. */
+const logIn = (records: readonly TraceRecord[], nameOf: (node: NodeId) => string): readonly string[] =>
+  records.flatMap((record) => {
+    if (record.kind !== 'step') return record.kind === 'note' && record.level === 'info' ? [record.text] : [];
+    return record.effects.flatMap((each) =>
+      each.type === 'print' && !each.isStray ? [`${nameOf(record.node)}: ${each.text}`] : [],
+    );
+  });
 
 function* linesOf(records: readonly TraceRecord[]): Generator<string> {
   for (const record of records) yield `${recordingLine(record)}\n`;

@@ -10,17 +10,28 @@ export function userErrorText(userFunction: string, error: unknown, given: strin
   return `your ${userFunction} threw an error: ${errorMessageOf(error)}${details === '' ? '' : ` (${details})`}`;
 }
 
-export const errorMessageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+/** Under a test runner, errors may come from another realm, where `instanceof` fails. */
+const isError = (error: unknown): error is Error =>
+  error instanceof Error || Object.prototype.toString.call(error) === '[object Error]';
+
+export const errorMessageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
 
 /**
  * Returns the innermost place of the stack that lies in a file, such as `raft.mjs:12`. The folder is left out, so that
  * a recording is the same on every machine.
  */
 export function placeOfError(error: unknown): string | null {
-  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^ +at /.test(line)) : [];
-  const frame = frames.find((line) => /:\d+:\d+\)?$/.test(line) && !/[( ]node:/.test(line));
-  const [, file, line] = /([^/\\]+):(\d+):\d+\)?$/.exec(frame ?? '') ?? [];
-  return file === undefined ? null : `${file.replaceAll('%20', ' ')}:${line}`;
+  const frames = isError(error) ? (error.stack ?? '').split('\n').filter((line) => /^ +at /.test(line)) : [];
+  // A function that we have put in place of one of Node.js is no place of the user's.
+  const frame = frames.find((line) => /:\d+:\d+\)?$/.test(line) && !/[( ]node:|refuseToExit/.test(line));
+  const [, file, line] = /^ +at (?:async )?(?:[^/\\]*? \()?(.+):(\d+):\d+\)?$/.exec(frame ?? '') ?? [];
+  return file === undefined ? null : `${fileNameOf(file)}:${line}`;
+}
+
+/** Returns the last part of a path or of a file's URL. */
+export function fileNameOf(pathOrUrl: string): string {
+  const name = pathOrUrl.replace(/\?load=\d+$/, '').replace(/^.*[/\\]/, '');
+  return pathOrUrl.includes('file://') ? decodeURIComponent(name.replace(/%(?![\da-f]{2})/gi, '%25')) : name;
 }
 
 /** A mistake in a user's code that ends the run. Unlike other exceptions, it is no internal error. */

@@ -19,6 +19,8 @@ export type RunMonitor = {
 export type MonitorOutput = {
   report(finding: ProtocolFinding): void;
   warn(text: string): void;
+  /** A line that the user's code has printed outside of a node's step. */
+  print?(line: string): void;
   /** Ends the run, whose verdict then cannot be 'holds'. `reason` is one sentence. */
   cutOff(reason: string): void;
 };

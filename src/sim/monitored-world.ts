@@ -31,6 +31,7 @@ export function createMonitoredWorld(
     {
       report: (finding) => world?.nodes.trace.writeSupervisorRecord({ kind: 'finding', finding }),
       warn: (text) => world?.nodes.trace.writeSupervisorRecord({ kind: 'note', level: 'warning', text }),
+      print: (text) => world?.nodes.trace.writeSupervisorRecord({ kind: 'note', level: 'info', text }),
       cutOff(reason) {
         if (!isCutOff) onCutOff(reason);
         isCutOff = true;

@@ -1,24 +1,13 @@
-/** Runs a user's code beside a dashboard or in a worker, where it must neither hang nor write to the terminal. */
-import { format } from 'node:util';
+/** The one way to run a user's protocol, which must neither hang nor write to the terminal. */
+import { captureConsole, type Print } from './user-console.js';
 import { watchdog } from './watchdog.js';
 
-const printingMethods = ['log', 'info', 'debug', 'warn', 'error'] as const;
-
-/** Works like `watchdog`, and hands what the code prints with `console` to `print`. */
-export function runUserCode(
-  step: () => boolean,
-  limitMs: number,
-  print: (line: string) => void,
-): ReturnType<typeof watchdog> {
-  const original = globalThis.console;
-  const printParts = (...parts: unknown[]): void => print(format(...parts));
-  globalThis.console = Object.assign(
-    Object.create(original),
-    Object.fromEntries(printingMethods.map((name) => [name, printParts])),
-  );
+/** Works like `watchdog`, and hands the lines that a step prints to `print`. */
+export function runUserCode(step: () => boolean, limitMs: number, print: Print): ReturnType<typeof watchdog> {
+  const release = captureConsole(print);
   try {
     return watchdog(step, limitMs);
   } finally {
-    globalThis.console = original;
+    release();
   }
 }

@@ -1,55 +1,237 @@
-/** Loads a user's own module: a state machine or a protocol that is named on the command line. */
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+/**
+ * Loads a user's own module: a state machine or a protocol that is named on the command line. An ordinary file is left
+ * to Node.js at first. The hooks in `modules` load all others, and a file that is wanted anew.
+ *
+ * Each function throws an Error with a one-sentence message if the module cannot be loaded.
+ */
+import { execFile } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
-import { errorMessageOf, placeOfError } from '../paxos/user-error.js';
+import { canHookRequire, importAnew, type ReadModule, requireThroughHooks } from './modules/hooks.js';
+import { loadProblemText, unaidedProblemText } from './modules/load-problem.js';
+import {
+  digestOfBytes,
+  hasComputedImport,
+  isMislabelled,
+  isTypeScript,
+  nodeModule,
+  readSource,
+  readSources,
+  runnableOf,
+  type SourceFile,
+} from './modules/source.js';
+import { errorReason } from './system-reason.js';
+import { captureConsole, type Print } from './user-console.js';
 import { fileBytesMax, tooLargeText } from './user-file.js';
 
-/**
- * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if
- * the module cannot be loaded.
- */
-export function loadUserModule(file: string): unknown {
-  const path = resolve(file);
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new Error('there is no such file');
-  if (!stats.isFile() && !stats.isDirectory()) throw new Error('is not a file');
-  if (stats.size > fileBytesMax.module) throw new Error(tooLargeText(stats.size, fileBytesMax.module));
-  if (/\.[cm]?ts$/.test(path) && !('typescript' in process.features && process.features.typescript))
-    throw new Error(
-      `Node.js ${process.versions.node} cannot run TypeScript. Use Node.js 22.18 or later, or compile to JavaScript`,
-    );
+/** The digest of each file, by its path. */
+type Digests = { readonly [path: string]: string };
+
+export type UserModule = {
+  /** The default export, or all exports if there is none. */
+  readonly main: unknown;
+  readonly exports: object;
+  /** The file, and the user's files that it imports. */
+  readonly digests: Digests;
+  readonly warnings: readonly string[];
+};
+
+/** Node.js keeps what it has loaded. These are the files that it has, with their digests at that time. */
+const loadedDigests = new Map<string, string>();
+const requiredByPath = new Map<string, UserModule>();
+const loadLimitMs = 10_000;
+
+/** Loads the file and its imports anew. `print` gets what they print meanwhile. */
+export async function importUserModule(file: string, print: Print): Promise<UserModule> {
+  const load = new ModuleLoad(file);
+  const changed = load.files().filter(({ path, digest }) => digest !== (loadedDigests.get(path) ?? digest));
+  if (changed.length > 0) await refuseEndlessLoad(load.path);
+  const isNew = load.files().every(({ path }) => !loadedDigests.has(path));
+  if (!isNew) for (const path of loadedDigests.keys()) delete load.require.cache[path];
+  const release = quietly(print);
   try {
-    const exported: unknown = createRequire(path)(path);
-    return (exported as { readonly default?: unknown }).default ?? exported;
+    const plain = isNew && load.isOrdinary() ? attempt(() => load.require(load.path)) : null;
+    if (plain?.ok === true) return load.finish(plain.exports);
+    if (plain !== null && Object(plain.error).code !== 'ERR_REQUIRE_ASYNC_MODULE') throw plain.error;
+    const exports = load.exportsOf(await withinLimit(importAnew(load.path, load.read)));
+    const stale = changed.find((each) => !load.hooked.has(each.path) && runnableOf(each).format === 'module');
+    if (stale !== undefined)
+      throw new Error(`require() cannot load ${basename(stale.path)} anew; use "import", or start paxos-tui again`);
+    return load.finish(exports);
   } catch (error) {
-    const [reason = ''] = errorMessageOf(error).split('\n');
-    const thrownAt = placeOfError(error);
-    const isInFile = thrownAt?.startsWith(`${basename(path)}:`) === true;
-    const place = isInFile ? thrownAt : error instanceof SyntaxError ? placeOfSyntaxError(path) : null;
-    throw new Error(place === null ? reason : `${reason} (at ${place})`, { cause: error });
+    throw new Error(loadProblemText(error, file, load.files()), { cause: error });
+  } finally {
+    load.remember();
+    release();
   }
 }
 
-/** The error of a module that does not parse has no line. Node.js tells it only on standard error. */
-function placeOfSyntaxError(path: string): string | null {
-  const { stderr } = spawnSync(process.execPath, ['--check', path], { encoding: 'utf8', timeout: 10_000 });
-  const [, file, line] = /([^/\\\n]+):(\d+)$/m.exec(stderr ?? '') ?? [];
-  return file === basename(path) ? `${file}:${line}` : null;
+/** Loads the file at once, and only once. With `print` null, it may print. */
+export function requireUserModule(file: string, print: Print | null): UserModule {
+  const load = new ModuleLoad(file);
+  const release = quietly(print);
+  try {
+    const sources = load.files();
+    // A test runner's own `require` comes first, since it may translate the file or replace its imports.
+    const byRunner =
+      createRequire === nodeModule.createRequire ? null : attempt(() => createRequire(load.path)(load.path));
+    if (byRunner?.ok === true) return load.finish(byRunner.exports);
+    if (!canHookRequire) {
+      const problem = unaidedProblemText(sources);
+      if (problem !== null) throw new Error(problem);
+      // Without a way to strip types, this throws what there is to say.
+      if (!('typescript' in process.features && process.features.typescript)) sources.forEach(runnableOf);
+      return load.finish(load.require(load.path));
+    }
+    const isPlain = sources.every((each) => each.encoding === 'UTF-8' && !isMislabelled(each));
+    const plain = isPlain && !requiredByPath.has(load.path) ? attempt(() => load.require(load.path)) : null;
+    if (plain?.ok === true) return load.finish(plain.exports);
+    const loaded =
+      requiredByPath.get(load.path) ?? load.finish(load.exportsOf(requireThroughHooks(load.path, load.read)));
+    requiredByPath.set(load.path, loaded);
+    return loaded;
+  } catch (error) {
+    throw new Error(loadProblemText(error, file, load.files()), { cause: error });
+  } finally {
+    release();
+  }
 }
 
-/**
- * Loads a user's state machine from the file, and registers it under the app name `custom`. Throws an error with a
- * one-sentence message on failure.
- */
+/** Loads a user's state machine from the file, and registers it under the app name `custom`. */
 export function loadStateMachine(file: string): void {
-  const stateMachine = loadUserModule(file);
+  const { main: stateMachine } = requireUserModule(file, null);
   const problem = stateMachineProblem(stateMachine);
   if (problem !== null) throw new Error(problem);
   registerCustomApp({ stateMachine: stateMachine as UserStateMachine, file: resolve(file) });
 }
 
-export const userFileDigest = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
+export const userFileDigest = (file: string): string => digestOfBytes(readFileSync(file));
+
+/** Loads what another process or thread has loaded with these digests. Old and new code must not mix in a run. */
+export async function importSameModule(path: string, digests: Digests, remedy: string): Promise<UserModule> {
+  const refuseChange = (): void => {
+    const [changed] =
+      Object.entries(digests).find(([file, was]) => !existsSync(file) || userFileDigest(file) !== was) ?? [];
+    if (changed !== undefined) throw new Error(`${basename(changed)} has changed since the run began. ${remedy}`);
+  };
+  refuseChange();
+  // The first to load it has shown what it prints.
+  const module = await importUserModule(path, () => {});
+  refuseChange();
+  return module;
+}
+
+class ModuleLoad {
+  readonly path: string;
+  readonly require: NodeJS.Require;
+  /** The files that the hooks have read, with their formats. */
+  readonly hooked = new Map<string, string>();
+  readonly #sources: Map<string, SourceFile>;
+  readonly #requiredBefore: ReadonlySet<string>;
+
+  constructor(file: string) {
+    const stats = statSync(file, { throwIfNoEntry: false });
+    if (stats === undefined) throw new Error('there is no such file');
+    if (!stats.isFile() && !stats.isDirectory()) throw new Error('is not a file');
+    if (stats.size > fileBytesMax.module) throw new Error(tooLargeText(stats.size, fileBytesMax.module));
+    this.require = nodeModule.createRequire(resolve(file));
+    this.#requiredBefore = new Set(Object.keys(this.require.cache).filter((path) => !loadedDigests.has(path)));
+    try {
+      this.path = stats.isFile() ? realpathSync(file) : this.require.resolve(resolve(file));
+      this.#sources = readSources(this.path);
+    } catch (error) {
+      throw new Error(stats.isFile() ? `cannot be read (${errorReason(error)})` : 'is a folder', { cause: error });
+    }
+  }
+
+  files(): readonly SourceFile[] {
+    return [...this.#sources.values()];
+  }
+
+  isOrdinary(): boolean {
+    return this.files().every(
+      (file) =>
+        file.encoding === 'UTF-8' && !isTypeScript(file.path) && !isMislabelled(file) && !hasComputedImport(file),
+    );
+  }
+
+  readonly read: ReadModule = (path) => {
+    const file = this.#sources.get(path) ?? readSource(path);
+    this.#sources.set(path, file);
+    const runnable = runnableOf(file);
+    this.hooked.set(path, runnable.format);
+    // In the other thread's hooks, only a file that Node.js reads itself gets the whole of `require`.
+    const isNative = runnable.format === 'commonjs' && file.encoding === 'UTF-8' && !isTypeScript(path);
+    return isNative && !canHookRequire ? { format: 'commonjs' } : runnable;
+  };
+
+  /** Returns what `require` would give for this namespace. */
+  exportsOf(namespace: { readonly default?: object }): object {
+    return this.hooked.get(this.path) === 'commonjs' ? (namespace.default ?? {}) : namespace;
+  }
+
+  finish(exports: { readonly default?: unknown }): UserModule {
+    for (const path of Object.keys(this.require.cache)) {
+      const isUsers = !this.#requiredBefore.has(path) && !path.includes('node_modules') && !path.endsWith('.node');
+      if (isUsers && !this.#sources.has(path) && existsSync(path)) this.#sources.set(path, readSource(path));
+    }
+    const warnings = this.files().flatMap(({ path, guessedLine }) => {
+      const effect = this.hooked.has(path) ? 'it is read as Windows-1252' : 'its special characters are lost';
+      return guessedLine === null
+        ? []
+        : [`${basename(path)}:${guessedLine} is not UTF-8, so ${effect}; save it as UTF-8`];
+    });
+    const digests = Object.fromEntries(this.files().map(({ path, digest }) => [path, digest]));
+    return { main: exports?.default ?? exports, exports, digests, warnings };
+  }
+
+  remember(): void {
+    // What `require` has loaded of an ES module stays, so a file that the hooks did not read keeps its first digest.
+    for (const { path, digest } of this.files())
+      if (this.hooked.has(path) || !loadedDigests.has(path)) loadedDigests.set(path, digest);
+  }
+}
+
+type Attempt = { readonly ok: true; readonly exports: object } | { readonly ok: false; readonly error: unknown };
+
+function attempt(load: () => object): Attempt {
+  try {
+    return { ok: true, exports: load() };
+  } catch (error) {
+    return { ok: false, error };
+  }
+}
+
+/** Until the result is called, Node.js does not warn of the features that loading uses. */
+function quietly(print: Print | null): () => void {
+  const { emitWarning } = process;
+  const release = print === null ? null : captureConsole(print);
+  process.emitWarning = () => {};
+  return () => {
+    process.emitWarning = emitWarning;
+    release?.();
+  };
+}
+
+const endlessLoadText = `it did not load within ${loadLimitMs / 1000} s; look for an endless loop or "await"`;
+
+function withinLimit(loading: Promise<object>): Promise<object> {
+  return new Promise((settle, reject) => {
+    const timer = setTimeout(() => reject(new Error(endlessLoadText)), loadLimitMs);
+    loading.then(settle, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** An endless loop in an import cannot be interrupted, and would freeze the dashboard. So another process goes first. */
+function refuseEndlessLoad(path: string): Promise<void> {
+  const program = 'import(process.argv[1]).catch(() => {}).then(() => process.exit())';
+  const options = { timeout: loadLimitMs, killSignal: 'SIGKILL', windowsHide: true } as const;
+  return new Promise((settle, reject) => {
+    execFile(process.execPath, ['-e', program, pathToFileURL(path).href], options, (error) =>
+      error?.killed === true && error.code === null ? reject(new Error(endlessLoadText)) : settle(),
+    ).stdin?.end();
+  });
+}

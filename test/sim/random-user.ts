@@ -14,7 +14,8 @@ import { type Random, seededRandom } from '../../src/faults/random.js';
 import { type FaultRule, type FaultSettings, noFault } from '../../src/faults/settings.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/protocols/machines.js';
-import { openProtocolFile } from '../../src/protocols/own/commands/protocol-file.js';
+import { type LoadedProtocol, loadProtocol } from '../../src/protocols/own/commands/load-protocol.js';
+import { protocolRunOf } from '../../src/protocols/own/commands/protocol-file.js';
 import type { RunUserCode } from '../../src/protocols/own/core/guarded-machine.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -55,18 +56,22 @@ export async function visit(seed: number, folder: string, overrides: readonly st
   const pace = pick(random, ['full', 'full', 'normal']);
   const settings = [`pace=${pace}`, ...overrides];
   const loaded = target.startsWith('examples/')
-    ? openProtocolFile(
-        target,
-        path.join(installation.examplesFolder, path.basename(target)),
-        settings,
-        seed,
-        runUnguarded,
-      )
+    ? await openExample(target, settings, seed)
     : await loadRun(target, { overrides: settings, isNamed: false, seed }, installation);
   if (!loaded.ok) throw new Error(loaded.reason);
   const user = new User(loaded.preset, loaded.userProtocol?.createUserCode, random, folder);
   const problem = await user.visit();
   return { target, problem, deeds: [`--set pace=${pace}`, ...user.deeds], kinds: user.kinds };
+}
+
+const examples = new Map<string, LoadedProtocol>();
+
+async function openExample(name: string, settings: readonly string[], seed: number) {
+  const loaded =
+    examples.get(name) ?? (await loadProtocol(name, path.join(installation.examplesFolder, path.basename(name))));
+  if (!loaded.ok) return loaded;
+  examples.set(name, loaded);
+  return protocolRunOf(name, loaded, settings, seed, runUnguarded);
 }
 
 /** The watchdog for endless steps starts a thread for each step, which would take most of the time. */

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readLines } from '../../src/system/input-lines.js';
 import { fileBytesMax, readUserBytes, readUserFile } from '../../src/system/user-file.js';
-import { loadUserModule } from '../../src/system/user-module.js';
+import { requireUserModule } from '../../src/system/user-module.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -25,8 +25,8 @@ test('a device or a huge file is not loaded as a module', () => {
   const file = path.join(folder, 'huge.cjs');
   writeFileSync(file, '');
   truncateSync(file, fileBytesMax.module + 1);
-  expect(() => loadUserModule(file)).toThrow('the limit is 64 MiB');
-  expect(() => loadUserModule('/dev/null')).toThrow('is not a file');
+  expect(() => requireUserModule(file, null)).toThrow('the limit is 64 MiB');
+  expect(() => requireUserModule('/dev/null', null)).toThrow('is not a file');
 });
 
 async function linesOf(chunks: Iterable<string>): Promise<string[]> {

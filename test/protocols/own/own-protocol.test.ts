@@ -48,7 +48,7 @@ test.each([
   ['async-create', '{ nodes: 1, create: async () => ({}) }', 1, 'create() function returned a promise'],
   ['check-throws', starting('[]', 'invariants: { x: (ns) => ns[9].id }'), 4, "'id') (at check-throws.cjs:1)"],
   ['start-throws', starting('null.x'), 1, '(at start-throws.cjs:1, with an empty disk)'],
-  ['saves-a-map', starting('[{ save: { votes: new Map() } }]'), 1, '"votes" is a Map'],
+  ['saves-a-map', starting('[{ save: { votes: new Map() } }]', 'paxosTuiFormat: 2'), 1, '"votes" is a Map'],
   ['sends-a-set', starting('[{ send: new Set(), to: 0 }, { decide: 1 }]'), 0, 'does not arrive as it was sent'],
   ['misses-goal', starting('[{ decide: 1 }]', 'goal: () => false'), 1, 'VIOLATED progress'],
   ['idles', '{ nodes: 1, create: () => ({}), goal: () => false }', 1, '10.000 s: the time for the goal was up'],

@@ -12,7 +12,7 @@ import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol
 import { drawProtocolFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { runProtocol, walkProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import { firstDifference, isFailure, runInMode, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
-import { loadUserModule } from '../../../src/system/user-module.js';
+import { requireUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
 
@@ -43,7 +43,7 @@ const bugs: readonly { bug: RaftBug; seed: number; invariant: string | undefined
 ];
 
 test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ bug, seed, invariant, stepsMax }) => {
-  const setup = setupOf(loadUserModule(writeBrokenRaft(folder, bug)), seed);
+  const setup = setupOf(requireUserModule(writeBrokenRaft(folder, bug), null).main, seed);
   const { run, isByHand } = shrunk(setup, 'strokes', walkProtocol(setup));
   expect([isByHand, run.verdict.violations]).toMatchObject([true, [{ property: 'invariants', text: invariant }]]);
   expect(run.events).toBeLessThanOrEqual(stepsMax);

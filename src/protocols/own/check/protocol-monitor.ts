@@ -14,6 +14,7 @@ import type { MonitorOutput, RunMonitor } from '../../../schema/run-monitor.js';
 import type { ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { NodeSource } from '../core/all-nodes.js';
 import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } from '../core/guarded-machine.js';
+import { PrintedLines } from '../core/printed-lines.js';
 import { UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 import { recordableText } from '../core/user-values.js';
@@ -48,6 +49,11 @@ export class ProtocolMonitor implements RunMonitor {
     private readonly protocol: UserProtocol,
     private readonly runUserCode: RunUserCode,
     private readonly output: MonitorOutput,
+    /** What the file has printed while it was loaded, and what the loader has to say about it. */
+    private readonly loading: {
+      readonly printed: readonly string[];
+      readonly warnings: readonly string[];
+    } | null = null,
   ) {
     const source: NodeSource = {
       machineOf: (node) => this.#copies.get(node)?.machine,
@@ -100,19 +106,24 @@ export class ProtocolMonitor implements RunMonitor {
     const { invariantNames: invariants, hasGoal } = this.#checks;
     this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding));
     this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestsOf(this.protocol)?.length ?? 0 });
-    for (const text of protocolWarnings(this.protocol)) this.#warn(text);
+    for (const text of [...(this.loading?.warnings ?? []), ...protocolWarnings(this.protocol)]) this.#warn(text);
+    this.#print(this.loading?.printed ?? []);
   }
 
   #judgeReady(): void {
     if (this.#ready.length === 0) return;
     const ready = this.#ready.splice(0).values();
+    const printed = new PrintedLines();
     const judgeNext = (): boolean => {
       const record = this.#hasCopies ? ready.next().value : undefined;
       if (record !== undefined) this.#judge(record);
+      this.#print(printed.take());
       return record !== undefined;
     };
     // The nodes have printed their lines already.
-    const end = this.runUserCode(judgeNext, userCodeLimitMs, () => {});
+    const end = this.runUserCode(judgeNext, userCodeLimitMs, (line) => {
+      if (this.#checks.runningCheck !== null) printed.add(line);
+    });
     if (end === 'done') return;
     if (end === 'starved') {
       this.#giveUpCopies();
@@ -194,6 +205,10 @@ export class ProtocolMonitor implements RunMonitor {
 
   #report(finding: ProtocolFinding): void {
     this.#outputs.push(() => this.output.report(finding));
+  }
+
+  #print(lines: readonly string[]): void {
+    for (const line of lines) this.#outputs.push(() => this.output.print?.(line));
   }
 
   #writeOutputs(): void {

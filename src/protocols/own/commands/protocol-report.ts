@@ -17,7 +17,7 @@ import { stateWords } from '../view/own-protocol-words.js';
 import { recordingLine } from '../../../schema/released-names.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { errorReason } from '../../../system/system-reason.js';
-import { watchdog } from '../../../system/watchdog.js';
+import { runUserCode } from '../../../system/user-code.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
 import type { RunOptions, SimOptions } from '../../../cli/basics/run-options.js';
 import { printNotice } from '../../../cli/basics/say.js';
@@ -45,7 +45,7 @@ export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): Protocol
   protocol,
   name: file,
   seed,
-  watchdog,
+  watchdog: runUserCode,
 });
 
 /** Shrinks the run, if it fails in a way that can be shrunk. */

@@ -8,6 +8,7 @@ import { notRepeatedWarning } from '../lab/shrink.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { repetitionOf, verdictOfSearch, worstFailure } from '../../../sim/seeds/search.js';
 import type { SeedRange } from '../../../system/seed.js';
+import type { UserFile } from '../../../schema/control.js';
 import { userFileDigest } from '../../../system/user-module.js';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
 import { runModeOf } from '../../../cli/basics/run-options.js';
@@ -30,14 +31,14 @@ import type { Sweep, SweepResult } from '../../../cli/prove/seeds.js';
 import { reportExitCode } from '../../../cli/prove/seeds-report-file.js';
 import { idleFaultWarnings } from '../../../views/trace/idle-faults.js';
 
-export function protocolSweep(job: ProtocolJob, range: SeedRange): Sweep<ProtocolFailure> {
+export function protocolSweep(job: ProtocolJob, code: UserFile, range: SeedRange): Sweep<ProtocolFailure> {
   const { file, given, options } = job;
   const chosen = runModeOf(options);
   const modes: readonly RunMode[] = chosen !== 'plain' ? [chosen] : given === noFaults ? searchModes : ['swarm'];
   const fileDigest = userFileDigest(file);
   return {
     subject: { command: commandOf(job, null, chosen), name: file, slotWord: 'slots', sights: [], fileDigest },
-    taskOf: (seed) => ({ file, seed, modes, given, repetition: repetitionOf(seed, range, options.repeatEvery) }),
+    taskOf: (seed) => ({ file, code, seed, modes, given, repetition: repetitionOf(seed, range, options.repeatEvery) }),
     reportedFailureOf: (failure) => ({ seed: failure.seed, code: codeOf(failure), lines: failureLines(job, failure) }),
     print: (result) => printSweep(job, result),
   };

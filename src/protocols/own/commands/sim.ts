@@ -1,11 +1,11 @@
 /** paxos-tui sim ./my-protocol.js: simulates a user's protocol with one seed, or searches many for a bug. */
 import { clientOf } from '../core/protocol-machine.js';
-import { protocolProblem, type UserProtocol } from '../core/user-protocol.js';
+import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import { idleFaultsOf, runInMode, runOneSeed } from '../lab/search.js';
 import { ownLayoutOf } from '../layout.js';
 import { ownPresetOf } from '../preset/preset.js';
-import { loadUserModule } from '../../../system/user-module.js';
+import { loadProtocol } from './load-protocol.js';
 import { defaultSeed, runModeOf } from '../../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../../cli/basics/say.js';
 import { exitCodeWithRecording } from '../../../cli/output/record-file.js';
@@ -26,14 +26,10 @@ import { idleFaultWarnings } from '../../../views/trace/idle-faults.js';
 
 /** Simulates the protocol. Resolves to the exit code. */
 export async function simulateProtocolFile(file: string, options: ProtocolJob['options']): Promise<number> {
-  let protocol: UserProtocol;
-  try {
-    protocol = loadUserModule(file) as UserProtocol;
-  } catch (error) {
-    return exitWithUsageError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
-  }
-  const problem = protocolProblem(protocol);
-  if (problem !== null) return exitWithUsageError(`${file}: ${problem}`);
+  const loaded = await loadProtocol(file, file);
+  if (!loaded.ok) return exitWithUsageError(loaded.reason);
+  const { protocol } = loaded;
+  printWarnings(file, [...loaded.printed, ...loaded.warnings]);
   const given = givenFaultsOf(file, protocol, options);
   if (typeof given === 'string') return exitWithUsageError(given);
   const job = { file, protocol, given, options };
@@ -42,7 +38,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
       import('../../../cli/prove/seeds.js'),
       import('./protocol-sweep.js'),
     ]);
-    return simulateMany(protocolSweep(job, options.seeds), options.seeds, options);
+    return simulateMany(protocolSweep(job, loaded.file, options.seeds), options.seeds, options);
   }
   const shown = runJob(job);
   printWarnings(file, shown.run.warnings);

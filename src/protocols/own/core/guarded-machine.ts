@@ -2,10 +2,10 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
+import { PrintedLines } from './printed-lines.js';
 import { createProtocolClient } from './protocol-client.js';
 import { clientOf, ProtocolMachine, type UserCall } from './protocol-machine.js';
 import { type NodeHost, requestsOf, type UserProtocol } from './user-protocol.js';
-import { recordableText } from './user-values.js';
 
 /**
  * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
@@ -26,7 +26,6 @@ export type NodeSurroundings = {
 
 /** No sensible step takes this long. */
 export const userCodeLimitMs = 3_000;
-const printedLinesMax = 100;
 
 export function createGuardedMachine(protocol: UserProtocol, self: NodeId, around: NodeSurroundings): Machine {
   if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
@@ -35,19 +34,15 @@ export function createGuardedMachine(protocol: UserProtocol, self: NodeId, aroun
   return {
     step(input) {
       if (isStopped) return [];
-      const printed: Effect[] = [];
+      const printed = new PrintedLines();
       let effects: Effect[] | undefined;
       const step = (): boolean => {
         effects = machine.step(input);
         return false;
       };
-      const end = around.runUserCode(step, userCodeLimitMs, (line) => {
-        if (printed.length > printedLinesMax) return;
-        const text = printed.length < printedLinesMax ? line : `(only ${printedLinesMax} lines of a step are shown)`;
-        printed.push({ type: 'print', text: recordableText(text), isStray: false });
-      });
+      const end = around.runUserCode(step, userCodeLimitMs, printed.add);
       // A process that is paused in the middle of a step may finish it before the interruption strikes.
-      if (effects !== undefined) return [...printed, ...effects];
+      if (effects !== undefined) return printed.before(effects);
       isStopped = true;
       around.stop(unfinishedCallText(nodeCallText(machine.runningCall, self), end === 'starved'));
       return [];

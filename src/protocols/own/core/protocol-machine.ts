@@ -10,9 +10,10 @@ import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import type { RequestBody } from './protocol-client.js';
+import { formatOf } from './file-format.js';
 import { SavedData } from './saved-data.js';
 import { EffectTranslator } from './user-effects.js';
-import { type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
+import { createNode, type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, plainFieldsOf, recordableText, stateText } from './user-values.js';
 
 /** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
@@ -53,7 +54,13 @@ export class ProtocolMachine implements Machine {
     private readonly self: NodeId,
     private readonly host: NodeHost,
   ) {
-    this.#translator = new EffectTranslator(self, protocol.nodes, clientOf(protocol), (text) => this.#warn(text));
+    this.#translator = new EffectTranslator(
+      self,
+      protocol.nodes,
+      clientOf(protocol),
+      (text) => this.#warn(text),
+      formatOf(protocol),
+    );
   }
 
   step(input: Input): Effect[] {
@@ -79,7 +86,8 @@ export class ProtocolMachine implements Machine {
     const { node } = this;
     if (node === null) return {};
     try {
-      return typeof node.describe === 'function'
+      // In an unmarked file, a `describe` that needs arguments is a helper of the node's own.
+      return typeof node.describe === 'function' && (node.describe.length === 0 || formatOf(this.protocol) > 1)
         ? this.#call('describe', null, () => node.describe?.())
         : plainFieldsOf(node);
     } catch (error) {
@@ -151,16 +159,10 @@ export class ProtocolMachine implements Machine {
 
   #boot(disk: unknown): unknown {
     const { protocol, self } = this;
-    const nodes = Array.from({ length: protocol.nodes }, (_, id) => id);
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
-    const node = this.#call('create', given, () =>
-      // A function of three parameters may have a fourth one with a default value, which must keep that value.
-      protocol.create.length === 3
-        ? protocol.create(self, nodes, disk)
-        : protocol.create(self, nodes, disk, this.#recordingHost()),
-    );
+    const node = this.#call('create', given, () => createNode(protocol, self, disk, this.#recordingHost()));
     if (node === undefined || node === null) return missingNode;
-    if (node instanceof Promise) return node;
+    if (isSilencedPromise(node)) return node;
     this.node = node;
     return this.#call('start', given, () => node.start?.());
   }

@@ -50,7 +50,8 @@ export class UserChecks {
         this.warn(`your ${name} returned a text, which counts as "holds"; return false to report a violation`);
       else if (result === undefined && this.#mute.has(holds))
         this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
-      else if (result !== undefined && !result) broken.push({ invariant: sentence, assertion });
+      else if (result !== undefined && !result)
+        broken.push({ invariant: result === false ? sentence : `${sentence} (${falsyText(result)})`, assertion });
     }
     return { broken, failure: null };
   }
@@ -83,6 +84,10 @@ const isFailedAssertion = (error: unknown): boolean =>
   typeof error === 'object' &&
   error !== null &&
   (('name' in error && error.name === 'AssertionError') || 'matcherResult' in error);
+
+/** In early releases only `false` was a violation. */
+const falsyText = (result: unknown): string =>
+  `it returned ${String(result)}, which counts as false, unlike in early releases; return true where it holds`;
 
 const assertionLengthMax = 300;
 

@@ -1,6 +1,7 @@
 /** Translates the effects that a user's node returns into those of a `Machine`, and keeps the node's timers. */
 import { decreeNumber, type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
+import type { FileFormat } from './file-format.js';
 import { answerBody } from './protocol-client.js';
 import { wholeSave } from './saved-data.js';
 import { decisionText, recordableText, toJson } from './user-values.js';
@@ -22,6 +23,7 @@ export class EffectTranslator {
     private readonly nodeCount: number,
     private readonly client: NodeId | null,
     private readonly warn: (text: string) => void,
+    private readonly format: FileFormat,
   ) {}
 
   hasTimer(number: number): boolean {
@@ -92,6 +94,10 @@ export class EffectTranslator {
 
   #setTimer(name: string, afterMs: unknown): readonly Effect[] {
     const ms = Math.ceil(Number(afterMs));
+    if (ms > Number.MAX_SAFE_INTEGER && this.format === 1) {
+      this.warn(`the timer "${name}" never fires: its delay is ${ms}`);
+      return [];
+    }
     if (!(Number(afterMs) >= 0 && Number.isSafeInteger(ms)))
       throw new Error(`the timer "${name}" needs a delay ("afterMs") of 0 ms or more, not ${String(afterMs)}`);
     const lane = this.#timerCount++;
@@ -112,15 +118,22 @@ export class EffectTranslator {
     const { json: text, change } = toJson(data);
     if (change !== null) {
       const problem = `the saved data would not come back as it was: ${change.text}`;
-      if (change.isLoss) throw new Error(`${problem}. Save only objects, arrays, strings, numbers, booleans and null`);
-      this.warn(problem);
+      const advice = change.isLoss ? '. Save only objects, arrays, strings, numbers, booleans and null' : '';
+      // An unmarked file may save what it never reads.
+      if (change.isLoss && this.format > 1) throw new Error(problem + advice);
+      this.warn(problem + advice);
     }
     return wholeSave(text);
   }
 
   #decide(value: unknown, slot: unknown): Effect {
-    if (!isWholeNumberUpTo(slot, slotMax))
-      throw new Error(`"slot" must be a whole number from 0 to ${slotMax}, not ${decisionText(slot)}`);
+    if (!isWholeNumberUpTo(slot, slotMax)) {
+      const problem = `"slot" must be a whole number from 0 to ${slotMax}, not ${decisionText(slot)}`;
+      if (this.format > 1) throw new Error(problem);
+      // In an unmarked file, the field may be the node's own.
+      this.warn(`${problem}, so the decision counts for slot 0`);
+      return this.#decide(value, 0);
+    }
     const proposal = { ballot: { round: 0, node: this.self }, value: decisionText(value) };
     return { type: 'decide', decree: decreeNumber(slot), proposal, counted: true };
   }

@@ -1,6 +1,7 @@
 /** What a user's protocol file exports. src/library/paxos-tui.d.ts has the same shapes with types for users. */
 import { assumptionsProblem } from './assumptions.js';
-import { formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
+import { takesHost } from './fourth-parameter.js';
+import { formatMark, formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
 
 export type UserProtocol = {
   /** The mark of the file's format. Read it, and the exports that need it, with file-format.ts. */
@@ -38,6 +39,16 @@ export type NodeHost = {
 
 const nodesMax = 64;
 
+export function createNode(protocol: UserProtocol, id: number, disk: unknown, host: NodeHost): UserNode {
+  const nodes = Array.from({ length: protocol.nodes }, (_, each) => each);
+  return getsHost(protocol) ? protocol.create(id, nodes, disk, host) : protocol.create(id, nodes, disk);
+}
+
+const getsHost = (protocol: UserProtocol): boolean => formatOf(protocol) > 1 || takesHost(protocol.create);
+
+/** Set by `readProtocol`, which has taken `requests` away. */
+export const hasUnusedRequests = Symbol('no node has request()');
+
 /** Returns the reason why the given value is not a protocol, or null if it is one. */
 export function protocolProblem(given: unknown): string | null {
   const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
@@ -57,8 +68,11 @@ export function protocolProblem(given: unknown): string | null {
 
 // A file may export `goal` or `requests` for a purpose of its own. So another type gets a warning, not a refusal.
 
-export const goalOf = ({ goal }: UserProtocol): NodesCheck | null =>
-  typeof goal === 'function' ? (goal as NodesCheck) : null;
+/** A goal takes one parameter. An unmarked file's function that needs more is a helper of its own. */
+export function goalOf(protocol: UserProtocol): NodesCheck | null {
+  const { goal } = protocol;
+  return typeof goal === 'function' && (goal.length <= 1 || formatOf(protocol) > 1) ? (goal as NodesCheck) : null;
+}
 
 export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | null =>
   Array.isArray(requests) ? requests : null;
@@ -73,12 +87,18 @@ const namesByMisspelling = { invariant: 'invariants', goals: 'goal', request: 'r
 
 /** Returns a sentence for each export that looks like a part of the protocol, but has no effect. */
 export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
-  ...(protocol.goal !== undefined && goalOf(protocol) === null ? ['"goal" has no effect: it is not a function'] : []),
+  ...(protocol.goal !== undefined && goalOf(protocol) === null
+    ? ['"goal" has no effect: it is not a function goal(nodes)']
+    : []),
   ...(protocol.requests !== undefined && requestsOf(protocol) === null
     ? ['"requests" has no effect: it is not an array']
     : []),
   ...(markedExportsOf(protocol).nodesNeeded !== undefined && nodesNeededOf(protocol) === null
     ? [`"nodesNeeded" has no effect: it is not a whole number from 1 to ${protocol.nodes}`]
+    : []),
+  ...(hasUnusedRequests in protocol ? ['"requests" has no effect: the node has no request() function'] : []),
+  ...(protocol.create.length > 3 && !getsHost(protocol)
+    ? [`create() gets no host, since its fourth parameter is optional; to get one, add "${formatMark}"`]
     : []),
   ...unmarkedExportWarnings(protocol),
   ...['assume', 'assumes', 'assumption']

@@ -26,11 +26,16 @@ function canonicalText(given: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   // A value that has travelled in a message has lost its undefined parts. It is still the same value.
   if (Array.isArray(value)) return `[${Array.from(value, (item) => canonicalText(item ?? null)).join(',')}]`;
-  if (value instanceof Set) return `Set {${[...value].map(canonicalText).sort().join(',')}}`;
-  const entries = value instanceof Map ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
+  if (isSet(value)) return `Set {${[...value].map(canonicalText).sort().join(',')}}`;
+  const entries = isMap(value) ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
   const fields = entries.map(([key, field]) => `${canonicalText(key)}:${canonicalText(field)}`);
-  return `${value instanceof Map ? 'Map ' : ''}{${fields.sort().join(',')}}`;
+  return `${isMap(value) ? 'Map ' : ''}{${fields.sort().join(',')}}`;
 }
+
+/** Under a test runner, a user's file may be loaded in another realm, where `instanceof` fails. */
+const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
+const isSet = (value: object): value is Set<unknown> => 'size' in value && kindOf(value) === 'Set';
+const isMap = (value: object): value is Map<unknown, unknown> => 'size' in value && kindOf(value) === 'Map';
 
 const isData = (value: unknown): boolean => value !== undefined && typeof value !== 'function';
 
@@ -48,7 +53,7 @@ export function toJson(value: unknown): { readonly json: string; readonly change
   let change: JsonChange | null = null;
   const json = JSON.stringify(value, function (this: { readonly [key: string]: unknown }, key, part: unknown) {
     const isItem = Array.isArray(this);
-    const found = jsonChangeOf(this[key] instanceof Date ? this[key] : part, isItem);
+    const found = jsonChangeOf(kindOf(this[key]) === 'Date' ? this[key] : part, isItem);
     if (found !== null && (change === null || (found.isLoss && !change.isLoss))) {
       const place = isItem ? `item ${key} of an array` : key === '' ? 'the value' : `"${key}"`;
       change = { ...found, text: `${place} is ${found.text}` };
@@ -79,7 +84,7 @@ function jsonChangeOf(part: unknown, isItem: boolean): JsonChange | null {
   if (typeof part === 'function') return { text: 'a function, which JSON leaves out', isLoss: false };
   if (part === undefined) return isItem ? { text: 'undefined, which JSON turns into null', isLoss: false } : null;
   if (typeof part !== 'object' || part === null || Array.isArray(part)) return null;
-  const builtIn = Object.prototype.toString.call(part).slice('[object '.length, -1);
+  const builtIn = kindOf(part);
   if (builtIn !== 'Object') return { text: `a ${builtIn}, which JSON cannot hold`, isLoss: true };
   const className: string = Object.getPrototypeOf(part)?.constructor?.name ?? 'Object';
   if (className === 'Object') return null;
@@ -109,12 +114,12 @@ export function stateText(state: unknown): string {
     if (!isData(value) || value === null) return 'null';
     if (typeof value !== 'object') return quoted(String(value));
     if (depth > depthShownMax || partsLeft <= 0) return '"..."';
-    if (Array.isArray(value) || value instanceof Set) {
+    if (Array.isArray(value) || isSet(value)) {
       const all: readonly unknown[] = Array.isArray(value) ? value : [...value];
       const items = Array.from(shownPart(all), (item) => textOf(item, depth + 1));
       return `[${all.length > items.length ? `"... ${all.length - items.length} more",` : ''}${items.join(',')}]`;
     }
-    const all = value instanceof Map ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
+    const all = isMap(value) ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
     const shown = depth === 0 ? all.slice(0, partsShownMax) : shownPart(all);
     const fields = shown.map(([key, field]) => `${quoted(String(key))}:${textOf(field, depth + 1)}`);
     return `{${all.length > fields.length ? `"...":"${all.length - fields.length} more",` : ''}${fields.join(',')}}`;
@@ -131,7 +136,7 @@ const quoted = (text: string): string =>
 
 /** Whether an async function returned the value. If so, its rejection is caught, as it would end our process. */
 export function isSilencedPromise(value: unknown): boolean {
-  if (!(value instanceof Promise)) return false;
-  value.catch(() => {}); // The caller reports that the function is async.
+  if (typeof value !== 'object' || Array.isArray(value) || kindOf(value) !== 'Promise') return false;
+  (value as Promise<unknown>).catch(() => {}); // The caller reports that the function is async.
   return true;
 }

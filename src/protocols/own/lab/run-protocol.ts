@@ -20,6 +20,8 @@ import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
+import type { RunUserCode } from '../core/guarded-machine.js';
+import { PrintedLines } from '../core/printed-lines.js';
 import { brokenRule, clientOf, ProtocolMachine } from '../core/protocol-machine.js';
 import { RunSize } from './run-size.js';
 import { GoalFindings } from '../check/goal-findings.js';
@@ -33,14 +35,8 @@ export type ProtocolSetup = {
   readonly protocol: UserProtocol;
   readonly name: string;
   readonly seed: number;
-  readonly watchdog: Watchdog;
+  readonly watchdog: RunUserCode;
 };
-
-/**
- * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
- * that the interrupted call had hardly any processor time.
- */
-type Watchdog = (step: () => boolean, limitMs: number) => 'done' | 'endless' | 'starved';
 
 export type ProtocolRun = {
   readonly verdict: Verdict;
@@ -90,6 +86,9 @@ class ProtocolRunner {
   readonly #judge = createJudge(false);
   readonly #outcome = new OwnProtocolOutcome();
   readonly #size = new RunSize();
+  readonly #printed = new PrintedLines();
+  readonly #printedByChecks = new PrintedLines();
+  #isInStep = false;
   readonly #machines = new Map<NodeId, ProtocolMachine>();
   readonly #warnings: Set<string>;
   readonly #checks: UserChecks;
@@ -125,8 +124,14 @@ class ProtocolRunner {
     this.#states = Array.from({ length: protocol.nodes }, () => null);
   }
 
-  run(limitMs: number): ReturnType<Watchdog> {
-    const end = this.setup.watchdog(() => this.#advance(), limitMs);
+  run(limitMs: number): ReturnType<RunUserCode> {
+    const advance = (): boolean => {
+      const goesOn = this.#advance();
+      for (const text of this.#printedByChecks.take()) this.#note(text);
+      return goesOn;
+    };
+    const print = (line: string): void => (this.#isInStep ? this.#printed : this.#printedByChecks).add(line);
+    const end = this.setup.watchdog(advance, limitMs, print);
     if (end !== 'done') {
       const machine = [...this.#machines].find(([, { runningCall }]) => runningCall !== null);
       const { name, given = null } = machine?.[1].runningCall ?? {};
@@ -235,7 +240,14 @@ class ProtocolRunner {
       random: () => random.next() / 2 ** 32,
     });
     this.#machines.set(self, machine);
-    return machine;
+    return {
+      step: (input) => {
+        this.#isInStep = true;
+        const effects = machine.step(input);
+        this.#isInStep = false;
+        return this.#printed.before(effects);
+      },
+    };
   }
 
   /** Looks whether the nodes have done their work, and if so and the faults are over, sets the end of the run. */
@@ -304,6 +316,10 @@ class ProtocolRunner {
 
   #report(finding: ProtocolFinding): void {
     this.#append({ node: null, incarnation: 1, sequence: 0, atMs: this.#nowMs(), kind: 'finding', finding });
+  }
+
+  #note(text: string): void {
+    this.#append({ node: null, incarnation: 1, sequence: 0, atMs: this.#nowMs(), kind: 'note', level: 'info', text });
   }
 
   /** Adds a record to the trace. The world's records and ours get their sequence numbers from one counter. */

@@ -4,6 +4,7 @@ import type { TraceRecord } from '../../../schema/trace.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../../sim/seeds/seeds.js';
 import { assumptionsOf } from '../core/assumptions.js';
+import { isPrinted } from '../core/printed-lines.js';
 import { requestsOf } from '../core/user-protocol.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';
@@ -133,5 +134,12 @@ function differenceText(seed: number, record: TraceRecord, { configuration }: Pr
 
 /** Returns the first record of `one` that `other` does not have in the same place, or null if the runs are alike. */
 export function firstDifference(one: ProtocolRun, other: ProtocolRun): TraceRecord | null {
-  return one.records.find((record, index) => JSON.stringify(record) !== JSON.stringify(other.records[index])) ?? null;
+  const [ones = [], others = []] = [one, other].map(({ records }) => records.filter(({ kind }) => kind !== 'note'));
+  return ones.find((record, index) => comparedText(record) !== comparedText(others[index])) ?? null;
+}
+
+/** What the code prints is left out. Nothing depends on it, and it may well tell the time of day. */
+function comparedText(record: TraceRecord | undefined): string {
+  if (record?.kind !== 'step') return JSON.stringify({ ...record, sequence: 0 });
+  return JSON.stringify({ ...record, effects: record.effects.filter((each) => !isPrinted(each)) });
 }

@@ -1,5 +1,6 @@
 /** What the library and the threads of a search need to simulate a user's protocol. */
-export { protocolProblem, type UserProtocol } from '../core/user-protocol.js';
+export { readProtocol } from '../core/read-protocol.js';
+export type { UserProtocol } from '../core/user-protocol.js';
 export { noFaults } from './protocol-faults.js';
 export type { ProtocolRun } from './run-protocol.js';
 export { idleFaultsOf, type ProtocolSeed, runOneSeed, runProtocolSeed, searchModes, shrinkFailure } from './search.js';

@@ -8,10 +8,11 @@ import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile, WorkerOptions } from '../../../schema/control.js';
 import { jsonBytesMax } from '../../../schema/wire/datagram.js';
 import { runUserCode } from '../../../system/user-code.js';
-import { loadUserModule, userFileDigest } from '../../../system/user-module.js';
+import { importSameModule } from '../../../system/user-module.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { createGuardedMachine } from '../core/guarded-machine.js';
+import { readProtocol } from '../core/read-protocol.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
 type Process = {
@@ -23,14 +24,14 @@ type Process = {
 /** So many nodes give way to the supervisor. If they flood, it would otherwise get too little time to stop them. */
 const crowdNodesMin = 16;
 
-export function createUserMachine(
+export async function createUserMachine(
   file: UserFile,
   { node, incarnation, seed }: WorkerOptions,
   process: Process,
-): Machine {
+): Promise<Machine> {
   const random = seededRandom(hashNumbers(seed, 0x5eed, node, incarnation));
   const host = { now: process.nowMs, random: () => random.next() / 2 ** 32 };
-  const protocol = loadProtocol(file);
+  const protocol = await loadProtocol(file);
   if (protocol.nodes >= crowdNodesMin) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop: process.stop });
   return {
@@ -52,12 +53,10 @@ const bodyOf = (effect: Effect): string =>
   effect.type === 'send' && effect.message.type === 'json' ? effect.message.body : '';
 
 /** All nodes must run the code that their copies run, on which the invariants are judged. */
-function loadProtocol({ path, digest }: UserFile): UserProtocol {
+async function loadProtocol({ path, digests }: UserFile): Promise<UserProtocol> {
   try {
-    if (userFileDigest(path) !== digest)
-      throw new Error('the file has changed since paxos-tui loaded it. Start paxos-tui again to run the new version');
-    return loadUserModule(path) as UserProtocol;
+    return readProtocol(await importSameModule(path, digests, 'Press S to run the new code'), runUserCode);
   } catch (error) {
-    throw new WorkerFailure(workerExitCodes.badOptions, `${path}: ${errorMessageOf(error)}`, { cause: error });
+    throw new WorkerFailure(workerExitCodes.badOptions, errorMessageOf(error), { cause: error });
   }
 }

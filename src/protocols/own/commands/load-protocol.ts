@@ -1,0 +1,34 @@
+/** Loads a protocol file for a command. */
+import { resolve } from 'node:path';
+import { errorMessageOf } from '../../../paxos/user-error.js';
+import type { UserFile } from '../../../schema/control.js';
+import { runUserCode } from '../../../system/user-code.js';
+import { importUserModule } from '../../../system/user-module.js';
+import { PrintedLines } from '../core/printed-lines.js';
+import { readProtocol } from '../core/read-protocol.js';
+import type { UserProtocol } from '../core/user-protocol.js';
+
+export type LoadedProtocol = {
+  readonly ok: true;
+  readonly protocol: UserProtocol;
+  readonly file: UserFile;
+  /** What the file has printed while it was loaded. */
+  readonly printed: readonly string[];
+  readonly warnings: readonly string[];
+};
+
+/** Each call loads the file and its imports anew. `name` is what the user typed, and `path` is where the file lies. */
+export async function loadProtocol(
+  name: string,
+  path: string,
+): Promise<LoadedProtocol | { readonly ok: false; readonly reason: string }> {
+  const printed = new PrintedLines();
+  try {
+    const module = await importUserModule(path, printed.add);
+    const { digests, warnings } = module;
+    const protocol = readProtocol(module, runUserCode);
+    return { ok: true, protocol, file: { path: resolve(path), digests }, printed: printed.take(), warnings };
+  } catch (error) {
+    return { ok: false, reason: `${name}: ${errorMessageOf(error)}` };
+  }
+}

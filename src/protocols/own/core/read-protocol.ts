@@ -1,0 +1,51 @@
+/** Where a user's protocol enters: checks what was exported, and sets aside what is not meant for us. */
+import { formatOf } from './file-format.js';
+import { type RunUserCode, userCodeLimitMs } from './guarded-machine.js';
+import { createNode, hasUnusedRequests, protocolProblem, type UserProtocol } from './user-protocol.js';
+import { isSilencedPromise } from './user-values.js';
+
+/** `main` is the protocol. The mark of the format may also stand beside it, among the `exports` of its file. */
+type Exported = { readonly main: unknown; readonly exports?: { readonly paxosTuiFormat?: unknown } };
+
+/** Throws an error with one sentence if this is no protocol. */
+export function readProtocol({ main, exports }: Exported, runUserCode: RunUserCode): UserProtocol {
+  const given = Object(main) as UserProtocol;
+  const { paxosTuiFormat = exports?.paxosTuiFormat } = given;
+  const protocol = paxosTuiFormat === given.paxosTuiFormat ? given : withFields(given, { paxosTuiFormat });
+  const problem = protocolProblem(protocol);
+  if (problem !== null) throw new Error(problem);
+  const isOwnList =
+    formatOf(protocol) === 1 && Array.isArray(protocol.requests) && !takesRequests(protocol, runUserCode);
+  return isOwnList ? withFields(protocol, { requests: undefined, [hasUnusedRequests]: true }) : protocol;
+}
+
+/** An unmarked file may have a list named `requests` for its own use. Then none of its nodes has `request()`. */
+function takesRequests(protocol: UserProtocol, runUserCode: RunUserCode): boolean {
+  let id = 0;
+  const lacksRequest = (): boolean => {
+    try {
+      const node = createNode(protocol, id, undefined, { now: () => 0, random: () => 0.5 });
+      return !isSilencedPromise(node) && typeof node.request !== 'function';
+    } catch {
+      return false; // The run reports the error.
+    }
+  };
+  runUserCode(
+    () => lacksRequest() && ++id < protocol.nodes,
+    userCodeLimitMs,
+    () => {},
+  );
+  return id < protocol.nodes;
+}
+
+/** The user's object is not changed, and `create` still has it as `this`. */
+function withFields(protocol: UserProtocol, fields: object): UserProtocol {
+  const { create } = protocol;
+  const bound =
+    typeof create === 'function' ? Object.assign(create.bind(protocol), { toString: () => `${create}` }) : 0;
+  const own: object = { ...fields, ...(bound === 0 ? {} : { create: bound }) };
+  return new Proxy(own, {
+    get: (_, name) => Reflect.get(Object.hasOwn(own, name) ? own : protocol, name),
+    has: (_, name) => name in own || name in protocol,
+  }) as UserProtocol;
+}

@@ -1,0 +1,72 @@
+/** Says in one sentence why a user's module does not load: where, and what to do about it. */
+import { spawnSync } from 'node:child_process';
+import { basename, dirname, join, parse, relative } from 'node:path';
+import { errorMessageOf, fileNameOf, placeOfError } from '../../paxos/user-error.js';
+import { isMislabelled, isTypeScript, runnableOf, type SourceFile } from './source.js';
+
+/** `file` is what the user typed, and `sources` begin with that file. */
+export function loadProblemText(error: unknown, file: string, sources: readonly SourceFile[]): string {
+  const { code, name, stack = '' } = Object(error) as NodeJS.ErrnoException;
+  const [firstLine = ''] = errorMessageOf(error).split('\n');
+  const reason = firstLine.replace(/\?load=\d+/g, '');
+  const compile = `run "${compileCommand(file)}", and use that file`;
+  if (code === 'ERR_NO_TYPESCRIPT')
+    return `Node.js ${process.versions.node} cannot run TypeScript: use Node.js 22.18 or later, or ${compile}`;
+  if (code === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') return `${reason}; ${compile}`;
+  if (code === 'ERR_REQUIRE_ASYNC_MODULE')
+    return 'top-level await cannot be waited for here: remove it, or import the file yourself and pass the object';
+  if (code === 'ERR_MODULE_NOT_FOUND' || code === 'MODULE_NOT_FOUND') return missingImportText(reason, sources);
+  const isUsers = (place: string | null): boolean =>
+    sources.some(({ path }) => place?.startsWith(`${basename(path)}:`) === true);
+  // Some errors begin with the place and a line of the source.
+  const [, headFile = '', headLine] = /^(.+):(\d+)\n/.exec(stack) ?? [];
+  const place =
+    [`${fileNameOf(headFile)}:${headLine}`, placeOfError(error)].find(isUsers) ??
+    (name === 'SyntaxError' ? placeOfSyntaxError(sources) : null);
+  const mayBeType = /does not provide an export|^Named export/.test(reason) && isTypeScript(file);
+  const said = mayBeType ? `${reason.split('. ')[0]}; if it is a type, write "import type"` : reason;
+  return place === null ? said : `${said} (at ${place})`;
+}
+
+/** Returns what keeps Node.js from loading these files without our hooks, or null. */
+export function unaidedProblemText(sources: readonly SourceFile[]): string | null {
+  const wide = sources.find(({ encoding }) => encoding === 'UTF-16');
+  if (wide !== undefined) return `${basename(wide.path)} is saved as UTF-16; save it as UTF-8`;
+  const module = sources.find((file) => !isTypeScript(file.path) && isMislabelled(file));
+  if (module === undefined) return null;
+  const { base, name } = parse(module.path);
+  return `${base} uses "import" or "export" in a CommonJS package; rename it to ${name}.mjs`;
+}
+
+function compileCommand(file: string): string {
+  const quoted = (name: string): string => (/^[\p{L}\w./\\:-]+$/u.test(name) ? name : `'${name}'`);
+  const output = join(dirname(file), `${parse(file).name}.built.mjs`);
+  return `npx esbuild ${quoted(file)} --bundle --format=esm --packages=external --outfile=${quoted(output)}`;
+}
+
+function missingImportText(reason: string, sources: readonly SourceFile[]): string {
+  const [, kind, name = '', importer] = /^Cannot find (\w+) '(.*?)'(?: imported from (.*))?/.exec(reason) ?? [];
+  if (kind === undefined) return reason;
+  const from = importer === undefined ? 'it' : fileNameOf(importer);
+  if (kind === 'package' || !/^[./\\]|^\w:/.test(name))
+    return `${from} imports the package "${name}", which is not installed; install it with npm`;
+  const shown = name.startsWith('.') ? name : relative(dirname(sources[0]?.path ?? ''), name);
+  return `${from} imports ${shown}, but there is no such file; write its whole name, with the ending`;
+}
+
+/** The error of a module that does not parse has no line. Node.js tells it only on standard error. */
+function placeOfSyntaxError(sources: readonly SourceFile[]): string | null {
+  for (const file of sources.filter(({ path }) => !path.endsWith('.json'))) {
+    let runnable: ReturnType<typeof runnableOf>;
+    try {
+      runnable = runnableOf(file);
+    } catch {
+      return null; // Loading reports that error itself.
+    }
+    const options = { input: runnable.source, encoding: 'utf8', timeout: 10_000 } as const;
+    const { stderr } = spawnSync(process.execPath, [`--input-type=${runnable.format}`, '--check'], options);
+    const [, line] = /\[stdin\]:(\d+)$/m.exec(stderr ?? '') ?? [];
+    if (line !== undefined) return `${basename(file.path)}:${line}`;
+  }
+  return null;
+}

@@ -1,0 +1,69 @@
+/** Programs that were written for the types of earlier releases still compile under `tsc --strict`. */
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+const programs = {
+  'calls-create': `
+    const protocol: Protocol = { nodes: 3, create: (id) => ({ start: () => [{ decide: id }] }) };
+    protocol.create(0, [0], undefined).start?.();
+    protocol.create(0, [0], undefined, { now: () => 0, random: () => 0 }).describe?.();`,
+  'uses-host': `
+    const protocol: Protocol = {
+      nodes: 3,
+      create: (id, all, disk, host) => ({ start: () => [{ timer: 't', afterMs: host.random() }] }),
+    };
+    const create = (id: number, all: readonly number[], disk: unknown, host: NodeHost) =>
+      ({ at: host.now(), start: () => [] });
+    const at: number | undefined = simulate({ protocol: { nodes: 1, create } }).states[0]?.at;
+    const host: Parameters<Protocol['create']>[3] = { now: () => 0, random: () => 0 };
+    host.now();`,
+  'narrows-effects': `
+    const sent = (effect: ProtocolEffect) => ('to' in effect ? effect.send : null);
+    const id = (effect: ProtocolEffect): number => ('answer' in effect ? effect.to : 0);
+    const send = (effect: ProtocolEffect): { send: unknown } | null =>
+      'send' in effect && !('answer' in effect) ? effect : null;`,
+  'own-names': `
+    class Node implements ProtocolNode<{ type: string }> {
+      describe(message: { type: string }) { return message.type; }
+      message(_: number, message: { type: string }) { return [{ log: this.describe(message) }]; }
+    }
+    simulate({ protocol: { nodes: 3, create: () => new Node() } });
+    class Asker { request = ''; start() { return [{ decide: 1, slot: 'first' }]; } }
+    const protocol = { nodes: 3, goal: 'agree', requests: 3,
+      create: (a: number, b: unknown, c: unknown, quorum = 2) => new Asker() };
+    simulate({ protocol });`,
+  reassigns: `
+    const other = (seed: number): Run => simulate({ seed });
+    let run = simulate({ seed: 1 });
+    run = other(2);
+    let own = simulate({ protocol: { nodes: 1, create: () => ({ votes: 0, start: () => [] }) } });
+    own = other(3);`,
+  'two-roles': `
+    class Leader { votes = 0; start(): ProtocolEffect[] { return []; } }
+    class Follower { seen = ''; message(): ProtocolEffect[] { return []; } }
+    simulate({ protocol: { nodes: 3, create: (id) => (id === 0 ? new Leader() : new Follower()) } });
+    const [a, b] = [{ nodes: 3, create: () => new Leader() }, { nodes: 3, create: () => new Follower() }];
+    for (const protocol of [a, b]) simulate({ protocol });`,
+  'wrong-effect': 'simulate({ protocol: { nodes: 1, create: () => ({ start: () => [{ send: 1 }] }) } });',
+  'wrong-state': `
+    const { states } = simulate({ protocol: { nodes: 1, create: () => ({ votes: 0, start: () => [] }) } });
+    const votes: string | undefined = states[0]?.votes;`,
+};
+
+test('only the wrong programs are refused', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, 'node_modules/paxos-tui'), { recursive: true });
+  copyFileSync('src/library/paxos-tui.d.ts', join(folder, 'node_modules/paxos-tui/index.d.ts'));
+  writeFileSync(join(folder, 'node_modules/paxos-tui/package.json'), '{ "types": "index.d.ts" }');
+  const head = `import { simulate, type NodeHost, type Protocol, type ProtocolEffect, type ProtocolNode, type Run }
+    from 'paxos-tui';`;
+  for (const [name, text] of Object.entries(programs)) writeFileSync(join(folder, `${name}.mts`), head + text);
+  const files = Object.keys(programs).map((name) => `${name}.mts`);
+  const words = [resolve('node_modules/typescript/bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', ...files];
+  const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
+  expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual(['wrong-effect.mts', 'wrong-state.mts']);
+});
