@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { arePartitioned } from '../../../src/faults/rules.js';
-import { nodeLabelIn } from '../../../src/tui/state/facts.js';
+import { nodeLabelIn, nodesOf } from '../../../src/tui/state/facts.js';
 import { copiesOf } from '../../../src/views/trace/message-fate.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
 import { isRoutineMessage } from '../../../src/views/words/message-words.js';
 import { feedOf } from '../scene.js';
 import { type Painted, paintedOf, readMessages, textOf } from './painted.js';
-import { isLong, momentOf, recordsOf } from './runs.js';
+import { isLong, momentOf, recordsOf, shippedScenarios } from './runs.js';
 
 type Moment = ReturnType<typeof momentOf>;
 
@@ -76,6 +76,19 @@ test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
     );
   },
 );
+
+test('each path in a shipped scenario joins sender and receiver, after each command', () => {
+  const seen = new Set<string>();
+  for (const { file, feed, events } of shippedScenarios())
+    for (const event of events) {
+      const moment = momentOf(feed, event);
+      const painted = paintedOf(moment.facts, 118, 26);
+      // The reader knows nodes by names such as a1, and not by those of friends.
+      if (painted === null || nodesOf(moment.facts).some(({ label }) => !/^[a-z]+\d+$/.test(label))) continue;
+      expect.soft(untruths(painted, moment, seen), `${file}, event ${event}\n${textOf(painted)}\n`).toEqual([]);
+    }
+  expect([...seen]).toEqual(expect.arrayContaining(['one', 'several', 'lost']));
+}, 600_000);
 
 describe('while p0 asks the acceptors for promises', async () => {
   const feed = feedOf(await recordsOf('run3', { untilMs: 1_500 }));

@@ -1,4 +1,6 @@
 /** Seeded runs with random faults, and the picture of any of their moments. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { paces } from '../../../src/faults/pace.js';
 import { seededRandom } from '../../../src/faults/random.js';
@@ -9,11 +11,16 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { answerRequest, type WorldRequest } from '../../../src/sim/simulated-session.js';
+import { replayScenario } from '../../../src/sim/scenario/replay.js';
+import { isInjectedMessage } from '../../../src/sim/world/manual-world.js';
 import { createWorld } from '../../../src/sim/world/world.js';
 import type { RecordFeed } from '../../../src/timeline/feed.js';
 import { PastView } from '../../../src/tui/panes/past-view.js';
 import type { RunFacts } from '../../../src/tui/state/facts.js';
-import { factsOf, stateAt } from '../scene.js';
+import { fateEventOf, fateOfSent } from '../../../src/views/trace/message-fate.js';
+import type { MessageView } from '../../../src/views/trace/messages.js';
+import { messageKeyText } from '../../../src/views/trace/step.js';
+import { factsOf, feedOf, stateAt } from '../scene.js';
 
 export const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
@@ -82,5 +89,44 @@ export function momentOf(feed: RecordFeed, event: number) {
   const shown = past.shownState(stateAt(80, 24, { atEvent: event }), false);
   const { messages, heldCopies: heldMessages } = past.panes.messagesFold;
   const facts: RunFacts = factsOf(feed, { ...shown, heldMessages, elapsedMs: shown.cluster.lastRecordAtMs });
-  return { facts, messages };
+  return { facts, messages: withLateArrivals(messages, feed) };
+}
+
+/** A message that was given up for lack of a receiver was only delayed, if the receiver reports on it later. */
+function withLateArrivals(messages: readonly MessageView[], { timeline }: RecordFeed): readonly MessageView[] {
+  if (messages.every(({ state }) => state !== 'no receiver')) return messages;
+  const reported = new Set<string>();
+  for (const record of timeline.recordsUntil(timeline.total)) {
+    const told = fateEventOf(record);
+    if (told !== null) reported.add(messageKeyText(told.key));
+  }
+  return messages.map((each) =>
+    each.state === 'no receiver' && reported.has(messageKeyText(each.key))
+      ? { ...each, state: 'delayed', fate: fateOfSent(false) }
+      : each,
+  );
+}
+
+/** The shipped scenarios and broken versions, with the event after each command. The quick suite takes every sixth. */
+export function* shippedScenarios() {
+  const files = ['scenarios', 'gallery']
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .filter((file) => file.endsWith('.txt'))
+    .sort();
+  for (const file of files.filter((_, index) => isLong || index % 6 === 0)) {
+    const replay = replayScenario(readFileSync(file, 'utf8'), createMachine);
+    if (!replay.ok) expect.fail(`${file}: ${replay.reason}`);
+    // The list of messages, with which the picture is compared, forgets the beginning of a longer run.
+    const trace = replay.trace.slice(0, 1_000);
+    const events = [...new Set(replay.blocks.map(({ eventCount }) => eventCount))];
+    const hasForgeries = trace.some(
+      (each) => each.kind === 'step' && each.cause !== null && isInjectedMessage(each.cause),
+    );
+    yield {
+      file,
+      hasForgeries,
+      feed: feedOf(trace),
+      events: events.filter((event) => event > 0 && event <= trace.length),
+    };
+  }
 }

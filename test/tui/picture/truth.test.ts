@@ -20,7 +20,7 @@ import { messageKeyText } from '../../../src/views/trace/step.js';
 import { wholeBatchWords } from '../../../src/views/words/log-words.js';
 import { isRoutineMessage, messageName } from '../../../src/views/words/message-words.js';
 import { feedOf } from '../scene.js';
-import { isLong, momentOf, recordsOf } from './runs.js';
+import { isLong, momentOf, recordsOf, shippedScenarios } from './runs.js';
 import { decreeCells } from '../../../src/protocols/decrees/view/cells.js';
 import { storedAsText } from '../../../src/paxos/encoding/value-bytes.js';
 
@@ -28,6 +28,7 @@ type Drawn = ReturnType<typeof momentOf> & {
   readonly feed: RecordFeed;
   readonly event: number;
   readonly picture: Picture;
+  readonly hasForgeries?: boolean;
   readonly shown: readonly ShownMessage[];
 };
 
@@ -59,12 +60,17 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
   for (const node of nodesOf(facts)) {
     const card = cards.find((each) => each.node === node.node) ?? expect.fail(`${node.label} has no card`);
     const title = picture.groups.find((group) => group.cards.includes(card))?.title;
-    check('role', title === `${node.roles[0]?.toUpperCase()}S` && card.name === node.label, card);
-    check('presence', (card.presence === 'dead') === !isAlive(node), card);
+    check(
+      'role',
+      title === (node.roles.length > 1 ? 'NODES' : `${node.roles[0]?.toUpperCase()}S`) && card.name === node.label,
+      card,
+    );
+    check('presence', (card.presence === 'dead') === (!isAlive(node) && node.processState !== 'later'), card);
     if (node.roles.includes('acceptor') || node.roles.includes('replica'))
       check('promised', rowText(card, 'promised') === decreeCells.promised[1](node, facts), card);
     if (facts.cluster.protocol !== 'decrees') {
-      check('leader', (card.standing?.text === 'LEADER') === node.isLeader, card);
+      const isRemovedLeader = card.standing?.text === 'removed' && card.isLeader && card.presence === 'up';
+      check('leader', (card.standing?.text === 'LEADER' || isRemovedLeader) === node.isLeader, card);
       continue;
     }
     const [ballot, value] = decreeCells.accepted[1](node, facts).split(' = ');
@@ -76,24 +82,27 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
 }
 
 function compareWithChecker({ facts, picture, feed, event }: Drawn, check: Check): void {
-  const certificateOf = (decree: number) => whyDecided(feed.timeline, event, decreeNumber(decree)).certificates[0];
+  const chosenIn = (decree: number): readonly string[] =>
+    whyDecided(feed.timeline, event, decreeNumber(decree)).certificates.map(({ proposal }) => proposal.value);
+  // A broken Paxos decides what was never chosen. The picture then says that a rule was broken.
+  const isExcused = facts.verdict.state === 'violated' && picture.brokenRule !== undefined;
   const { log } = picture;
   if (log === null) {
-    const chosen = certificateOf(facts.cluster.decree)?.proposal.value;
+    const chosen = chosenIn(facts.cluster.decree);
     for (const card of cardsOf(picture))
-      if (rowText(card, 'decided') !== '') check('certificate', rowText(card, 'decided') === chosen, card);
+      if (rowText(card, 'decided') !== '')
+        check('certificate', isExcused || chosen.includes(rowText(card, 'decided')), card);
     return;
   }
   for (let position = Math.max(0, log.end - 3); position < log.end; position++) {
     const cells = log.nodes.map((node) => ({ node, cell: log.cellAt(node, position), position }));
     if (facts.cluster.protocol === 'broadcast') compareLines(cells, feed.timeline.recordsUntil(event), check);
     else {
-      const chosen = certificateOf(position)?.proposal.value;
+      const chosen = chosenIn(position).map((value) => wholeBatchWords(value, storedAsText));
       for (const { node, cell } of cells) {
         const isExecuted = position <= (facts.cluster.nodes.get(node)?.replica?.lastAppliedSlot ?? -1);
         if (isExecuted) check('executed', cell.state === 'decided' || cell.state === 'snapshot', cell);
-        if (cell.state === 'decided')
-          check('certificate', chosen !== undefined && cell.text === wholeBatchWords(chosen, storedAsText), cell);
+        if (cell.state === 'decided') check('certificate', isExcused || chosen.includes(cell.text), cell);
         if (cell.state !== 'voted') continue;
         const vote = facts.slots.slotAt(position)?.proposals.findLast(({ acceptedBy }) => acceptedBy.includes(node));
         check(
@@ -122,7 +131,7 @@ function compareLines(cells: readonly PlacedCell[], records: Iterable<TraceRecor
     check('line', (cell.state === 'decided' ? cell.text : undefined) === printed.get(node)?.[position], cell);
 }
 
-function compareWithMessages({ facts, picture, shown, messages }: Drawn, check: Check): void {
+function compareWithMessages({ facts, picture, shown, messages, hasForgeries }: Drawn, check: Check): void {
   const byKey = new Map(messages.map((each) => [messageKeyText(each.key), each]));
   for (const flight of shown) {
     const listed = byKey.get(flight.key);
@@ -139,7 +148,8 @@ function compareWithMessages({ facts, picture, shown, messages }: Drawn, check: 
     const text = messageKeyText(listed.key);
     check('drawn once', shown.filter(({ key }) => key === text).length === 1, listed);
   }
-  for (const card of cardsOf(picture)) {
+  // The list has no entry for a message that a scenario has forged.
+  for (const card of hasForgeries ? [] : cardsOf(picture)) {
     for (const row of card.rows) {
       if (row.type !== 'meter' || !row.answers.includes(true)) continue;
       const name = row.label === 'votes' ? 'accepted' : 'promise';
@@ -184,6 +194,14 @@ test.each([
   }
   expect([...compared]).toEqual(expect.arrayContaining([...kinds, 'in flight', 'lost', 'drawn once', 'meter']));
 });
+
+test('the picture of a shipped scenario agrees with table, checker and messages after each command', () => {
+  const compared = new Set<string>();
+  for (const { file, feed, events, hasForgeries } of shippedScenarios())
+    for (const event of events)
+      expect.soft(untruths({ ...drawnAt(feed, event), hasForgeries }, compared), file).toEqual([]);
+  expect([...compared]).toEqual(expect.arrayContaining(['voted', 'certificate', 'line', 'in flight', 'drawn once']));
+}, 600_000);
 
 describe('the comparison rejects', async () => {
   const feed = feedOf(await recordsOf('run3', { untilMs: 3_200 }));

@@ -1,0 +1,126 @@
+/** Lectures, broken versions and the evidence open on the picture, with their text under it. */
+import { readFileSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { openBrokenVersion, openLecture } from '../../src/cli/scenarios/open-playground.js';
+import { bugNames } from '../../src/paxos/bugs.js';
+import { createMachine } from '../../src/protocols/machines.js';
+import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { endRecordOf } from '../../src/sim/scenario/verdict.js';
+import type { OpenTargetResult } from '../../src/tui/runner.js';
+import { openAtViolation } from '../../src/tui/state/guide.js';
+import { initialState, transitionTo } from '../../src/tui/state/state.js';
+import { installation, showGuided, showRecords } from './guided-run.js';
+import { isLong } from './picture/runs.js';
+import { factsOf, feedOf, press, presetPlace, widthOf } from './scene.js';
+
+async function guided(opening: Promise<OpenTargetResult>, columns = 80, rows = 24) {
+  const shown = await showGuided(await opening, columns, rows);
+  onTestFinished(() => shown.store.close());
+  return { ...shown, text: (): string => shown.screen().join('\n') };
+}
+
+const someBugs = ['forgets-accepted', 'applies-over-holes', 'founds-alone', 'counts-votes-without-digest'] as const;
+
+test.each(isLong ? bugNames : someBugs)(
+  '%s opens on the picture, and ends with the rule that it broke',
+  async (bug) => {
+    const { screen, text, press } = await guided(openBrokenVersion(bug, installation));
+    expect(screen()[2]).toContain('[0 Cluster]');
+    expect(text()).toMatch(/Broken Paxos ─+ 1 of /);
+    expect(text()).not.toContain('Broken rule');
+    press('E');
+    expect(text().match(/✕ Broken rule: [^…\n]*$/gm)).toHaveLength(1);
+    expect(text()).toMatch(/^│ ! /m);
+  },
+);
+
+test('skips-prepare ticks no skipped phase, and marks both values', async () => {
+  const { text, press } = await guided(openBrokenVersion('skips-prepare', installation), 160, 60);
+  press('E');
+  expect(text()).toMatch(/no prepare ─ no promise/);
+  expect(
+    text()
+      .match(/decided +!./g)
+      ?.map((each) => each.at(-1)),
+  ).toEqual(['x', 'y']);
+  expect(text()).not.toMatch(/│ (?:decided|voted) +[xy]/);
+});
+
+test('the messages for a node that has restarted stand on its wire if they will arrive', async () => {
+  const { text } = await guided(openLecture('disk', 2, installation), 160, 48);
+  const [picture = ''] = text().split('A disk that forgets ─');
+  expect(picture.match(/p0\S* accept x/g)).toHaveLength(3);
+});
+
+test.each([
+  [40, 10],
+  [60, 17],
+  [80, 24],
+  [120, 36],
+  [160, 48],
+])('a lecture fills %ix%i in each view', async (columns, rows) => {
+  const { screen, press } = await guided(openLecture('leader', 0, installation), columns, rows);
+  for (const key of ['space', '5', 'space', '5', '1', '2', '3', '4', '0', 'f', 'esc', 'P', 'page-down', 'esc']) {
+    press(key);
+    expect(screen(), key).toHaveLength(rows);
+    expect(Math.max(...screen().map(widthOf)), key).toBeLessThanOrEqual(columns);
+  }
+});
+
+test('the diagram is a key away, and under the picture where there is room', async () => {
+  const small = await guided(openLecture('duel', 1, installation));
+  small.press('5');
+  expect(small.text()).toMatch(/\[5 Diagram\].*Phase 1: p0 takes/s);
+  small.press('5');
+  expect(small.text()).toMatch(/\[0 Cluster\].*Phase 1: p0 takes/s);
+  const tall = await guided(openLecture('duel', 1, installation), 160, 48);
+  expect(tall.text()).toMatch(/\[0 Cluster\].*Phase 1: p0 takes.*5 Diagram.*has a quorum of promises/s);
+});
+
+test('PgDn shows the rest of a text that is longer than its frame', async () => {
+  const { text, press } = await guided(openLecture('duel', 0, installation), 60, 17);
+  expect(text()).toContain('PgDn for more');
+  press('page-down');
+  expect(text()).toContain('acceptors?');
+});
+
+test('a short recording opens at its violation, and its diagram leaves out no step', () => {
+  const replay = replayScenario(readFileSync('gallery/proposes-own-value.txt', 'utf8'), createMachine);
+  if (!replay.ok) expect.fail(replay.reason);
+  const { store, screen, press } = showRecords([...replay.trace, endRecordOf(replay.trace)], 160, 120);
+  onTestFinished(() => store.close());
+  store.dispatch({ type: 'key', effect: (state, facts) => transitionTo(openAtViolation(state, facts)) });
+  expect(screen().join('\n')).toMatch(/\[0 Cluster\].*Broken rule.*submits x.*!! .*submits y.*!! /s);
+  press(',');
+  expect(screen().join('\n')).not.toContain('Broken rule');
+});
+
+const asked = ['How many crashes?', 'What is a ballot?'].map((title, index) => ({
+  ...{ section: 'Questions' as const, group: '', name: '', title, teaches: [] },
+  target: presetPlace(`run${index}`),
+}));
+const opened = initialState({
+  entries: asked,
+  filter: 'questions',
+  asksQuestion: true,
+  columns: 80,
+  rows: 24,
+  nowMs: 0,
+});
+const asking = { ...opened, home: { ...opened.home, isLoaded: true } };
+
+test.each([
+  [[...'what', 'enter'], 'run1'],
+  [[...'the', 'space', ...'ballot', 'enter'], 'run1'],
+  [['/', ...'ballot', 'enter'], 'run1'],
+  [['enter'], 'run0'],
+  [['x', 'backspace', 'down', 'enter'], 'run1'],
+  [['end', 'enter'], 'run1'],
+  [['esc', ...'what', 'space', ...'ballot', 'enter'], 'run1'],
+])('after ask, %j opens an answer', (keys, name) => {
+  expect(press(asking, factsOf(feedOf([])), ...keys).commands).toEqual([{ type: 'open', to: presetPlace(name) }]);
+});
+
+test('after ask, "?" still opens the help', () => {
+  expect(press(asking, factsOf(feedOf([])), '?').state.overlay?.type).toBe('help');
+});
