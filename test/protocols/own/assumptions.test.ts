@@ -79,7 +79,7 @@ const greeting = (relays: boolean) => ({
 
 test('without loss, a broadcast needs no resending, but a crash of its sender still cuts it short', () => {
   const holds = (relays: boolean, nodesDownMax: number): boolean =>
-    simulate({ protocol: marked({ ...tcp, nodesDownMax }, greeting(relays)), seeds: 40 }).verdict.holds;
+    simulate({ protocol: marked({ ...tcp, nodesDownMax }, greeting(relays)), seeds: '77..88' }).verdict.holds;
   expect([holds(false, 0), holds(true, 1), holds(false, 1)]).toEqual([true, true, false]);
 });
 

@@ -67,6 +67,18 @@ test.each([
 });
 
 test.each([
+  ['delay: 0-200ms', 0, 'assumed: ordered links, no loss'],
+  ['reorder: 50%', 1, 'the run left the assumption of ordered links with no loss'],
+])('ordered links under %s', async (rule, code, words) => {
+  const text = `{ paxosTuiFormat: 2, nodes: 2, assumptions: { orderedLinks: true, noLoss: true }, create: (id, to) => ({
+    next: 0, start: () => id === 0 ? [...'abcdefghijklmnop'].map((send) => ({ send, to })) : [],
+    message(from, value) { return [{ decide: value, slot: this.next++ }] } }) }`;
+  writeFileSync(join(folder, 'ordered.cjs'), `module.exports = ${text};`);
+  const live = await run('ordered.cjs', '--headless', '--seed', '1', '--set', `rules=[{${rule}}]`);
+  expect(live).toMatchObject({ code, output: expect.stringContaining(words) });
+});
+
+test.each([
   [['missing.mjs'], 'missing.mjs: there is no such file'],
   [['examples/raft.mjs', '--set', 'replicas=5'], '--set replicas=5: '],
   [['examples/raft.mjs', '--set', 'partition=n0 | n7'], 'there is no node n7'],

@@ -115,6 +115,8 @@ export class Walker {
     for (const datagram of this.stage.arrivalsUpTo(last)) {
       yield this.stage.deliver(datagram);
       yield* this.#crashByChance(datagram.to);
+      // Only a crash can then leave a broadcast half done.
+      if (this.stage.options.assumptions.noLoss) yield* this.#crashByChance(datagram.from);
     }
   }
 
