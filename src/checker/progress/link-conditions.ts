@@ -95,9 +95,10 @@ export class LinkConditions {
   }
 
   #setFaults({ rules, groups }: NetworkFaults, nodes: NodeConditions, nowMs: number): void {
-    const active = new Set(this.activeRules.map((rule) => JSON.stringify(rule)));
-    const isIdle = (rule: FaultRule): boolean =>
-      (rule.types !== null || rule.delayMaxMs > 0) && !active.has(JSON.stringify(rule));
+    const before = this.activeRules;
+    const wasActive = (rule: FaultRule): boolean =>
+      before.includes(rule) || before.some((each) => JSON.stringify(each) === JSON.stringify(rule));
+    const isIdle = (rule: FaultRule): boolean => (rule.types !== null || rule.delayMaxMs > 0) && !wasActive(rule);
     this.groups = groups;
     this.idleRules = rules.filter(isIdle);
     this.activeRules = rules.filter((rule) => !this.idleRules.includes(rule));
@@ -160,7 +161,8 @@ const touches = (rule: FaultRule, from: NodeId, { to, group, message }: SendEffe
 /** Returns the longest time that the rules add to one message between two running nodes. */
 function longestDelayMs(rules: readonly FaultRule[], nodes: NodeConditions): number {
   const delays = rules.filter(({ delayMaxMs }) => delayMaxMs > 0);
-  if (delays.length === 0) return 0;
+  if (delays.every(({ from, to }) => from === null && to === null))
+    return delays.reduce((sum, { delayMaxMs }) => sum + delayMaxMs, 0);
   // Null stands for the nodes that no rule names.
   const ends = (side: 'from' | 'to'): readonly (NodeId | null)[] =>
     [...new Set([null, ...delays.map((rule) => rule[side])])].filter((node) => node === null || nodes.runs(node));

@@ -35,8 +35,12 @@ export class DecreeWork {
   private nowMs = 0;
   private movedMs = 0;
   private origin: EvidenceRecord;
+  /** The learners and clients, in the order of their ids. */
+  private readonly listeners: readonly NodeId[];
 
   constructor(private readonly run: RunStartRecord) {
+    const { learners, clients } = run.preset.configuration;
+    this.listeners = [...new Set([...learners, ...clients])].sort((a, b) => a - b);
     this.origin = run;
   }
 
@@ -60,16 +64,18 @@ export class DecreeWork {
   }
 
   waits({ nodes, links }: Conditions): readonly OpenWait[] {
-    const { learners, clients } = this.run.preset.configuration;
-    const waiting = [...new Set([...learners, ...clients])].filter(
-      (node) => !this.knowing.has(node) && nodes.runs(node),
-    );
+    const waiting = this.listeners.filter((node) => !this.knowing.has(node) && nodes.runs(node));
+    if (waiting.length === 0) return [];
     const hasValue = this.isChosen || this.isLearned || [...this.holders].some((node) => nodes.runs(node));
-    if (waiting.length === 0 || (this.isElected && !hasValue)) return [];
+    if (this.isElected && !hasValue) return [];
     const isDuelling = !this.isLearned && this.#isDuelling(links.stretched(duelEndsAfterMs));
     const wait: OpenWait = {
-      ...{ id: 'decision', waiting: waiting.sort((a, b) => a - b), awaited: 'decision' },
-      ...{ sinceMs: this.movedMs, origin: this.origin, limitMs: longLimitMs },
+      id: 'decision',
+      waiting,
+      awaited: 'decision',
+      sinceMs: this.movedMs,
+      origin: this.origin,
+      limitMs: longLimitMs,
       isServable: this.isElected && !isDuelling && this.#hasNodes(nodes),
       hindrances: isDuelling ? [{ kind: 'duel' }] : [],
     };
