@@ -7,6 +7,8 @@
  *   npx paxos-tui sim ./paxos.mjs                      one simulated run, step by step
  *   npx paxos-tui sim ./paxos.mjs --seeds 1..1000      a search for bugs
  *
+ * In the dashboard, `p` asks for a value of your own, and is answered with the one that is chosen.
+ *
  * Then break it: let `onPrepare` forget to save, or let `onPromise` always propose its own fruit.
  *
  * @import { NodeHost, Protocol, ProtocolEffect as Effect } from 'paxos-tui'
@@ -56,6 +58,14 @@ class Paxos {
 
   start() {
     return [{ timer: 'propose', afterMs: 50 * this.host.random() }];
+  }
+
+  /** A client asks until it is answered. Its value can win only if no other is accepted yet.
+   * @param {number} id @param {unknown} value */
+  request(id, value) {
+    if (this.chosen !== null) return [{ answer: this.chosen.value, to: id }];
+    this.fruit = typeof value === 'string' ? value : JSON.stringify(value);
+    return [];
   }
 
   /** Phase 1a. Ballots are unique, since node 1 of 3 uses only 4, 7, 10, ... A random wait ends duels. */
@@ -130,6 +140,8 @@ class Paxos {
 export default {
   nodes: 3,
   create: (id, nodes, disk, host) => new Paxos(id, nodes, disk, host),
+  // The client asks only for what you type.
+  requests: [],
   // That all nodes decide the same value is checked without being asked for.
   invariants: {
     'no acceptor has accepted a ballot above its promise': (nodes) =>

@@ -133,6 +133,10 @@ export type UserNodeView = {
   readonly changedNames: readonly string[];
   /** The decisions in the highest slots, ascending. */
   readonly decisions: readonly { readonly slot: number; readonly value: string }[];
+  /** The `role` that the node has had all along. Null if it has none or has changed it; absent before its start. */
+  readonly fixedRole?: string | null;
+  /** Set for a client that has no requests but those that are typed. */
+  readonly isIdleClient?: boolean;
   /** When the client began its latest request. */
   readonly invokedAtMs: number;
 };

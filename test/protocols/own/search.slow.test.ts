@@ -79,7 +79,7 @@ test('simulate searches the seeds of a preset, too, and says what it cannot use'
   expect(simulate({ preset, seeds: '3..4' })).toMatchObject({ seed: 4, verdict: { holds: true } });
   const broken = { ...preset, title: 'skips-prepare', quirks: ['skips-prepare'] };
   expect(simulate({ preset: broken, seeds: 50 }).verdict.violations).not.toEqual([]);
-  expect(() => simulate({ protocol: paxos, faults: [{ at: '1s', kill: 3 }] })).toThrow('there is no node 3');
+  expect(() => simulate({ protocol: paxos, faults: [{ at: '1s', kill: 7 }] })).toThrow('there is no node 7');
 });
 
 test('in a walk, timers fire late, but never early or out of order', () => {

@@ -7,7 +7,7 @@ test('a role and the items of a list may be words of any script', () => {
   const fields = stateFields(JSON.stringify({ role: 'Líder', log: ['東京', 'a b'], text: '[not a list]' }));
   expect(standingField(fields)?.text).toBe('Líder');
   expect(fields.slice(1)).toEqual([
-    { name: 'log', text: '[東京 "a b"]', isCollection: true },
+    { name: 'log', text: '[東京 "a b"]', collection: { kind: 'list', items: ['東京', '"a b"'] } },
     { name: 'text', text: '"[not a list]"' },
   ]);
 });

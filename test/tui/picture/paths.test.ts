@@ -1,53 +1,12 @@
 /** On the painted cells, each message runs from its sender's card to its receiver's: over seeds, faults and sizes. */
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
-import { arePartitioned } from '../../../src/faults/rules.js';
-import { nodeLabelIn, nodesOf } from '../../../src/tui/state/facts.js';
-import { copiesOf } from '../../../src/views/trace/message-fate.js';
+import { nodesOf } from '../../../src/tui/state/facts.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
-import { isRoutineMessage } from '../../../src/views/words/message-words.js';
 import { feedOf } from '../scene.js';
 import { type Painted, paintedOf, readMessages, textOf } from './painted.js';
 import { isLong, momentOf, recordsOf, shippedScenarios } from './runs.js';
-
-type Moment = ReturnType<typeof momentOf>;
-
-/** Compares what is read with the list of messages. `seen` collects the kinds of labels that were compared. */
-function untruths(painted: Painted, { facts, messages }: Moment, seen = new Set<string>()): readonly string[] {
-  const listed = messages
-    .filter(({ message }) => !isRoutineMessage(message))
-    .map((each) => ({
-      ...each,
-      from: nodeLabelIn(facts, each.key.from),
-      to: nodeLabelIn(facts, each.to),
-      isWalledOff:
-        copiesOf(each.fate) > 0 && arePartitioned(facts.cluster.faultSettings?.groups ?? [], each.key.from, each.to),
-      isLost: ['lost', 'refused', 'no receiver'].includes(each.state),
-    }));
-  const found: string[] = [];
-  const read = readMessages(painted);
-  for (const { label, senders, namedReceivers, reached, joined, isLost } of read) {
-    const receivers = namedReceivers ?? reached;
-    seen.add(isLost ? (reached.length === 0 ? 'at a wall' : 'lost') : senders.length > 1 ? 'several' : 'one');
-    if (!isLost && !receivers.every((each) => reached.includes(each))) found.push(`misses its receiver: ${label}`);
-    for (const sender of senders) {
-      if (!joined.includes(sender)) found.push(`does not leave ${sender}: ${label}`);
-      const candidates = listed.filter(
-        (each) => each.from === sender && (isLost ? each.isLost || each.isWalledOff : copiesOf(each.fate) > 0),
-      );
-      // A label at a wall may lack the room for its receivers.
-      if (!candidates.some(({ to }) => receivers.includes(to) || (isLost && receivers.length === 0)))
-        found.push(`was not sent: ${label}`);
-    }
-  }
-  const isCounted = painted.rows.some((row) => /[─◀] ×\d|[─◀] held/.test(row));
-  for (const { from, to, state, sentAtMs, message, isWalledOff } of isCounted ? [] : listed) {
-    if (state !== 'in flight' || isWalledOff || facts.elapsedMs - sentAtMs > 400 || message.type === 'token') continue;
-    if (!read.some(({ senders, reached }) => senders.includes(from) && reached.includes(to)))
-      found.push(`is not drawn: ${message.type} from ${from} to ${to}`);
-  }
-  return found;
-}
+import { untruths } from './untruths.js';
 
 const sizes = [
   [78, 14],

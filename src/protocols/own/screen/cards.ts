@@ -12,6 +12,7 @@ import {
 } from '../../../tui/picture/cards.js';
 import { loadCaptions } from '../../../tui/picture/load-caption.js';
 import {
+  type CardGroup,
   type CardRow,
   type CellLog,
   decisionSpan,
@@ -26,8 +27,9 @@ import { widthOf, suffixOf } from '../../../tui/terminal/width.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import { hostedMessageParts } from '../../../views/words/json-words.js';
 import { formatThousands } from '../../../views/words/words.js';
-import { isLeadingState, none, type StateField, standingField } from '../view/state-fields.js';
+import { collectionText, isLeadingState, type StateField, standingField } from '../view/state-fields.js';
 import { bodyFields, decidedEnd, decidesSlots, ownView } from '../view/view.js';
+import { type RoleGroup, roleGroups } from './role-groups.js';
 import { printable } from '../../../views/words/printable.js';
 import { readClientMessage } from '../core/protocol-client.js';
 
@@ -39,12 +41,6 @@ export function ownPicture(facts: RunFacts): Picture {
   const nodes = nodesWithRole(facts, 'guest');
   const hasCells = decidesSlots(facts.cluster);
   const clients = nodesWithRole(facts, 'client').map((node) => cardOf(node, facts, clientContent(node, facts)));
-  const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells)));
-  // Most rows hold two fields. Room is kept for a timer and a decision, so that cards stay put while these come and go.
-  const rowCounts = nodes
-    .map(bodyFields)
-    .map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
-  const bodyRows = Math.min(fieldRowsMax, Math.ceil(maxOf(rowCounts, 1))) + (hasCells ? 1 : 2);
   return {
     groups: [
       {
@@ -56,13 +52,23 @@ export function ownPicture(facts: RunFacts): Picture {
         column: 'left',
         isMinor: true,
       } as const,
-      { title: 'NODES', cards, bodyRows, textWidth, briefWidth: 9, column: 'right', isMinor: false } as const,
+      ...roleGroups(nodes, hasCells).map((group) => cardGroupOf(group, facts, hasCells)),
     ].filter((group) => group.cards.length > 0),
     log: hasCells ? decisionCells(nodes, facts) : null,
     captions: clients.length > 0 ? loadCaptions(facts) : [],
     cornerText: '',
     labelOf: messageLabel,
   };
+}
+
+function cardGroupOf({ role, title, nodes, column }: RoleGroup, facts: RunFacts, hasCells: boolean): CardGroup {
+  const cards = nodes.map((node) => cardOf(node, facts, nodeContent(node, facts, hasCells, role !== null)));
+  // Most rows hold two fields. Room is kept for a timer and a decision, so that cards stay put while these come and go.
+  const rowCounts = nodes
+    .map(bodyFields)
+    .map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
+  const bodyRows = Math.min(fieldRowsMax, Math.ceil(maxOf(rowCounts, 1))) + (hasCells ? 1 : 2);
+  return { title, cards, bodyRows, textWidth, briefWidth: 9, column, isMinor: false };
 }
 
 const decisionCells = (nodes: readonly NodeView[], { cluster }: RunFacts): CellLog => ({
@@ -77,7 +83,7 @@ const decisionCells = (nodes: readonly NodeView[], { cluster }: RunFacts): CellL
   },
 });
 
-function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean): CardContent {
+function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, isInRoleGroup: boolean): CardContent {
   const { fields = [], changedNames = [], decisions = [] } = node.userNode ?? {};
   const packed = packedRows(bodyFields(node), changedNames, textWidth);
   const rows = packed.length <= fieldRowsMax ? packed : [...packed.slice(0, fieldRowsMax - 1), moreRow];
@@ -88,8 +94,12 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean): CardCo
   const [first = counts, ...others] = rows;
   const word = standingField(fields)?.text;
   const standing = word === undefined ? null : standingSpan(word, node.isLeader, isLeadingState(fields));
-  // A leader's word is shown in any case.
-  const brief = node.isLeader ? (bodyFields(node)[0]?.text ?? '') : ownView.nodeTable.shortText(node, facts);
+  // A leader's word is shown in any case, and a group's role stands above it.
+  const brief = isInRoleGroup
+    ? (value ?? bodyFields(node)[0]?.text ?? '')
+    : node.isLeader
+      ? (bodyFields(node)[0]?.text ?? '')
+      : ownView.nodeTable.shortText(node, facts);
   return {
     standing,
     isLeader: node.isLeader,
@@ -119,9 +129,9 @@ function packedRows(fields: readonly StateField[], changedNames: readonly string
   const rows: Span[][] = [];
   let room = 0;
   for (const field of fields) {
-    const { name, text } = field;
+    const { name, text, isNone = false } = field;
     const label = name === '' ? '' : `${name} `;
-    const look = text === none ? 'dim' : changedNames.includes(name) ? 'bold' : 'plain';
+    const look = isNone ? 'dim' : changedNames.includes(name) ? 'bold' : 'plain';
     const width = widthOf(printable(label + text));
     if (width > textWidth && widthOf(label) > textWidth / 3) {
       rows.push([span(label, 'dim')], [span(withNewestEnd(field, textWidth), look)]);
@@ -131,17 +141,21 @@ function packedRows(fields: readonly StateField[], changedNames: readonly string
     const isBeside = width + 2 <= room;
     if (!isBeside) rows.push([]);
     room = (isBeside ? room - 2 : textWidth) - width;
-    const value = text === none ? '–' : withNewestEnd(field, textWidth - widthOf(label));
+    const value = isNone ? '–' : withNewestEnd(field, textWidth - widthOf(label));
     rows.at(-1)?.push(span(`${isBeside ? '  ' : ''}${label}`, 'dim'), span(value, look));
   }
   return rows.map((spans) => textRow('', ...spans));
 }
 
-/** A list or a map grows at its end, so that is the part to show. It begins with a whole word, if there is one. */
-function withNewestEnd({ text, isCollection }: StateField, room: number): string {
-  if (!isCollection || widthOf(printable(text)) <= room) return text;
-  const end = suffixOf(printable(text), room - 2);
-  return `${text.charAt(0)}…${end.slice(Math.max(0, end.indexOf(' ')))}`;
+/** A list or a map grows at its end, so that is the part to show: the newest items that fit, or the end of the last. */
+function withNewestEnd({ text, collection }: StateField, room: number): string {
+  if (collection === undefined || widthOf(printable(text)) <= room) return text;
+  const { kind, items } = collection;
+  const ending = (newest: readonly string[]): string => printable(collectionText({ kind, items: newest }));
+  let count = 0;
+  while (count < items.length && widthOf(ending(['…', ...items.slice(-count - 1)])) <= room) count++;
+  if (count > 0) return ending(['…', ...items.slice(-count)]);
+  return ending([`…${suffixOf(printable(items.at(-1) ?? ''), room - widthOf(ending(['…'])))}`]);
 }
 
 function clientContent({ client, userNode, processState }: NodeView, { cluster, elapsedMs }: RunFacts): CardContent {

@@ -1,10 +1,14 @@
 /** A node's state, which the trace has as JSON, as named fields for people to read. */
 
+type Collection = { readonly kind: 'list' | 'map'; readonly items: readonly string[] };
+
 export type StateField = {
   readonly name: string;
   readonly text: string;
+  /** Set for null. */
+  readonly isNone?: true;
   /** Set for a list or a map, which grows at its end. */
-  readonly isCollection?: true;
+  readonly collection?: Collection;
 };
 
 /** A state that is no object is one field without a name. */
@@ -19,10 +23,20 @@ export function stateFields(json: string): readonly StateField[] {
   return Object.entries(state).map(([name, value]) => fieldOf(name, value));
 }
 
-const fieldOf = (name: string, value: unknown): StateField =>
-  typeof value === 'object' && value !== null
-    ? { name, text: textOf(value), isCollection: true }
-    : { name, text: textOf(value) };
+function fieldOf(name: string, value: unknown): StateField {
+  if (value === null) return { name, text: none, isNone: true };
+  if (typeof value !== 'object') return { name, text: textOf(value) };
+  const collection = collectionOf(value);
+  return { name, text: collectionText(collection), collection };
+}
+
+const collectionOf = (value: object): Collection =>
+  Array.isArray(value)
+    ? { kind: 'list', items: value.map((item) => textOf(item, true)) }
+    : { kind: 'map', items: Object.entries(value).map(([name, field]) => `${name}: ${textOf(field, true)}`) };
+
+export const collectionText = ({ kind, items }: Collection): string =>
+  kind === 'list' ? `[${items.join(' ')}]` : `{${items.join(', ')}}`;
 
 export const changedFields = (fields: readonly StateField[], earlier: readonly StateField[]): readonly StateField[] => [
   ...fields.filter(({ name, text }) => earlier.find((each) => each.name === name)?.text !== text),
@@ -33,16 +47,14 @@ export const changedFields = (fields: readonly StateField[], earlier: readonly S
 export const fieldsText = (fields: readonly StateField[]): string =>
   fields.map(({ name, text }) => `${name} ${text}`.trim()).join(', ');
 
-export const none = 'none';
+const none = 'none';
 
 /** Leaves out the quotes and commas of JSON, where the value stays clear without them. */
 function textOf(value: unknown, isInner = false): string {
   if (value === null) return none;
   if (typeof value === 'string') return isBare(value, isInner) ? value : JSON.stringify(value);
   if (typeof value !== 'object') return String(value);
-  if (Array.isArray(value)) return `[${value.map((item) => textOf(item, true)).join(' ')}]`;
-  const entries = Object.entries(value).map(([name, field]) => `${name}: ${textOf(field, true)}`);
-  return `{${entries.join(', ')}}`;
+  return collectionText(collectionOf(value));
 }
 
 const isBare = (text: string, isInner: boolean): boolean =>
@@ -55,8 +67,12 @@ const leadingWords = /^(?:leader|primary|coordinator)$/i;
 /** The field that says in a word what the node is at the moment, such as `role`; null if there is none. */
 export const standingField = (fields: readonly StateField[]): StateField | null =>
   fields.find(
-    ({ name, text }) => standingNames.includes(name) && text !== none && /^\p{L}[\p{L}\p{M}\w -]{0,15}$/u.test(text),
+    ({ name, text, isNone }) =>
+      standingNames.includes(name) && isNone !== true && /^\p{L}[\p{L}\p{M}\w -]{0,15}$/u.test(text),
   ) ?? null;
+
+export const roleIn = (fields: readonly StateField[]): string | null =>
+  standingField(fields.filter(({ name }) => name === 'role'))?.text ?? null;
 
 export const isLeadingState = (fields: readonly StateField[]): boolean =>
   leadingWords.test(standingField(fields)?.text ?? '');

@@ -6,7 +6,7 @@ import { foldTraffic, plainTracker } from '../../../views/cluster/plain-tracker.
 import { forkInto } from '../../../views/trace/fork.js';
 import { isAlive, type MutableNode, type UserNodeView, type Wait } from '../../../views/trace/node-view.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
-import { changedFields, isLeadingState, standingField, stateFields } from './state-fields.js';
+import { changedFields, isLeadingState, roleIn, standingField, stateFields } from './state-fields.js';
 import { answerWords } from '../../../views/words/json-words.js';
 
 /** More than the widest screen shows. */
@@ -37,6 +37,14 @@ export class OwnTracker implements NodeTracker {
     // A decision stands even if the node forgets it, unless the node has become a new one by losing its disk.
     if (input.type === 'boot') view = { ...emptyUserNode, decisions: input.recovered.length > 0 ? view.decisions : [] };
     for (const effect of effects) view = viewAfter(view, effect, atMs);
+    const hasNewState = input.type === 'boot' || view.fields !== node.userNode?.fields;
+    if (hasNewState) {
+      const role = roleIn(view.fields);
+      const { fixedRole = role } = node.userNode ?? {};
+      view = { ...view, fixedRole: fixedRole === role ? role : null };
+    }
+    if (input.type === 'boot' && node.client !== null)
+      view = { ...view, isIdleClient: effects.every(({ type }) => type !== 'invoke') };
     node.userNode = view;
     node.waits = waitsAfter(node.waits, record);
     if (node.client !== null) this.#foldClientStep(node, record);

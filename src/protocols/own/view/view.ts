@@ -78,7 +78,10 @@ export const decidedEnd = ({ nodes }: ClusterView): number =>
 export const decidesSlots = (cluster: ClusterView): boolean =>
   decidedEnd(cluster) > 1 ||
   [...cluster.nodes.values()].some(
-    ({ client }) => client !== null && (client.answeredOperations === 0 || decidedEnd(cluster) > 0),
+    ({ client, userNode }) =>
+      client !== null &&
+      userNode?.isIdleClient !== true &&
+      (client.answeredOperations === 0 || decidedEnd(cluster) > 0),
   );
 
 function outcome({ cluster, traffic }: DecidingRun, isShort: boolean): readonly Outcome[] {

@@ -1,0 +1,41 @@
+/** Ordinary files load, or get a sentence; and old and new code do not mix. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { importSameModule, importUserModule } from '../../../src/system/user-module.js';
+import { start } from '../../cli/program.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }');
+
+const deciding = (value: string): string =>
+  `export const nodes = 1;\nexport const create = () => ({ start: () => [{ decide: ${value} }] });`;
+
+test.each([
+  ['module.js', deciding('7'), 0, 'decides 7'],
+  ['waits.mjs', `const value = await 7;\n${deciding('value')}`, 0, 'decides 7'],
+  ['wide.mjs', Buffer.from(`\ufeff${deciding("'Café'")}`, 'utf16le'), 0, 'decides Café'],
+  ['ansi.mjs', Buffer.from(deciding("'Café'"), 'latin1'), 0, 'decides Café'],
+  ['übung.mjs', deciding('null.x'), 1, '(at übung.mjs:2,'],
+  ['prints.mjs', `console.log('\\x1b[2J');\n${deciding("console.log('\\x1b[2J') ?? 1")}`, 0, 'n0  \\x1b[2J'],
+  ['exits.mjs', '\nprocess.exit(0);', 2, 'throw an error instead (at exits.mjs:2)'],
+  ['lacks.mjs', "import './value';", 2, 'lacks.mjs imports value, but there is no such file'],
+  ['marked.mjs', 'export const paxosTuiFormat = 9;\nexport default {};', 2, 'the file has format 9'],
+])('%s', async (name, content, code, words) => {
+  writeFileSync(join(folder, name), content);
+  const program = start(['sim', name], { cwd: folder });
+  expect(await program.exit).toMatchObject({ code });
+  expect(program.stdout() + program.stderr()).toContain(words);
+  expect(program.stdout() + program.stderr()).not.toContain('\x1b[2J');
+});
+
+test('a node refuses to load an import that has changed since the run began', async () => {
+  const [main, value] = [join(folder, 'main.mjs'), join(folder, 'value.mjs')];
+  writeFileSync(main, "export { value } from './value.mjs';");
+  writeFileSync(value, "export const value = 'old';");
+  const { digests } = await importUserModule(main, () => {});
+  writeFileSync(value, "export const value = 'new';");
+  await expect(importSameModule(main, digests, 'Press S')).rejects.toThrow('value.mjs has changed');
+});
