@@ -7,7 +7,8 @@
  *   npx paxos-tui sim ./raft.mjs                       one simulated run, step by step
  *   npx paxos-tui sim ./raft.mjs --seeds 1..10000      a search for bugs
  *
- * Then break it: take out one of the four lines marked "Rule", and let the search show you what it is for.
+ * Then break it: take out one of the four lines marked "Rule", and let the search show you what it is for. Or
+ * let `request` answer a `get` from the leader's store at once, and see which client reads an old value.
  *
  * @import { NodeHost, Protocol, ProtocolEffect as Effect } from 'paxos-tui'
  *
@@ -21,7 +22,17 @@
 
 const nodeCount = 3;
 const majority = Math.floor(nodeCount / 2) + 1;
-const requests = ['put a 1', 'put b 2', 'get a'];
+/** What each of two clients asks, one request after the other. */
+const clients = [['put a 1', 'get a'], ['put a 2']];
+
+/** The service, as if one machine ran it. @param {Map<string, string>} store @param {string} command */
+function execute(store, command) {
+  const [verb, key = '', ...words] = command.split(' ');
+  if (verb === 'get') return store.get(key) ?? 'nothing';
+  if (verb !== 'put') return 'expected "put KEY VALUE" or "get KEY"';
+  store.set(key, words.join(' '));
+  return 'ok';
+}
 
 class Raft {
   /** @type {'follower' | 'candidate' | 'leader'} */
@@ -100,6 +111,7 @@ class Raft {
     [this.role, this.term, this.votedFor, this.votes] = ['candidate', this.term + 1, this.id, new Set([this.id])];
     const { length } = this.log;
     const ask = { type: 'request-vote', term: this.term, length, lastTerm: this.termAt(length) };
+    if (this.votes.size >= majority) return this.lead();
     return [this.save(), { send: ask, to: this.peers }, ...this.awaitLeader()];
   }
 
@@ -120,12 +132,16 @@ class Raft {
   /** @param {number} from @param {Vote} vote */
   onVote(from, { term }) {
     if (term < this.term) return []; // Rule: a vote counts only in its own term.
-    if (this.role !== 'candidate' || this.votes.add(from).size < majority) return [];
+    return this.role === 'candidate' && this.votes.add(from).size >= majority ? this.lead() : [];
+  }
+
+  /** @returns {Effect[]} */
+  lead() {
     this.role = 'leader';
     this.progress = new Map(this.peers.map((peer) => [peer, { next: this.log.length, match: 0 }]));
     // Entries of earlier terms are committed only along with one of this term, so the leader adds one at once.
     this.log.push({ term: this.term, id: null, command: 'no-op' });
-    return [this.save(), { cancel: 'election' }, ...this.heartbeat()];
+    return [this.save(), { cancel: 'election' }, ...this.heartbeat(), ...this.commitByMajority()];
   }
 
   // Replication
@@ -135,7 +151,7 @@ class Raft {
     if (this.results.has(id)) return [{ answer: this.results.get(id), to: id }];
     if (this.role !== 'leader' || this.log.some((entry) => entry.id === id)) return [];
     this.log.push({ term: this.term, id, command });
-    return [this.save(), ...this.peers.map((peer) => this.append(peer))];
+    return [this.save(), ...this.peers.map((peer) => this.append(peer)), ...this.commitByMajority()];
   }
 
   heartbeat() {
@@ -195,19 +211,10 @@ class Raft {
     for (const { id, command } of this.log.slice(this.commit, length)) {
       effects.push({ decide: command, slot: this.commit++ });
       if (id === null) continue;
-      if (!this.results.has(id)) this.results.set(id, this.execute(command));
+      if (!this.results.has(id)) this.results.set(id, execute(this.store, command));
       if (this.role === 'leader') effects.push({ answer: this.results.get(id), to: id });
     }
     return effects;
-  }
-
-  /** @param {string} command */
-  execute(command) {
-    const [verb, key = '', ...words] = command.split(' ');
-    if (verb === 'get') return this.store.get(key) ?? 'nothing';
-    if (verb !== 'put') return 'expected "put KEY VALUE" or "get KEY"';
-    this.store.set(key, words.join(' '));
-    return 'ok';
   }
 }
 
@@ -216,9 +223,12 @@ const leaders = (nodes) => nodes.filter((node) => node.role === 'leader');
 
 /** @type {Protocol<Raft, Disk>} */
 export default {
+  paxosTuiFormat: 2,
   nodes: nodeCount,
   create: (id, nodes, disk, host) => new Raft(id, nodes, disk, host),
-  requests,
+  clients,
+  // The clients' answers must be those that this model gives, in some order of their requests.
+  model: { create: () => new Map(), apply: execute },
   // That all nodes decide the same command in each slot is checked without being asked for.
   invariants: {
     'a term has at most one leader': (nodes) =>
@@ -228,5 +238,5 @@ export default {
         nodes.every((node) => node.term > leader.term || node.termAt(node.commit) === leader.termAt(node.commit)),
       ),
   },
-  goal: (nodes) => nodes.every((node) => node.results.size >= requests.length),
+  goal: (nodes) => nodes.every((node) => node.results.size >= clients.flat().length),
 };

@@ -24,7 +24,7 @@ import { printable } from '../views/words/printable.js';
 import {
   noFaults,
   readProtocol,
-  clientOf,
+  clientsOf,
   idleFaultsOf,
   ownLayoutOf,
   runOneSeed,
@@ -211,7 +211,7 @@ function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed
   const isRandom = faults === 'random' || (faults === undefined && seeds !== null);
   const planned = isRandom
     ? noFaults
-    : { rules: [], events: readTimedFaults(faults, ownLayoutOf(protocol.nodes, clientOf(protocol))) };
+    : { rules: [], events: readTimedFaults(faults, ownLayoutOf(protocol.nodes, clientsOf(protocol))) };
   const finish = (seed: number, run: ProtocolRun): FinishedRun => {
     for (const warning of run.warnings) warn(warning);
     return { ...run, seed, idleFaults: idleFaultsOf(run, planned) };

@@ -13,6 +13,14 @@ export type StepPlace = {
   readonly atMs: number;
 };
 
+/** A client's request, and its answer if it had one by then. Both are JSON. */
+export type ShownOperation = {
+  readonly client: NodeId;
+  readonly request: string;
+  readonly asked: StepPlace;
+  readonly answer: { readonly text: string; readonly step: StepPlace } | null;
+};
+
 export type ProtocolFinding =
   /** What the file asks for: the names of its invariants, whether it has a goal, and the number of its requests. */
   | {
@@ -23,6 +31,21 @@ export type ProtocolFinding =
     }
   /** Comes just before `checks`, if the file assumes anything. */
   | { readonly type: 'assumptions'; readonly assumptions: Assumptions }
+  /** The file has a model of its service. Each answer fits it, unless one of the next two findings follows. */
+  | { readonly type: 'model' }
+  /**
+   * No order of `operations`, and of `earlierCount` before them, explains the answer of the last one. The model allows
+   * `allowedCount` answers in its place, of which `allowed` has the first; none if it took too long to find them.
+   */
+  | {
+      readonly type: 'answer-wrong';
+      readonly operations: readonly ShownOperation[];
+      readonly earlierCount: number;
+      readonly allowed: readonly string[];
+      readonly allowedCount: number;
+    }
+  /** The model failed, or the search was too large. `reason` is a sentence. */
+  | { readonly type: 'answers-unjudged'; readonly reason: string }
   | { readonly type: 'goal-reached' }
   /** A fault has ended, and the goal, which was reached before, has to be reached again. */
   | { readonly type: 'goal-lost' }

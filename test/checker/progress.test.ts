@@ -184,7 +184,10 @@ describe("a user's protocol", () => {
 
   test('work that takes longer than the limit is no stall while it moves forward', async () => {
     const raft = readFileSync('examples/raft.mjs', 'utf8');
-    const many = raft.replace(/^const requests = .*$/m, "const requests = Array.from({ length: 150 }, () => 'get a');");
+    const many = raft.replace(
+      /^const clients = [^;]*/m,
+      "const clients = [Array.from({ length: 150 }, () => 'get a')]",
+    );
     const { stdout, code } = await runHere('sim', written('mjs', many), '--set', 'rules=[{delay: 25ms}]');
     const endS = Number([...stdout.matchAll(/^ *(\d+\.\d{3}) /gm)].at(-1)?.[1]);
     expect([code, stdout.includes('150 of 150 requests answered'), endS > 13]).toEqual([0, true, true]);

@@ -133,7 +133,7 @@ async function isSetting(setting: string): Promise<boolean> {
   return ownPreset([setting]).ok;
 }
 
-const ownPreset = (settings: readonly string[]) => ownPresetOf('own.mjs', ownLayoutOf(3, null), settings, 1);
+const ownPreset = (settings: readonly string[]) => ownPresetOf('own.mjs', ownLayoutOf(3, []), settings, 1);
 
 // The prompt, scenarios and schedules.
 

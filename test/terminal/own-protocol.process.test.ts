@@ -12,7 +12,7 @@ describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
   test('the cards show the state of each node, and the cells its decisions', async () => {
     await terminal.until(/SAFE[\s\S]* LEADER /);
     await terminal.until(/term \d+ +votedFor \d/);
-    await terminal.until(/(?:put a 1 .*put b 2 .*get a[\s\S]*){3}/);
+    await terminal.until(/(?:put a \d .*get a[\s\S]*){3}/);
   });
 
   test('with a node killed, a typed request is followed to its answer', async () => {
@@ -21,12 +21,12 @@ describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
     terminal.press('p');
     await terminal.until(/^ Ask:/m);
     terminal.press('get b\r');
-    await terminal.until(/"get b" is answered: 2/);
+    await terminal.until(/"get b" is answered: nothing/);
   });
 
   test('the node restarts from what it saved, and catches up', async () => {
     terminal.press('r');
-    await terminal.until(/4 of 4 up/);
+    await terminal.until(/5 of 5 up/);
     await terminal.until(/SAFE[\s\S]*(?:│ .*get b[\s\S]*){2}/);
     terminal.press('\r');
     await terminal.until(/Node n0[\s\S]*incarnation +2[\s\S]*slot \d+: get b/);

@@ -5,7 +5,7 @@ type ExampleProtocol = {
   readonly title: string;
   readonly teaches: string;
   readonly nodeCount: number;
-  readonly hasClient: boolean;
+  readonly clientCount: number;
   readonly thingsToTry: readonly string[];
 };
 
@@ -15,7 +15,7 @@ export const exampleProtocols: readonly ExampleProtocol[] = [
     title: 'Paxos in one file',
     teaches: 'Each node proposes a fruit, and one is chosen.',
     nodeCount: 3,
-    hasClient: false,
+    clientCount: 0,
     thingsToTry: [
       'Watch ballots and promises on the cards.',
       'Kill a node (X) and restart it (r): it remembers its promise.',
@@ -27,7 +27,7 @@ export const exampleProtocols: readonly ExampleProtocol[] = [
     title: 'Raft in one file',
     teaches: 'The nodes elect a leader, and replicate a key-value store.',
     nodeCount: 3,
-    hasClient: true,
+    clientCount: 2,
     thingsToTry: [
       'Ask "put c 3" (p), then "get c".',
       'Kill the leader (X): an election timer runs out.',
@@ -39,7 +39,7 @@ export const exampleProtocols: readonly ExampleProtocol[] = [
     title: 'Two-phase commit in one file',
     teaches: 'All must agree, so one dead coordinator blocks the rest.',
     nodeCount: 4,
-    hasClient: true,
+    clientCount: 1,
     thingsToTry: [
       'Ask for a transaction (p).',
       'Kill n0 (X) while the others are in doubt: they block.',

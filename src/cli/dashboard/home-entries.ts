@@ -142,13 +142,23 @@ export function builtInEntries(
   ];
 }
 
-function exampleEntry({ name, title, teaches, nodeCount, hasClient, thingsToTry }: (typeof exampleProtocols)[number]) {
+function exampleEntry({
+  name,
+  title,
+  teaches,
+  nodeCount,
+  clientCount,
+  thingsToTry,
+}: (typeof exampleProtocols)[number]) {
   const nodes = { role: 'node', labels: Array.from({ length: nodeCount }, (_, id) => `n${id}`) };
   return {
     ...{ section: 'Run' as const, group: 'Protocols like your own', name: '', title, thingsToTry },
     words: 'write, implement, my own protocol, example, JavaScript',
     teaches: [teaches],
-    sketch: hasClient ? [{ role: 'client', labels: [`c${nodeCount}`] }, nodes] : [nodes],
+    sketch:
+      clientCount > 0
+        ? [{ role: 'client', labels: Array.from({ length: clientCount }, (_, at) => `c${nodeCount + at}`) }, nodes]
+        : [nodes],
     target: { type: 'preset', name, isSimulated: false } as const,
   };
 }

@@ -207,7 +207,7 @@ export function summaryLines(kept: SeedsReportFile, range: SeedRange = kept): re
 function countLines(kept: SeedsReportFile, { first, last }: SeedRange): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
   if (seeds === 0) return [`${name}, seeds ${first} to ${last}: stopped before any seed had finished`];
-  if (kept.fileDigest !== undefined) return [protocolSummary(kept, last - first + 1)];
+  if (kept.fileDigest !== undefined) return protocolSummary(kept, last - first + 1);
   const total = last - first + 1;
   const of = seeds === total ? '' : ` of ${formatThousands(total)}`;
   const runs = `${formatThousands(seeds)}${of} ${total === 1 ? 'run' : 'runs'}`;

@@ -1,4 +1,4 @@
-/** The layout of a user's own protocol: nodes that all run the user's code, and one client if it has requests. */
+/** The layout of a user's own protocol: nodes that all run the user's code, and its clients, if it has requests. */
 import { type NodeId, nodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout, ProtocolLayout } from '../../paxos/layout.js';
 
@@ -14,9 +14,8 @@ export const ownLayout: ProtocolLayout = {
   consensusNodes: ({ guests }) => guests?.nodes ?? [],
 };
 
-export function ownLayoutOf(nodeCount: number, client: NodeId | null): ClusterLayout {
+export function ownLayoutOf(nodeCount: number, clients: readonly NodeId[]): ClusterLayout {
   const nodes = Array.from({ length: nodeCount }, (_, id) => nodeId(id));
-  const clients = client === null ? [] : [client];
   return {
     ...{ proposers: [], acceptors: [], learners: [], clients },
     guests: { workload, nodes, services: [] },

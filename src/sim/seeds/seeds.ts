@@ -61,6 +61,8 @@ export type Repetition = 'none' | 'warns' | 'fails';
 export type SeedRun<Failure> = Pick<SeedsReport, 'events' | 'decrees' | 'sightings' | 'idleFaults'> & {
   readonly verdict: Verdict;
   readonly warnings: readonly string[];
+  /** By default, a warning is a topic of its own. */
+  readonly warningTopics?: ReadonlyMap<string, string>;
   readonly failure: Failure | null;
   /** Does the run again. Returns null if the two are alike. */
   repeat(): { readonly text: string; readonly failure: Failure } | null;
@@ -86,7 +88,7 @@ export function trySeed<Failure>(
     decrees += run.decrees;
     idleFaults = idleInBoth(idleFaults, run.idleFaults);
     sightings = addSightings(sightings, run.sightings);
-    for (const text of run.warnings.slice(0, warningsMax)) warnings[text] = text;
+    for (const text of run.warnings.slice(0, warningsMax)) warnings[run.warningTopics?.get(text) ?? text] ??= text;
     const difference = repetition === 'none' ? null : run.repeat();
     if (difference !== null && repetition === 'warns') warnings.determinism ??= difference.text;
     const found = (repetition === 'fails' ? difference?.failure : null) ?? run.failure;

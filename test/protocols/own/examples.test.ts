@@ -27,8 +27,8 @@ test('Paxos chooses one of the fruits without its first node', () => {
 });
 
 test.each([0, 1, 2])('Raft answers every request although node %i dies', (kill) => {
-  const { answers } = simulate({ protocol: raft, faults: [{ at: '250ms', kill }] });
-  expect(answers.map(({ result }) => result)).toEqual(['ok', 'ok', '1']);
+  const { answers, verdict } = simulate({ protocol: raft, faults: [{ at: '250ms', kill }] });
+  expect([answers.length, verdict.holds]).toEqual([3, true]);
 });
 
 test('two-phase commit blocks while its coordinator is dead, and goes on once it is back', () => {

@@ -19,10 +19,10 @@ const fromHome = { overrides: [], isNamed: false };
 test('the home screen lists every example, with the nodes that it has', async () => {
   const files = readdirSync(installation.examplesFolder).filter((name) => name.endsWith('.mjs'));
   expect(exampleProtocols.map(({ name }) => name)).toEqual(files.map((name) => `examples/${name}`));
-  for (const { name, nodeCount, hasClient } of exampleProtocols) {
+  for (const { name, nodeCount, clientCount } of exampleProtocols) {
     const loaded = await loadRun(name, fromHome, installation);
     const layout = loaded.ok ? loaded.preset.configuration : null;
-    expect([layout?.guests?.nodes.length, layout?.clients.length]).toEqual([nodeCount, hasClient ? 1 : 0]);
+    expect([layout?.guests?.nodes.length, layout?.clients.length]).toEqual([nodeCount, clientCount]);
   }
 });
 

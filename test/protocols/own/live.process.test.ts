@@ -27,7 +27,7 @@ test('the Raft example runs from any folder, survives a restart, and has its sta
   expect(live).toMatchObject({ code: 0, output: expect.stringContaining('3 of 3 requests answered') });
   expect(live.output).toMatch(/n1 +is killed[\s\S]*n1 +starts.*: role follower/);
   const pids = readFileSync(join(folder, 'raft.ndjson'), 'utf8').match(/"spawned","pid":\d+/g);
-  expect(new Set(pids).size).toBe(5);
+  expect(new Set(pids).size).toBe(6);
   expect(await run('replay', 'raft.ndjson', '--headless')).toMatchObject({
     code: 0,
     output: expect.stringContaining('role leader'),

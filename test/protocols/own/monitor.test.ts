@@ -7,7 +7,7 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import { ProtocolMonitor } from '../../../src/protocols/own/check/protocol-monitor.js';
 import type { SeenNode } from '../../../src/protocols/own/core/all-nodes.js';
 import { createGuardedMachine, type RunUserCode } from '../../../src/protocols/own/core/guarded-machine.js';
-import { clientOf } from '../../../src/protocols/own/core/protocol-machine.js';
+import { clientsOf } from '../../../src/protocols/own/core/client-requests.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { ownLayoutOf } from '../../../src/protocols/own/layout.js';
 import { ownPresetOf } from '../../../src/protocols/own/preset/preset.js';
@@ -27,7 +27,7 @@ const runToEnd: RunUserCode = (step) => {
 
 /** Runs for 30 virtual seconds. `plan` may schedule more than `--set` can. */
 function run(protocol: UserProtocol, settings: readonly string[] = [], plan: (world: World) => void = () => {}) {
-  const made = ownPresetOf('a.mjs', ownLayoutOf(protocol.nodes, clientOf(protocol)), ['pace=full', ...settings], 1);
+  const made = ownPresetOf('a.mjs', ownLayoutOf(protocol.nodes, clientsOf(protocol)), ['pace=full', ...settings], 1);
   if (!made.ok) throw new Error(made.reason);
   const records: TraceRecord[] = [];
   const cutOffs: string[] = [];

@@ -13,6 +13,6 @@ test('a role and the items of a list may be words of any script', () => {
 });
 
 test('an empty answer is an answer, and a message between nodes is none', () => {
-  expect(readClientMessage(answerBody(3, '""'))).toEqual({ type: 'answer', json: '""' });
+  expect(readClientMessage(answerBody(3, '""'))).toEqual({ type: 'answer', id: 3, json: '""' });
   for (const body of ['null', '{"type":"request","id":1,"term":2}']) expect(readClientMessage(body)).toBeNull();
 });

@@ -25,10 +25,10 @@ const writeProtocol = (name: string, effects: string): void =>
 
 test('a failure is shrunk, and the printed commands repeat it and open it', async () => {
   writeBrokenRaft(folder, 'unsaved-vote');
-  const { code, stdout } = await run('sim unsaved-vote.mjs --seeds 47..50');
+  const { code, stdout } = await run('sim unsaved-vote.mjs --seeds 236..239');
   expect([code, stdout]).toEqual([
     1,
-    expect.stringMatching(/^seed 48 FAILED.*\nthe run is shrunk from \d+ to 7 steps/),
+    expect.stringMatching(/^seed 237 FAILED.*\nthe run is shrunk from \d+ to 7 steps/),
   ]);
   expect(stdout).toMatch(/n\d {2}timer "election"\n.*state: role="candidate" term=1 votedFor=\d log=\[\] commit=0\n/);
   const [, recording = ''] = /to watch this run: paxos-tui replay (\S+) --evidence\n$/.exec(stdout) ?? [];

@@ -14,6 +14,7 @@ export const ownChecks: ProtocolChecks = {
   properties: {
     agreement: 'no two nodes decided different values',
     invariants: "each of the protocol's own rules (its invariants) held after every step",
+    linearizability: "the clients' answers were checked, and one order of their requests gives them in the model",
     progress: 'the protocol reached its goal',
   },
   createChecker: (violations) => new OwnProtocolChecker(violations),

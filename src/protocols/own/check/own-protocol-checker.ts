@@ -6,7 +6,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { cutOffReasonOf, type FindingRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
-import { findingText, stateWords } from '../view/own-protocol-words.js';
+import { findingText, noModelText, stateWords } from '../view/own-protocol-words.js';
 import type { Evidence, PropertyName } from '../../../checker/verdict/verdict.js';
 import {
   compactEvidence,
@@ -15,6 +15,7 @@ import {
   shortenedText,
   type Violations,
 } from '../../../checker/verdict/violations.js';
+import { addWrongAnswer } from './answer-evidence.js';
 import { OwnProtocolOutcome } from './own-protocol-outcome.js';
 
 /** A step, and the state of its node after it, as JSON. */
@@ -24,6 +25,7 @@ type StepWithState = { readonly origin: EvidenceRecord; readonly state: string }
 const otherStatesShownMax = 8;
 
 const nothingCheckedText = 'nothing was checked: no node decided anything, and the protocol exports no invariants';
+const nothingAnsweredText = 'nothing was checked: no request was answered, and no node decided anything';
 
 export class OwnProtocolChecker {
   checked: readonly PropertyName[] = ['agreement', 'invariants'];
@@ -48,7 +50,11 @@ export class OwnProtocolChecker {
 
   get missingEvidence(): string | null {
     const hasResult = this.violations.violationCount + this.unknownCount > 0;
-    return hasResult || this.#outcome.isAnythingChecked ? null : nothingCheckedText;
+    return hasResult || this.#outcome.isAnythingChecked ? null : this.#nothingCheckedText;
+  }
+
+  get #nothingCheckedText(): string {
+    return this.#outcome.hasModel ? nothingAnsweredText : nothingCheckedText;
   }
 
   unknownReasons(): readonly string[] {
@@ -62,7 +68,7 @@ export class OwnProtocolChecker {
     else if (record.kind === 'finding') this.#finding(record);
     else if (record.kind === 'process' && record.event.type === 'exited') this.#states.delete(record.subject);
     else if (record.kind === 'end' && !this.#outcome.isAnythingChecked && this.unknownCount === 0)
-      this.violations.addUnknownReason(nothingCheckedText);
+      this.violations.addUnknownReason(this.#nothingCheckedText);
   }
 
   #checkSequence({ node, incarnation, sequence }: EvidenceRecord): void {
@@ -82,6 +88,7 @@ export class OwnProtocolChecker {
       this.#states.set(node, { origin, state: changed.text });
     }
     const step = { origin, state: this.#states.get(node)?.state ?? '{}' };
+    if (this.#outcome.answerCheck === 'no-model') this.#addLimit(noModelText);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#decision(step, effect.decree, effect.proposal.value);
       else if (effect.type === 'print' && effect.isStray)
@@ -106,19 +113,28 @@ export class OwnProtocolChecker {
 
   #finding(record: FindingRecord): void {
     const { finding } = record;
-    if (finding.type === 'checks' && finding.hasGoal) {
-      this.checked = [...this.checked, 'progress'];
-      this.violations.setCheckedProperties(this.checked);
-    }
+    if (finding.type === 'checks' && finding.hasGoal) this.#addChecked('progress');
+    if (finding.type === 'model') this.#addChecked('linearizability');
     const text = findingText(finding, record.atMs);
     if (text === null || finding.type === 'goal-reached' || finding.type === 'goal-lost') return;
     if (finding.type === 'assertion-failed') this.#assertions.set(finding.invariant, text);
     else if (finding.type === 'invariant-broken') this.#invariantBroken(finding);
+    else if (finding.type === 'answer-wrong') addWrongAnswer(this.violations, finding);
+    else if (finding.type === 'answers-unjudged') this.violations.addUnknownReason(text);
     else if (finding.type === 'not-deterministic' || finding.type === 'check-interrupted')
       this.violations.addUnknownReason(text);
     else if (finding.type === 'goal-missed' && finding.isHealed)
       this.#addViolation('progress', text, evidence(record, 'the time for the goal was up'));
-    else if (!this.violations.limits.includes(text)) this.violations.limits = [...this.violations.limits, text];
+    else this.#addLimit(text);
+  }
+
+  #addChecked(property: PropertyName): void {
+    this.checked = [...this.checked, property];
+    this.violations.setCheckedProperties(this.checked);
+  }
+
+  #addLimit(text: string): void {
+    if (!this.violations.limits.includes(text)) this.violations.limits = [...this.violations.limits, text];
   }
 
   #invariantBroken({ invariant, step, states }: ProtocolFinding & { type: 'invariant-broken' }): void {

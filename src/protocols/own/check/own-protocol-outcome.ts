@@ -5,10 +5,16 @@ import { cutOffReasonOf, type TraceRecord } from '../../../schema/trace.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import type { ExpectationState } from '../../../checker/verdict/verdict.js';
 
+/** What became of the answers of a run. 'unjudged': the model failed, or the search was too large. */
+export type AnswerCheck = 'no-answers' | 'no-model' | 'checked' | 'unjudged';
+
 export class OwnProtocolOutcome {
   readonly #decidedNodes = new Set<NodeId>();
   #nodeCount = 0;
-  #answerCount = 0;
+  /** The ids of the file's requests that are answered. A restarted client repeats them. */
+  readonly #answeredIds = new Set<number>();
+  #hasAnswer = false;
+  #answerCheck: Exclude<AnswerCheck, 'no-answers'> = 'no-model';
   #checks: ProtocolFinding & { type: 'checks' } = { type: 'checks', invariants: [], hasGoal: false, requests: 0 };
   #isGoalReached = false;
   #isCutOff = false;
@@ -20,14 +26,16 @@ export class OwnProtocolOutcome {
       if (finding.type === 'checks') this.#checks = finding;
       else if (finding.type === 'goal-reached') this.#isGoalReached = true;
       else if (finding.type === 'goal-lost') this.#isGoalReached = false;
+      else if (finding.type === 'model') this.#answerCheck = 'checked';
+      else if (finding.type === 'answers-unjudged') this.#answerCheck = 'unjudged';
     }
     if (record.kind === 'end') this.#isCutOff = cutOffReasonOf(record) !== null;
     if (record.kind !== 'step') return;
     for (const effect of record.effects) {
       if (effect.type === 'decide') this.#decidedNodes.add(record.node);
-      // The file's requests are answered in order. A restarted client repeats them, and typed ones have higher ids.
-      if (effect.type === 'respond' && effect.sequence === this.#answerCount && effect.sequence < this.#checks.requests)
-        this.#answerCount++;
+      if (effect.type !== 'respond') continue;
+      this.#hasAnswer = true;
+      if (effect.sequence < this.#checks.requests) this.#answeredIds.add(effect.sequence);
     }
   }
 
@@ -35,7 +43,9 @@ export class OwnProtocolOutcome {
     const fork = new OwnProtocolOutcome();
     for (const node of this.#decidedNodes) fork.#decidedNodes.add(node);
     fork.#nodeCount = this.#nodeCount;
-    fork.#answerCount = this.#answerCount;
+    for (const id of this.#answeredIds) fork.#answeredIds.add(id);
+    fork.#hasAnswer = this.#hasAnswer;
+    fork.#answerCheck = this.#answerCheck;
     fork.#checks = this.#checks;
     fork.#isGoalReached = this.#isGoalReached;
     fork.#isCutOff = this.#isCutOff;
@@ -51,16 +61,24 @@ export class OwnProtocolOutcome {
   }
 
   get hasOpenRequest(): boolean {
-    return this.#answerCount < this.#checks.requests;
+    return this.#answeredIds.size < this.#checks.requests;
   }
 
   get hasDecision(): boolean {
     return this.#decidedNodes.size > 0;
   }
 
-  /** Without a decision and without an invariant, no run could violate safety. */
+  get hasModel(): boolean {
+    return this.#answerCheck !== 'no-model';
+  }
+
+  get answerCheck(): AnswerCheck {
+    return this.#hasAnswer ? this.#answerCheck : 'no-answers';
+  }
+
+  /** Without a decision, an invariant or an answer that a model checks, no run could violate safety. */
   get isAnythingChecked(): boolean {
-    return this.hasDecision || this.#checks.invariants.length > 0;
+    return this.hasDecision || this.#checks.invariants.length > 0 || this.answerCheck === 'checked';
   }
 
   get isGoalOpen(): boolean {
@@ -70,7 +88,7 @@ export class OwnProtocolOutcome {
   /** A protocol with a goal or with requests is measured by these. In any other, every node has to decide. */
   get isWorkDone(): boolean {
     const { hasGoal, requests } = this.#checks;
-    if (hasGoal || requests > 0) return !this.isGoalOpen && this.#answerCount >= requests;
+    if (hasGoal || requests > 0) return !this.isGoalOpen && this.#answeredIds.size >= requests;
     return this.#decidedNodes.size === this.#nodeCount;
   }
 
@@ -80,7 +98,7 @@ export class OwnProtocolOutcome {
     const decided = `${this.#decidedNodes.size} of ${this.#nodeCount} nodes decided`;
     const parts = [
       ...(hasGoal ? [`the goal was ${this.#isGoalReached ? '' : 'not '}reached`] : []),
-      ...(requests > 0 ? [`${this.#answerCount} of ${formatQuantity(requests, 'request')} answered`] : []),
+      ...(requests > 0 ? [`${this.#answeredIds.size} of ${formatQuantity(requests, 'request')} answered`] : []),
       ...(this.hasDecision ? [decided] : []),
     ];
     const text = parts.join(', ') || 'no node decided anything';

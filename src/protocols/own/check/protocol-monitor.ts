@@ -16,14 +16,18 @@ import type { NodeSource } from '../core/all-nodes.js';
 import { nodeCallText, type RunUserCode, unfinishedCallText, userCodeLimitMs } from '../core/guarded-machine.js';
 import { PrintedLines } from '../core/printed-lines.js';
 import { UserChecks } from '../core/user-checks.js';
-import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
+import { protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 import { recordableText } from '../core/user-values.js';
+import { requestCountOf, requestListsOf } from '../core/client-requests.js';
+import { modelOf } from '../core/user-model.js';
+import { type AnswerJudge, createAnswerJudge } from './answer-judge.js';
 import { FloodGauge } from './flood.js';
 import { GoalFindings } from './goal-findings.js';
 import { NodeCopy, placeOf } from './node-copy.js';
 
 export class ProtocolMonitor implements RunMonitor {
   readonly #checks: UserChecks;
+  readonly #answers: AnswerJudge;
   #goal: GoalFindings | null = null;
   readonly #flood: FloodGauge;
   readonly #order: CausalOrder;
@@ -60,6 +64,7 @@ export class ProtocolMonitor implements RunMonitor {
       statusOf: (node) => (this.#paused.has(node) ? 'paused' : this.#running.has(node) ? 'running' : 'down'),
     };
     this.#checks = new UserChecks(protocol, source, (text) => this.#warn(text));
+    this.#answers = createAnswerJudge(protocol, (text) => this.#warn(text));
     this.#flood = new FloodGauge(protocol.nodes);
     this.#order = new CausalOrder({
       deliver: (record) => void this.#ready.push(record),
@@ -105,7 +110,8 @@ export class ProtocolMonitor implements RunMonitor {
   #begin(run: RunStartRecord): void {
     const { invariantNames: invariants, hasGoal } = this.#checks;
     this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding));
-    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestsOf(this.protocol)?.length ?? 0 });
+    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestCountOf(requestListsOf(this.protocol)) });
+    if (modelOf(this.protocol) !== null) this.#goal.note({ type: 'model' });
     for (const text of [...(this.loading?.warnings ?? []), ...protocolWarnings(this.protocol)]) this.#warn(text);
     this.#print(this.loading?.printed ?? []);
   }
@@ -131,7 +137,7 @@ export class ProtocolMonitor implements RunMonitor {
       return;
     }
     const [node, copy] = [...this.#copies].find(([, { machine }]) => machine.runningCall !== null) ?? [];
-    const check = { what: this.#checks.runningCheck ?? 'protocol', given: null };
+    const check = { what: this.#checks.runningCheck ?? this.#answers.runningCall ?? 'protocol', given: null };
     const code = node === undefined ? check : nodeCallText(copy?.machine.runningCall ?? null, node);
     this.#cutOff(unfinishedCallText(code, false));
   }
@@ -140,6 +146,8 @@ export class ProtocolMonitor implements RunMonitor {
     this.#goal?.noteTime(record.atMs);
     if (record.kind === 'process') this.#foldProcess(record);
     if (record.kind === 'step' && record.node < this.protocol.nodes) this.#judgeStep(record);
+    const ofAnswers = record.kind === 'step' ? this.#answers.fold(record) : null;
+    if (ofAnswers !== null) this.#report(ofAnswers);
     this.#goal?.fold(record);
     if (!this.#hasCopies || this.#goal?.isAsked !== true || this.#running.size === this.#paused.size) return;
     const { isReached, failure } = this.#checks.evaluateGoal(this.#runningNodes());

@@ -1,12 +1,13 @@
 /** What a sweep of a user's protocol counts, and its summary. The counts are the `sightings` of the sweep's report. */
 import { formatQuantity, formatThousands } from '../../../views/words/words.js';
 import type { RunCounts } from '../lab/search.js';
+import { noModelText } from '../view/own-protocol-words.js';
 
 type Counted = { readonly sightings: Partial<RunCounts> };
 
 export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs: number } {
-  const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0 } = sightings;
-  return { runs: swarm + strokes, swarm, strokes, undecided, unchecked };
+  const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0, modelled = 0, unmodelled = 0 } = sightings;
+  return { runs: swarm + strokes, swarm, strokes, undecided, unchecked, modelled, unmodelled };
 }
 
 export function isNothingChecked(report: Counted): boolean {
@@ -17,19 +18,28 @@ export function isNothingChecked(report: Counted): boolean {
 export function protocolSummary(
   report: Counted & { readonly name: string; readonly seeds: number; readonly failed: number },
   seedsAsked: number,
-): string {
+): readonly string[] {
   const { name, seeds, failed } = report;
-  const { swarm, strokes, undecided, unchecked } = runCountsOf(report);
+  const { swarm, strokes, undecided, unchecked, modelled, unmodelled } = runCountsOf(report);
   const kinds = [
     ...(swarm > 0 ? [`${formatQuantity(swarm, 'run')} with random faults`] : []),
     ...(strokes > 0 ? [`${formatQuantity(strokes, 'run')} with random steps`] : []),
   ];
   const part = seeds < seedsAsked ? ` (${formatThousands(seeds)} of ${formatThousands(seedsAsked)} seeds)` : '';
   const all = `${kinds.join(' and ')}${part}`;
-  if (failed > 0) return `${name}: ${formatQuantity(failed, 'seed')} FAILED in ${all}`;
+  if (failed > 0) return [`${name}: ${formatQuantity(failed, 'seed')} FAILED in ${all}`];
+  if (modelled > 0)
+    return [
+      `${name}: no property was violated in ${all}`,
+      `the answers fit the model in all ${formatQuantity(modelled, 'run')} that had any`,
+    ];
+  const answers = unmodelled > 0 ? [noModelText] : [];
   if (isNothingChecked(report))
-    return `${name}: safety is unknown: no node decided anything in ${all}, and the protocol exports no invariants`;
+    return [
+      `${name}: safety is unknown: no node decided anything in ${all}, and the protocol exports no invariants`,
+      ...answers,
+    ];
   const idle = `. In ${formatThousands(undecided)} of them no node decided anything`;
   const meaning = unchecked === 0 ? '' : ', so these checked nothing';
-  return `${name}: no property was violated in ${all}${undecided === 0 ? '' : `${idle}${meaning}`}`;
+  return [`${name}: no property was violated in ${all}${undecided === 0 ? '' : `${idle}${meaning}`}`, ...answers];
 }

@@ -8,7 +8,7 @@ import { runUserCode as runGuarded } from '../../../system/user-code.js';
 import { ProtocolMonitor } from '../check/protocol-monitor.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { createGuardedMachine, type RunUserCode } from '../core/guarded-machine.js';
-import { clientOf } from '../core/protocol-machine.js';
+import { clientsOf } from '../core/client-requests.js';
 import { ownLayoutOf } from '../layout.js';
 import { ownPresetOf } from '../preset/preset.js';
 import { type LoadedProtocol, loadProtocol } from './load-protocol.js';
@@ -32,7 +32,7 @@ export function protocolRunOf(
   runUserCode: RunUserCode,
 ): LoadedRun {
   const { protocol, file } = loaded;
-  const made = ownPresetOf(name, ownLayoutOf(protocol.nodes, clientOf(protocol)), overrides, seed);
+  const made = ownPresetOf(name, ownLayoutOf(protocol.nodes, clientsOf(protocol)), overrides, seed);
   if (!made.ok) return made;
   const { preset } = made;
   const createMonitor: CreateRunMonitor = (output) => new ProtocolMonitor(protocol, runUserCode, output, loaded);

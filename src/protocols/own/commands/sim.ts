@@ -1,5 +1,5 @@
 /** paxos-tui sim ./my-protocol.js: simulates a user's protocol with one seed, or searches many for a bug. */
-import { clientOf } from '../core/protocol-machine.js';
+import { clientsOf } from '../core/client-requests.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import { idleFaultsOf, runInMode, runOneSeed } from '../lab/search.js';
@@ -54,7 +54,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
 function givenFaultsOf(file: string, protocol: UserProtocol, options: ProtocolJob['options']): ProtocolFaults | string {
   const { set, strokes } = options;
   const presetOf = (settings: readonly string[]) =>
-    ownPresetOf(file, ownLayoutOf(protocol.nodes, clientOf(protocol)), settings, defaultSeed);
+    ownPresetOf(file, ownLayoutOf(protocol.nodes, clientsOf(protocol)), settings, defaultSeed);
   const usable = set.filter((setting) => {
     const alone = presetOf([setting]);
     const isIgnored = !alone.ok && isHarmlessSetting(setting);

@@ -14,6 +14,8 @@ export const formatMark = `export const paxosTuiFormat = ${latestFormat}`;
 const markedExports = {
   assumptions: (value: unknown): boolean => Object.keys(value ?? {}).some((name) => name in noAssumptions),
   nodesNeeded: (value: unknown): boolean => Number.isInteger(value),
+  clients: (value: unknown): boolean => Array.isArray(value) && value.length > 0 && value.every(Array.isArray),
+  model: (value: unknown): boolean => typeof value === 'object' && value !== null && 'apply' in value,
 } as const;
 
 export type MarkedExports = { readonly [Name in keyof typeof markedExports]?: unknown };

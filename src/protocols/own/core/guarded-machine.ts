@@ -4,8 +4,8 @@ import type { Effect } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { PrintedLines } from './printed-lines.js';
 import { createProtocolClient } from './protocol-client.js';
-import { clientOf, ProtocolMachine, type UserCall } from './protocol-machine.js';
-import { type NodeHost, requestsOf, type UserProtocol } from './user-protocol.js';
+import { ProtocolMachine, type UserCall } from './protocol-machine.js';
+import type { NodeHost, UserProtocol } from './user-protocol.js';
 
 /**
  * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
@@ -28,7 +28,7 @@ export type NodeSurroundings = {
 export const userCodeLimitMs = 3_000;
 
 export function createGuardedMachine(protocol: UserProtocol, self: NodeId, around: NodeSurroundings): Machine {
-  if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
+  if (self >= protocol.nodes) return createProtocolClient(protocol, self);
   const machine = new ProtocolMachine(protocol, self, around.host);
   let isStopped = false;
   return {

@@ -1,10 +1,12 @@
 /**
- * The client of a user's protocol. It sends one request at a time. Until the answer comes, it repeats the request to
+ * A client of a user's protocol. It sends one request at a time. Until the answer comes, it repeats the request to
  * one node after the other, so it needs to know nothing about leaders. Typed requests wait behind those of the file.
  */
-import { nodeId } from '../../../paxos/ballot.js';
+import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
+import { firstIdOf, requestListsOf, typedIdOf } from './client-requests.js';
+import type { UserProtocol } from './user-protocol.js';
 import { recordableText } from './user-values.js';
 
 /** The message from the client to a node. Every copy of a request has the same `id`. */
@@ -14,28 +16,31 @@ type AnswerBody = { readonly type: 'answer'; readonly id: number; readonly answe
 export const answerBody = (id: number, answerJson: string): string =>
   `{"type":"answer","id":${id},"answer":${answerJson}}`;
 
+type ClientMessage = { readonly type: 'request' | 'answer'; readonly id: number; readonly json: string };
+
 /** Returns the request or the answer in a message from or to the client. Null for any other message. */
-export function readClientMessage(body: string): { readonly type: 'request' | 'answer'; readonly json: string } | null {
+export function readClientMessage(body: string): ClientMessage | null {
   try {
     const message: RequestBody | AnswerBody = JSON.parse(body);
     if (typeof message.id !== 'number' || Object.keys(message).length !== 3) return null;
     const content =
       message.type === 'request' ? message.request : message.type === 'answer' ? message.answer : undefined;
-    return content === undefined ? null : { type: message.type, json: JSON.stringify(content) };
+    return content === undefined ? null : { type: message.type, id: message.id, json: JSON.stringify(content) };
   } catch {
     return null; // The nodes may send `null`, and a recording may have been edited by hand.
   }
 }
 
 const retryMs = 100;
-/** A restarted client repeats the file's requests under their old ids. Typed ones get ids that are new to the nodes. */
-const typedIdsPerStart = 1_000_000;
 
-export function createProtocolClient(requests: readonly unknown[], nodeCount: number): Machine {
+export function createProtocolClient(protocol: UserProtocol, self: NodeId): Machine {
+  const [lists, nodeCount, client] = [requestListsOf(protocol), protocol.nodes, self - protocol.nodes];
+  const firstId = firstIdOf(lists, client);
   /** The open request comes first. */
-  const waiting = requests.map((request, id) => ({ id, request }));
-  let nextTypedId = requests.length;
-  let asked = 0;
+  const waiting = (lists[client] ?? []).map((request, index) => ({ id: firstId + index, request }));
+  let incarnation = 1;
+  let typedCount = 0;
+  let asked = client % nodeCount;
   let attempt = 0;
   const send = (): Effect[] => {
     const body = JSON.stringify({ type: 'request', ...waiting[0] });
@@ -52,11 +57,13 @@ export function createProtocolClient(requests: readonly unknown[], nodeCount: nu
   return {
     step(input) {
       if (input.type === 'boot') {
-        nextTypedId += (input.incarnation - 1) * typedIdsPerStart;
+        incarnation = input.incarnation;
         return begin();
       }
-      if (input.type === 'propose')
-        return waiting.push({ id: nextTypedId++, request: typedRequest(input.value, requests) }) === 1 ? begin() : [];
+      if (input.type === 'propose') {
+        const id = typedIdOf(lists, client, incarnation, typedCount++);
+        return waiting.push({ id, request: typedRequest(input.value, lists.flat()) }) === 1 ? begin() : [];
+      }
       if (waiting.length === 0) return [];
       if (input.type === 'timer' && input.timer.type === 'operation-retry' && input.timer.attempt === attempt) {
         asked = (asked + 1) % nodeCount;

@@ -4,24 +4,21 @@
  * readings in a trace suffice to take the same steps again.
  */
 import { pushAll } from '../../../collections/long-lists.js';
-import { type NodeId, nodeId } from '../../../paxos/ballot.js';
+import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect, Input, Timer } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
+import { requestListsOf } from './client-requests.js';
 import type { RequestBody } from './protocol-client.js';
 import { formatOf } from './file-format.js';
 import { SavedData } from './saved-data.js';
 import { EffectTranslator } from './user-effects.js';
-import { createNode, type NodeHost, requestsOf, type UserNode, type UserProtocol } from './user-protocol.js';
+import { createNode, type NodeHost, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, plainFieldsOf, recordableText, stateText } from './user-values.js';
 
 /** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
 export type UserCall = { readonly name: string; readonly given: string | null };
-
-/** The client has the id after the last node. Null if the protocol has no requests. */
-export const clientOf = (protocol: UserProtocol): NodeId | null =>
-  requestsOf(protocol) === null ? null : nodeId(protocol.nodes);
 
 /** Reports a broken invariant to the checker, by printing a line with a special prefix. */
 export const brokenRule = (text: string): Effect => ({
@@ -57,7 +54,7 @@ export class ProtocolMachine implements Machine {
     this.#translator = new EffectTranslator(
       self,
       protocol.nodes,
-      clientOf(protocol),
+      requestListsOf(protocol),
       (text) => this.#warn(text),
       formatOf(protocol),
     );
@@ -148,13 +145,17 @@ export class ProtocolMachine implements Machine {
     if (input.type !== 'message' || input.message.type !== 'json') return [];
     const { from, message } = input;
     const body: unknown = JSON.parse(message.body);
-    if (from !== clientOf(this.protocol)) {
+    if (from < this.protocol.nodes) {
       this.#warnIfMissing('message', 'a message');
       return this.#call('message', `given ${shortened(message.body)} from n${from}`, () => node?.message?.(from, body));
     }
     const { id, request } = body as RequestBody;
     this.#warnIfMissing('request', '"requests"');
-    return this.#call('request', `given ${shortened(JSON.stringify(request))}`, () => node?.request?.(id, request));
+    return this.#call('request', `given ${shortened(JSON.stringify(request))}`, () =>
+      formatOf(this.protocol) === 1
+        ? node?.request?.(id, request)
+        : node?.request?.(id, request, from - this.protocol.nodes),
+    );
   }
 
   #boot(disk: unknown): unknown {

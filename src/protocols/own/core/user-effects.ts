@@ -2,6 +2,7 @@
 import { decreeNumber, type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { FileFormat } from './file-format.js';
+import { clientOfRequest, type RequestLists } from './client-requests.js';
 import { answerBody } from './protocol-client.js';
 import { wholeSave } from './saved-data.js';
 import { decisionText, recordableText, toJson } from './user-values.js';
@@ -17,11 +18,10 @@ export class EffectTranslator {
   readonly #timerNames = new Map<number, string>();
   #timerCount = 0;
 
-  /** `client` is null if the protocol has no requests. */
   constructor(
     private readonly self: NodeId,
     private readonly nodeCount: number,
-    private readonly client: NodeId | null,
+    private readonly requestLists: RequestLists,
     private readonly warn: (text: string) => void,
     private readonly format: FileFormat,
   ) {}
@@ -134,15 +134,19 @@ export class EffectTranslator {
       this.warn(`${problem}, so the decision counts for slot 0`);
       return this.#decide(value, 0);
     }
+    if (value === undefined)
+      this.warn('a node decides undefined, on which all nodes agree too easily; is a name misspelt?');
     const proposal = { ballot: { round: 0, node: this.self }, value: decisionText(value) };
     return { type: 'decide', decree: decreeNumber(slot), proposal, counted: true };
   }
 
   #answer(answer: unknown, id: unknown): Effect | null {
-    if (this.client === null) throw new Error('there is no client to answer, since the protocol exports no "requests"');
+    if (this.requestLists.length === 0)
+      throw new Error('there is no client to answer, since the protocol exports no "requests"');
     if (!isWholeNumberUpTo(id, Number.MAX_SAFE_INTEGER))
       throw new Error(`"to" of an answer must be the id that request(id, request) was given, not ${decisionText(id)}`);
-    return this.#send([this.client], answerBody(id, this.#messageJson(answer)));
+    const client = nodeId(this.nodeCount + clientOfRequest(this.requestLists, id));
+    return this.#send([client], answerBody(id, this.#messageJson(answer)));
   }
 }
 

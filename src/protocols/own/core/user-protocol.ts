@@ -2,6 +2,8 @@
 import { assumptionsProblem } from './assumptions.js';
 import { takesHost } from './fourth-parameter.js';
 import { formatMark, formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
+import { clientsProblem } from './client-requests.js';
+import { modelProblem } from './user-model.js';
 
 export type UserProtocol = {
   /** The mark of the file's format. Read it, and the exports that need it, with file-format.ts. */
@@ -14,7 +16,7 @@ export type UserProtocol = {
   readonly invariants?: { readonly [sentence: string]: NodesCheck };
   /** What the nodes must reach once the faults have ended. Read it with `goalOf`. */
   readonly goal?: unknown;
-  /** What a client asks, one request after the other. Read it with `requestsOf`. */
+  /** What a client asks, one request after the other. Read it with `requestListsOf`. */
   readonly requests?: unknown;
 };
 
@@ -25,7 +27,7 @@ export type UserNode = {
   start?(): unknown;
   message?(from: number, message: unknown): unknown;
   timer?(name: string): unknown;
-  request?(id: number, request: unknown): unknown;
+  request?(id: number, request: unknown, client?: number): unknown;
   describe?(): unknown;
 };
 
@@ -62,6 +64,8 @@ export function protocolProblem(given: unknown): string | null {
   if (unassumable !== null) return unassumable;
   if (typeof invariants !== 'object' || invariants === null)
     return `invariants: expected an object with a function for each invariant, found ${typeof invariants}`;
+  const ofService = clientsProblem(given as UserProtocol) ?? modelProblem(given as UserProtocol);
+  if (ofService !== null) return ofService;
   const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
   return wrong === undefined ? null : `invariants: "${wrong[0]}" must be a function`;
 }
@@ -73,9 +77,6 @@ export function goalOf(protocol: UserProtocol): NodesCheck | null {
   const { goal } = protocol;
   return typeof goal === 'function' && (goal.length <= 1 || formatOf(protocol) > 1) ? (goal as NodesCheck) : null;
 }
-
-export const requestsOf = ({ requests }: UserProtocol): readonly unknown[] | null =>
-  Array.isArray(requests) ? requests : null;
 
 /** Null stands for all nodes. */
 export function nodesNeededOf(protocol: UserProtocol): number | null {
@@ -90,7 +91,7 @@ export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
   ...(protocol.goal !== undefined && goalOf(protocol) === null
     ? ['"goal" has no effect: it is not a function goal(nodes)']
     : []),
-  ...(protocol.requests !== undefined && requestsOf(protocol) === null
+  ...(protocol.requests !== undefined && !Array.isArray(protocol.requests)
     ? ['"requests" has no effect: it is not an array']
     : []),
   ...(markedExportsOf(protocol).nodesNeeded !== undefined && nodesNeededOf(protocol) === null

@@ -19,7 +19,8 @@ export function decisionText(value: unknown): string {
 
 const startOfOtherValue = /^(?:$|["[{]|(?:Set|Map) \{|(?:-?(?:\d[\d.e+-]*n?|Infinity)|NaN|true|false|null|undefined)$)/;
 
-function canonicalText(given: unknown): string {
+/** Like `decisionText`, but on one line, of any length, and with quotes around each string. */
+export function canonicalText(given: unknown): string {
   const value = withToJson(given);
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
@@ -61,6 +62,23 @@ export function toJson(value: unknown): { readonly json: string; readonly change
     return part;
   });
   return { json: json ?? 'null', change };
+}
+
+/** Says what JSON would lose of the value, or returns null. */
+export function jsonProblem(value: unknown): string | null {
+  try {
+    const { change } = toJson(value);
+    return change?.isLoss === true ? change.text : null;
+  } catch {
+    return 'it has a cycle or a BigInt, which JSON cannot hold';
+  }
+}
+
+/** Names a wrong value in a sentence. */
+export function foundText(value: unknown): string {
+  if (typeof value === 'function') return 'a function';
+  const text = stateText(value);
+  return text.length <= 60 ? text : `${text.slice(0, 60)}...`;
 }
 
 /** Deeper data may be a cycle. */

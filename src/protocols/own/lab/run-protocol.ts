@@ -2,7 +2,7 @@
  * Runs a user's protocol in virtual time, and judges it. Whatever only the user's code can tell goes into the trace, so
  * the verdict follows from the recording alone.
  */
-import { OwnProtocolOutcome } from '../check/own-protocol-outcome.js';
+import { type AnswerCheck, OwnProtocolOutcome } from '../check/own-protocol-outcome.js';
 import { createJudge } from '../../../checker/judge.js';
 import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
@@ -22,14 +22,17 @@ import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
 import type { RunUserCode } from '../core/guarded-machine.js';
 import { PrintedLines } from '../core/printed-lines.js';
-import { brokenRule, clientOf, ProtocolMachine } from '../core/protocol-machine.js';
+import { brokenRule, ProtocolMachine } from '../core/protocol-machine.js';
+import { clientsOf, requestCountOf, requestListsOf } from '../core/client-requests.js';
+import { type AnswerJudge, createAnswerJudge } from '../check/answer-judge.js';
+import { modelOf } from '../core/user-model.js';
 import { RunSize } from './run-size.js';
 import { GoalFindings } from '../check/goal-findings.js';
 import type { Hindrance } from '../../../checker/verdict/progress.js';
 import { createTimedStage, type Stage, type StageOptions } from './stage.js';
 import { walkAtRandom } from './walk.js';
 import { UserChecks } from '../core/user-checks.js';
-import { protocolWarnings, requestsOf, type UserNode, type UserProtocol } from '../core/user-protocol.js';
+import { protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 
 export type ProtocolSetup = {
   readonly protocol: UserProtocol;
@@ -51,10 +54,13 @@ export type ProtocolRun = {
   /** Each node's state at the end; null for a node that is down. */
   readonly states: readonly unknown[];
   readonly hasDecision: boolean;
+  readonly answers: AnswerCheck;
   /** Whether the run was stopped before its end: at a limit, or because a check could not be evaluated. */
   readonly isCutOff: boolean;
   /** Sentences about things in the user's code that do not work as they seem to. */
   readonly warnings: readonly string[];
+  /** The topic of each warning whose words differ from run to run. */
+  readonly warningTopics: ReadonlyMap<string, string>;
 };
 
 /** After the nodes have done their work, the run goes on for at least this long, since a node may change its mind. */
@@ -92,6 +98,8 @@ class ProtocolRunner {
   readonly #machines = new Map<NodeId, ProtocolMachine>();
   readonly #warnings: Set<string>;
   readonly #checks: UserChecks;
+  readonly #answers: AnswerJudge;
+  readonly #warningTopics = new Map<string, string>();
   readonly #preset: Preset;
   readonly #startCounts = new Map<NodeId, number>();
   /** Null while the nodes start for the first time. */
@@ -120,6 +128,10 @@ class ProtocolRunner {
     const { protocol, name, seed } = setup;
     this.#warnings = new Set(protocolWarnings(protocol));
     this.#checks = new UserChecks(protocol, this.#nodeSource(), (text) => this.#warnings.add(text));
+    this.#answers = createAnswerJudge(protocol, (text, topic) => {
+      this.#warnings.add(text);
+      this.#warningTopics.set(text, topic);
+    });
     this.#preset = presetOf(protocol, name, seed, faults);
     this.#states = Array.from({ length: protocol.nodes }, () => null);
   }
@@ -135,7 +147,8 @@ class ProtocolRunner {
     if (end !== 'done') {
       const machine = [...this.#machines].find(([, { runningCall }]) => runningCall !== null);
       const { name, given = null } = machine?.[1].runningCall ?? {};
-      const call = machine === undefined ? this.#checks.runningCheck : `${name}() function of n${machine[0]}`;
+      const check = this.#checks.runningCheck ?? this.#answers.runningCall;
+      const call = machine === undefined ? check : `${name}() function of n${machine[0]}`;
       this.#cutOffReason =
         `your ${call ?? 'protocol'} did not return within ${limitMs / 1000} s` +
         `${given === null ? '' : ` (${given})`}. Look for an endless loop`;
@@ -161,8 +174,10 @@ class ProtocolRunner {
       events: this.#stage?.eventCount() ?? 0,
       states: this.#states,
       hasDecision: this.#outcome.hasDecision,
+      answers: this.#outcome.answerCheck,
       isCutOff: reason !== null,
       warnings: [...this.#warnings],
+      warningTopics: this.#warningTopics,
     };
   }
 
@@ -231,7 +246,7 @@ class ProtocolRunner {
 
   #createMachine(self: NodeId): Machine {
     const { protocol, seed } = this.setup;
-    if (self === clientOf(protocol)) return createProtocolClient(requestsOf(protocol) ?? [], protocol.nodes);
+    if (self >= protocol.nodes) return createProtocolClient(protocol, self);
     const start = (this.#startCounts.get(self) ?? 0) + 1;
     this.#startCounts.set(self, start);
     const random = seededRandom(hashNumbers(seed, 0x5eed, self, start));
@@ -279,7 +294,8 @@ class ProtocolRunner {
     const { protocol } = this.setup;
     const { invariantNames: invariants, hasGoal } = this.#checks;
     this.#goal = new GoalFindings(run, protocol, (finding) => this.#report(finding));
-    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestsOf(protocol)?.length ?? 0 });
+    this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestCountOf(requestListsOf(protocol)) });
+    if (modelOf(protocol) !== null) this.#goal.note({ type: 'model' });
   }
 
   #onStep(record: StepRecord): void {
@@ -295,6 +311,8 @@ class ProtocolRunner {
     const rules = broken.map(({ invariant }) => brokenRule(invariant));
     this.#append(rules.length === 0 ? record : { ...record, effects: [...record.effects, ...rules] });
     if (failure !== null) this.#cutOffReason = `after ${stepText(record)}, ${failure}`;
+    const ofAnswers = this.#answers.fold(record);
+    if (ofAnswers !== null) this.#report(ofAnswers);
   }
 
   #nodeSource(): NodeSource {
@@ -362,7 +380,7 @@ function presetOf(
       rules: [...rules, ...(lasting?.rules ?? [])],
       events,
     },
-    configuration: ownLayoutOf(protocol.nodes, clientOf(protocol)),
+    configuration: ownLayoutOf(protocol.nodes, clientsOf(protocol)),
     ...{ clients: [], ports: [], pace: 'normal', crashes: [] },
     ...{ storage: lasting?.storage ?? 'disk', groups: lasting?.groups ?? [] },
     expect: { outcome: 'answered', withinMs: goalWithinMs },

@@ -5,7 +5,7 @@ import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../../sim/seeds/seeds.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { isPrinted } from '../core/printed-lines.js';
-import { requestsOf } from '../core/user-protocol.js';
+import { clientsOf } from '../core/client-requests.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';
 import { shrinkFaults, shrinkSteps } from './shrink.js';
@@ -34,14 +34,14 @@ export const searchModes: readonly RunMode[] = ['swarm', 'strokes'];
  * likewise after crashes that the assumptions allow, and that the nodes need not get over.
  */
 export function isFailure({ protocol }: ProtocolSetup, mode: RunMode, run: ProtocolRun): boolean {
-  if (run.verdict.state === 'violated' || run.isCutOff) return true;
+  if (run.verdict.state === 'violated' || run.isCutOff || run.answers === 'unjudged') return true;
   const hasCrashes =
     run.obstacles.some(({ kind }) => kind === 'recovering') ||
     (assumptionsOf(protocol).noRestarts && run.states.includes(null));
   const isWorkOwed =
     mode === 'plain' ||
     (mode === 'swarm' && !hasCrashes) ||
-    (requestsOf(protocol) !== null && run.obstacles.length === 0);
+    (clientsOf(protocol).length > 0 && run.obstacles.length === 0);
   return isWorkOwed && run.outcome.state === 'failed';
 }
 
@@ -82,8 +82,11 @@ export type ProtocolFailure = {
   readonly difference: string | null;
 };
 
-/** The `sightings` of a search: runs with a clock, walks, runs in which no node decided, and runs that checked nothing. */
-export type RunCounts = Record<'swarm' | 'strokes' | 'undecided' | 'unchecked', number>;
+/**
+ * The `sightings` of a search: runs with a clock, walks, runs in which no node decided, runs that checked nothing, and
+ * runs with answers that were checked against a model, or had none.
+ */
+export type RunCounts = Record<'swarm' | 'strokes' | 'undecided' | 'unchecked' | 'modelled' | 'unmodelled', number>;
 
 const leftWarning = "the faults that you have added leave the protocol's assumptions";
 
@@ -96,13 +99,15 @@ export function runProtocolSeed(
   const { seed } = setup;
   const runIn = (mode: RunMode): SeedRun<ProtocolFailure> => {
     const run = runInMode(setup, mode, given);
-    const { verdict, outcome, events } = run;
+    const { verdict, outcome, events, warningTopics } = run;
     const warnings = verdict.leftAssumptions === undefined ? run.warnings : [leftWarning, ...run.warnings];
     const sightings: RunCounts = {
       swarm: Number(mode !== 'strokes'),
       strokes: Number(mode === 'strokes'),
       undecided: Number(!run.hasDecision),
       unchecked: Number(verdict.state === 'unknown'),
+      modelled: Number(run.answers === 'checked'),
+      unmodelled: Number(run.answers === 'no-model'),
     };
     const failure = isFailure(setup, mode, run) ? { seed, mode, verdict, outcome, difference: null } : null;
     onRun?.(mode, run, failure !== null);
@@ -113,7 +118,8 @@ export function runProtocolSeed(
       const text = differenceText(seed, differing, run);
       return { text, failure: { seed, mode, verdict, outcome, difference: text } };
     };
-    return { events, decrees: 0, sightings, verdict, warnings, idleFaults: idleFaultsOf(run, given), failure, repeat };
+    const idleFaults = idleFaultsOf(run, given);
+    return { events, decrees: 0, sightings, verdict, warnings, warningTopics, idleFaults, failure, repeat };
   };
   return trySeed(modes, runIn, repetition);
 }

@@ -4,5 +4,5 @@ export type { UserProtocol } from '../core/user-protocol.js';
 export { noFaults } from './protocol-faults.js';
 export type { ProtocolRun } from './run-protocol.js';
 export { idleFaultsOf, type ProtocolSeed, runOneSeed, runProtocolSeed, searchModes, shrinkFailure } from './search.js';
-export { clientOf } from '../core/protocol-machine.js';
+export { clientsOf } from '../core/client-requests.js';
 export { ownLayoutOf } from '../layout.js';

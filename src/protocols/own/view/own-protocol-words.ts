@@ -8,7 +8,12 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
   switch (finding.type) {
     case 'checks':
     case 'assumptions':
+    case 'model':
       return null;
+    case 'answer-wrong':
+      return wrongAnswerText(finding);
+    case 'answers-unjudged':
+      return `the answers cannot be checked: ${finding.reason}`;
     case 'goal-reached':
       return 'the goal was reached';
     case 'goal-lost':
@@ -48,6 +53,23 @@ export const assumptionNames = (assumptions: Assumptions): readonly string[] =>
   (Object.keys(noAssumptions) as (keyof Assumptions)[])
     .filter((name) => assumptions[name] !== noAssumptions[name])
     .map((name) => assumptionWords(name, assumptions));
+
+export const noModelText = 'answers were not checked: the protocol has no model (see docs/own-protocol.md)';
+
+export function wrongAnswerText({
+  operations,
+  allowed,
+  allowedCount,
+}: ProtocolFinding & { type: 'answer-wrong' }): string {
+  const { client, request = '', answer } = operations.at(-1) ?? {};
+  const got = `c${client} got ${shortened(answer?.text ?? '')} for ${shortened(request)}`;
+  if (allowed.length === 0) return `${got}, but no order of the requests gives that answer`;
+  const others = allowedCount > allowed.length ? [`one of ${allowedCount - allowed.length} more`] : [];
+  return `${got}, but the model allows only ${[...allowed.map(shortened), ...others].join(' or ')}`;
+}
+
+const shortened = (json: string): string =>
+  json.length <= 60 ? json : `${json.slice(0, 60)}... (${json.length} characters)`;
 
 const determinismAdvice = 'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
 

@@ -1,4 +1,5 @@
 /** Follows each node of a user's protocol: its state, its decisions and its timers; and the request that was typed. */
+import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { NodeTracker, TrackedCluster } from '../../../views/cluster/node-steps.js';
@@ -17,8 +18,8 @@ const emptyUserNode: UserNodeView = { fields: [], changedNames: [], decisions: [
 
 export class OwnTracker implements NodeTracker {
   typedCommand: TypedCommand | null = null;
-  /** The client takes requests in turn. This many typed ones wait, of which the newest is `typedCommand`. */
-  private typedWaiting = 0;
+  /** A client takes requests in turn. This many typed ones wait at each. The newest of all is `typedCommand`. */
+  private readonly typedWaiting = new Map<NodeId, number>();
   private fileRequests = 0;
 
   fork(): OwnTracker {
@@ -58,11 +59,12 @@ export class OwnTracker implements NodeTracker {
 
   #foldClientStep(node: MutableNode, { input, effects }: StepRecord): void {
     if (input.type === 'boot') {
-      this.typedWaiting = 0;
-      if (this.typedCommand?.answer === null) this.typedCommand = { ...this.typedCommand, isForgotten: true };
+      this.typedWaiting.delete(node.node);
+      if (this.typedCommand?.answer === null && this.typedCommand.client === node.node)
+        this.typedCommand = { ...this.typedCommand, isForgotten: true };
     }
     if (input.type === 'propose') {
-      this.typedWaiting++;
+      this.#addWaiting(node.node, 1);
       const unknown = { id: null, slot: null, answer: null, refusal: null, place: null };
       const flags = { isDecided: false, isRead: false, isForgotten: false };
       this.typedCommand = { client: node.node, operation: input.value, ...unknown, ...flags };
@@ -77,9 +79,16 @@ export class OwnTracker implements NodeTracker {
         continue;
       }
       node.client = { ...node.client, lastOperation: effect.operation, lastResult: '' };
-      if (typed !== null && sequence >= this.fileRequests && --this.typedWaiting === 0)
+      const isTyped = this.typedWaiting.has(node.node) && sequence >= this.fileRequests;
+      if (isTyped && this.#addWaiting(node.node, -1) === 0 && typed?.client === node.node)
         this.typedCommand = { ...typed, id: { session, sequence } };
     }
+  }
+
+  #addWaiting(client: NodeId, change: number): number {
+    const count = (this.typedWaiting.get(client) ?? 0) + change;
+    this.typedWaiting.set(client, count);
+    return count;
   }
 }
 
