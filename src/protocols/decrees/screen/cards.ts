@@ -240,7 +240,11 @@ function phaseCaptions(facts: RunFacts): readonly (readonly Span[])[] {
   const { decidedCount, totalCount } = countDecidedNodes(cluster);
   const reached: readonly (readonly [name: string, isDone: boolean])[] = [
     ['roles', sentTypes.length > 0 || nodes.some(({ hasAssignedRole }) => hasAssignedRole)],
-    ...(['request', 'prepare', 'promise', 'accept'] as const).map((type) => [type, sentTypes.includes(type)] as const),
+    ['request', sentTypes.includes('request')],
+    ['prepare', sentTypes.includes('prepare')],
+    // One promise does not end the first phase. A proposer that has enough of them asks for votes.
+    ['promise', sentTypes.includes('promise') && sentTypes.includes('accept')],
+    ['accept', sentTypes.includes('accept')],
     ['chosen', facts.chosenProposal !== null || decidedValues.length > 0],
     ['learned', decidedCount > 0 && decidedCount === totalCount],
   ];
