@@ -24,6 +24,7 @@ const nodeCount = 3;
 const majority = Math.floor(nodeCount / 2) + 1;
 /** What each of two clients asks, one request after the other. */
 const clients = [['put a 1', 'get a'], ['put a 2']];
+const putIds = clients.flat().flatMap((command, id) => (command.startsWith('put') ? [id] : []));
 
 /** The service, as if one machine ran it. @param {Map<string, string>} store @param {string} command */
 function execute(store, command) {
@@ -238,5 +239,6 @@ export default {
         nodes.every((node) => node.term > leader.term || node.termAt(node.commit) === leader.termAt(node.commit)),
       ),
   },
-  goal: (nodes) => nodes.every((node) => node.results.size >= clients.flat().length),
+  // Every node executes every `put`.
+  goal: (nodes) => nodes.every((node) => putIds.every((id) => node.results.has(id))),
 };

@@ -22,7 +22,10 @@ import { runUserCode } from '../system/user-code.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { printable } from '../views/words/printable.js';
 import {
+  formatOf,
+  modelOf,
   noFaults,
+  noModelText,
   readProtocol,
   clientsOf,
   idleFaultsOf,
@@ -216,14 +219,23 @@ function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed
     for (const warning of run.warnings) warn(warning);
     return { ...run, seed, idleFaults: idleFaultsOf(run, planned) };
   };
-  if (seeds === null) return createRun(finish(seed, runOneSeed(setup, isRandom ? 'swarm' : 'plain', planned)));
+  const telling = (run: Run): Run => {
+    if (!run.verdict.holds || run.answers.length === 0 || modelOf(protocol) !== null) return run;
+    if (formatOf(protocol) > 1)
+      return { ...run, verdict: { ...run.verdict, text: `${run.verdict.text}, but ${noModelText}` } };
+    // A test of an unmarked file may compare the verdict's text.
+    warn(noModelText);
+    return run;
+  };
+  if (seeds === null) return telling(createRun(finish(seed, runOneSeed(setup, isRandom ? 'swarm' : 'plain', planned))));
   const modes = isRandom ? searchModes : (['plain'] as const);
-  return search(seeds, 'first', (seed, repetition, offer) => {
+  const found = search(seeds, 'first', (seed, repetition, offer) => {
     const seeded = { ...setup, seed };
     return runProtocolSeed(seeded, { modes, given: planned, repetition }, (mode, run, isFailed) =>
       offer({ ...run, seed, isFailed, shrink: () => finish(seed, shrinkFailure(seeded, mode, run)?.run ?? run) }),
     );
   });
+  return telling(found);
 }
 
 function protocolOf(given: Protocol | string): UserProtocol {

@@ -144,6 +144,7 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
       hidesFuture ? 'The checks cover the run up to this event.' : 'The checks cover the whole run.',
       ...assumedLines(whole).map(asSentence),
       ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
+      ...(verdict.limits ?? []).map((limit) => `Note: ${limit}.`),
       ...(at.stuck === null ? [] : [`${obstacleHeading(at.obstacle)} yet: ${at.stuck}.`]),
     ].join(' '),
   );

@@ -47,6 +47,19 @@ const programs = {
     simulate({ protocol: { nodes: 3, create: (id) => (id === 0 ? new Leader() : new Follower()) } });
     const [a, b] = [{ nodes: 3, create: () => new Leader() }, { nodes: 3, create: () => new Follower() }];
     for (const protocol of [a, b]) simulate({ protocol });`,
+  'has-model': `
+    const model: import('paxos-tui').ProtocolModel<{ owner: number }, 'take'> = {
+      create: () => ({ owner: -1 }),
+      apply: (state, _request, client) => (state.owner = client),
+    };
+    const lock: Protocol = { paxosTuiFormat: 2, nodes: 1, clients: [['take'], ['take']], model,
+      create: () => ({ request: (id, _request, client) => [{ answer: client.toFixed(), to: id }] }) };
+    simulate({ protocol: lock });
+    lock.model?.apply(lock.model.create(), 'take', 0);
+    lock.create(0, [0], undefined).request?.(0, 'take');
+    const unmarked = { nodes: 1, clients: 2, model: 'crash-stop', create: () => ({ start: () => [] }) };
+    simulate({ protocol: unmarked });`,
+  'wrong-model': 'const p: Protocol = { nodes: 1, create: () => ({}), model: { create: () => 0, apply: () => 0 } };',
   'wrong-effect': 'simulate({ protocol: { nodes: 1, create: () => ({ start: () => [{ send: 1 }] }) } });',
   'wrong-state': `
     const { states } = simulate({ protocol: { nodes: 1, create: () => ({ votes: 0, start: () => [] }) } });
@@ -65,5 +78,9 @@ test('only the wrong programs are refused', () => {
   const files = Object.keys(programs).map((name) => `${name}.mts`);
   const words = [resolve('node_modules/typescript/bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', ...files];
   const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
-  expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual(['wrong-effect.mts', 'wrong-state.mts']);
+  expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual([
+    'wrong-effect.mts',
+    'wrong-model.mts',
+    'wrong-state.mts',
+  ]);
 });

@@ -1,13 +1,23 @@
 /** The protocols in examples/ do what their opening comments say. */
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import paxos from '../../../examples/paxos.mjs';
 import raft from '../../../examples/raft.mjs';
 import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
 import { runHere } from '../../cli/run-here.js';
+
+function changedRaft(right: string, wrong: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const text = readFileSync(new URL('../../../examples/raft.mjs', import.meta.url), 'utf8');
+  writeFileSync(join(folder, 'raft.mjs'), text.replace(right, wrong));
+  return join(folder, 'raft.mjs');
+}
 
 test.each<[string, Protocol]>([
   ['Paxos', paxos],
@@ -29,6 +39,19 @@ test('Paxos chooses one of the fruits without its first node', () => {
 test.each([0, 1, 2])('Raft answers every request although node %i dies', (kill) => {
   const { answers, verdict } = simulate({ protocol: raft, faults: [{ at: '250ms', kill }] });
   expect([answers.length, verdict.holds]).toEqual([3, true]);
+});
+
+test('Raft elects a leader and answers with one node', () => {
+  const { verdict, expectation } = simulate({ protocol: changedRaft('const nodeCount = 3', 'const nodeCount = 1') });
+  expect([verdict.holds, expectation.holds]).toEqual([true, true]);
+});
+
+test("a Raft that reads from the leader's store gives a stale answer", () => {
+  const early = 'if (this.results.has(id)) return';
+  const read =
+    "if (this.role === 'leader' && command === 'get a') return [{ answer: execute(this.store, command), to: id }];";
+  const protocol = changedRaft(early, `${read} ${early}`);
+  expect(simulate({ protocol, seeds: 500 }).verdict.violations).toMatchObject([{ property: 'linearizability' }]);
 });
 
 test('two-phase commit blocks while its coordinator is dead, and goes on once it is back', () => {

@@ -1,6 +1,9 @@
 /** What the library and the threads of a search need to simulate a user's protocol. */
 export { readProtocol } from '../core/read-protocol.js';
 export type { UserProtocol } from '../core/user-protocol.js';
+export { formatOf } from '../core/file-format.js';
+export { noModelText } from '../view/own-protocol-words.js';
+export { modelOf } from '../core/user-model.js';
 export { noFaults } from './protocol-faults.js';
 export type { ProtocolRun } from './run-protocol.js';
 export { idleFaultsOf, type ProtocolSeed, runOneSeed, runProtocolSeed, searchModes, shrinkFailure } from './search.js';
