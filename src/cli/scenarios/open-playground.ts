@@ -26,7 +26,6 @@ import type { Guide, GuideStep } from '../../tui/state/state.js';
 import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';
 import { TurningPointFold } from '../../views/trace/turning-points.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import { hasEffect } from '../../views/trace/step.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
 import { findBug, unknownBugText } from '../basics/quirk-words.js';
@@ -107,10 +106,7 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
     if (changes.length > 0) return changes.join(' ');
     const line = log.lines.findLast((each) => isInside(each) && each.level !== 'debug');
     if (line === undefined) return null;
-    const record = trace[line.event - 1];
-    const isAnswer = record?.kind === 'step' && hasEffect(record, 'respond');
-    const verb = isAnswer ? 'is answered: ' : '';
-    return `${line.label} ${verb}${line.text}.`;
+    return `${line.label} ${line.text}.`;
   };
 }
 
