@@ -150,6 +150,8 @@ function standingHints(state: State, facts: RunFacts, labelWidthMax = 10): reado
 /** The keys that follow the standing ones if there is room, unless the moment calls for others. */
 const preferredKeys = ['L', '4', 'b', 'B', 'o'];
 
+const firstPlayKeys = ['space', 'enter', 'backspace', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
+
 /**
  * Returns as many key hints as fit into the footer, in order of priority. Room is reserved for the standing keys
  * and for "help". In guided runs and the playground, room is also reserved for hints such as "home", unless the screen
@@ -188,13 +190,14 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
   const hasMessage = standing.length > 0 && selectedMessage(state, facts) !== null;
   const ofMessage = hasMessage ? ['enter', 'backspace'].flatMap(withKey) : [];
   const ofPause = standing.length === 0 ? [] : [...bindings.filter(({ keys }) => keys[0] === 'right'), ...withKey('Z')];
+  const ofPlay = state.screen === 'play' && state.overlay === null ? firstPlayKeys.flatMap(withKey) : [];
   const hintOf = ({ keys: [name = ''], hint }: KeyBinding): KeyHint => ({
     name,
-    key: footerKeyName(name, state),
+    key: name === 'down' && ofPlay.length > 0 ? selectHint(state).key : footerKeyName(name, state),
     hint,
   });
   const ofView = shownGuide(state) === null ? [] : withKey('5');
-  const first = [...new Set([...ofPage, ...ofGuide, ...ofView, ...urgent, ...ofMessage])];
+  const first = [...new Set([...ofPage, ...ofGuide, ...ofView, ...urgent, ...ofMessage, ...ofPlay])];
   const others = [...new Set([...ofWhy, ...ofEnd, ...ofTime, ...ofRun, ...bindings])].filter(
     (binding) => !first.includes(binding) && !ofPause.includes(binding),
   );
@@ -240,7 +243,7 @@ const keySigns: { readonly [name: string]: string } = { right: '→', backspace:
 /** Puts quotes around the keys that would read as punctuation between two hints. */
 function footerKeyName(name: string, { isAscii, screen }: State): string {
   if (/^[.,:]$/.test(name)) return `"${name}"`;
-  const sign = screen === 'run' ? keySigns[name] : undefined;
+  const sign = screen === 'run' || screen === 'play' ? keySigns[name] : undefined;
   return sign === undefined || isAscii ? displayedKeyName(name) : sign;
 }
 

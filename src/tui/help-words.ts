@@ -489,15 +489,15 @@ export const playWordHelp: readonly HelpLine[] = [
     keys: '1.Amy',
     text:
       "this is Amy's ballot in round 1. A higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, the " +
-      'name that comes later in the Friends table wins: 1.Ben beats 1.Amy',
+      'name that was listed later at the start wins: 1.Ben beats 1.Amy',
   },
   {
     keys: 'promised',
     text: 'the highest ballot that the node has promised. The node rejects all lower ballots, even after a crash',
   },
   {
-    keys: 'accepted',
-    text: 'the last proposal (ballot and value) that the node voted for. The node reports this vote in every promise',
+    keys: 'voted',
+    text: 'the last proposal (value and ballot) that the node voted for. The node reports this vote in every promise',
   },
   {
     keys: 'knows',
@@ -506,10 +506,14 @@ export const playWordHelp: readonly HelpLine[] = [
       'told the result',
   },
   {
-    keys: 'x z !',
-    text:
-      '"x" marks a crashed node, and "z" a paused node. "!" marks a node that has lost its disk and no longer ' +
-      'votes or proposes',
+    keys: 'wants',
+    text: 'the value that the node was asked to propose. In phase 2, "value" is the one that it does propose',
   },
+  { keys: '● ● ○', text: 'the promises or votes that the node has received: one dot for each acceptor' },
+  {
+    keys: '●── Amy ▶',
+    text: "a message from Amy. It has left at the dot, and waits on its receiver's wire. A lost one ends in ✕",
+  },
+  { keys: '(Alien)', text: 'on a promise: the earlier vote that it reports' },
   ...diagramHelp,
 ];

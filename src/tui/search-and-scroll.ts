@@ -4,7 +4,7 @@ import { goToEvent } from './keys/time-keys.js';
 import { continuePlay } from './keys/play-keys.js';
 import { currentLayout } from './panes/layout.js';
 import { diagramPageRows } from './panes/diagram-pane.js';
-import { currentPlayLayout } from './screens/play-screen.js';
+import { playLayoutOf } from './screens/play-layout.js';
 import { panePageRows, updateLogAndMessages, updatePanes } from './panes/live-panes.js';
 import { eventLogMatcher, lineHasWords } from './panes/event-log-pane.js';
 import { messageHasWords, messageMatcher } from './panes/message-pane.js';
@@ -22,7 +22,7 @@ import type { EventLogLine } from '../views/sentences/sentence.js';
 function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
   const { playView } = state;
   if (playView === null || facts.playState === null) return panePageRows(currentLayout(state, facts), pane);
-  return diagramPageRows(currentPlayLayout(state, playView, facts.playState).historyRows, true);
+  return diagramPageRows(playLayoutOf({ state, playView, playState: facts.playState }, facts).diagramRows - 1, true);
 }
 
 /**

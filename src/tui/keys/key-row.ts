@@ -21,8 +21,8 @@ import {
  * - 'held': the list of held messages.
  * - 'message': the picture, while a waiting message is selected on it.
  * - 'play': the whole playground.
- * - 'friends': the playground's list of nodes. The playground presents its nodes as friends, such as Amy.
- * - 'in-flight': the playground's other lists.
+ * - 'friends': the playground while Up and Down select only its nodes, which it presents as friends, such as Amy.
+ * - 'in-flight': the playground at other times.
  */
 export type KeyScope =
   | 'everywhere'

@@ -17,8 +17,16 @@ import {
   transitionTo,
   withFooterNotice,
 } from '../state/state.js';
-import { historyScrollMax, isFollowingScenario } from '../screens/play-rows.js';
-import { currentPlayLayout } from '../screens/play-screen.js';
+import { playLayoutOf } from '../screens/play-layout.js';
+import { storyScrollMax } from '../screens/play-story.js';
+import {
+  isFollowingScenario,
+  markedPlayMessage,
+  selectedFriend,
+  selectedPlayMessage,
+  withAdjacentPick,
+  withPickedMessage,
+} from '../state/play-selection.js';
 
 // The functions below check whether a playground key can be used right now.
 
@@ -34,7 +42,7 @@ const playPermission =
   };
 
 const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | undefined =>
-  playState.friends[playView.selected.friends];
+  selectedFriend(playView, playState);
 
 const mayProposePlayValue = playPermission((at) => {
   const friend = selectedPlayNode(at);
@@ -43,7 +51,7 @@ const mayProposePlayValue = playPermission((at) => {
   if (friend.processState !== 'up') return `${friend.name} is down. Press r to restart ${friend.name}.`;
   return friend.canRequestValue
     ? null
-    : `${friend.name} is not a client, and only clients submit values. Press Tab and select a client.`;
+    : `${friend.name} is not a client, and only clients submit values. Select a client with Up or Down.`;
 });
 
 const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
@@ -52,7 +60,7 @@ const mayContinuePlay = playPermission(({ playView, playState }, state, facts) =
   switch (playView.focus) {
     case 'messages':
       return playState.messages.length > 0
-        ? null
+        ? mayHandleMessage(state, facts)
         : 'There is no message to deliver. Press p to propose a value, or Tab to go to the timers.';
     case 'timers':
       return playState.timers.length > 0 ? null : 'No timer is set.';
@@ -88,7 +96,8 @@ const mayRedoCommand = playPermission(({ playState }) => (playState.canRedo ? nu
 
 const mayHandleMessage = playPermission(({ playView, playState }) => {
   if (playState.messages.length === 0) return 'No message is in flight.';
-  return playView.focus === 'messages' ? null : 'This key works only on messages: press Tab to go to the message list.';
+  if (playView.focus !== 'messages') return 'This key works only on messages: press 0 to go to them.';
+  return selectedPlayMessage(playView, playState) === undefined ? 'Select a message with Up or Down first.' : null;
 });
 
 const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): Permission =>
@@ -109,17 +118,22 @@ const mayExplainChosenValue = playPermission(({ playState }) =>
 
 export const maySavePlay = playPermission(() => null);
 
-/**
- * Some keys act on the selected node. They work everywhere, but the footer shows their hints only while the list of
- * nodes has the focus.
- */
-const hintInNodeList: KeyRow['currentHint'] = ({ playView }) => (playView?.focus === 'friends' ? null : '');
+const hasMarkedMessage = ({ playView }: State, { playState }: RunFacts): boolean =>
+  playView !== null && playState !== null && markedPlayMessage(playView, playState) !== undefined;
+
+const hintOnMessage: KeyRow['currentHint'] = (state, facts) => (hasMarkedMessage(state, facts) ? null : '');
+
+/** The keys for the selected friend work everywhere, but the footer offers them only while nothing else is selected. */
+const hintOnFriend: KeyRow['currentHint'] = (state, facts) =>
+  state.playView?.focus === 'timers' || state.playView?.focus === 'diagram' || hasMarkedMessage(state, facts)
+    ? ''
+    : null;
 
 const enterKeyHint: KeyRow['currentHint'] = ({ playView }, { playState, selectedRow }) => {
   if (playView === null || playState === null) return null;
   if (playView.focus === 'diagram' && selectedRow !== null) return 'go to this event';
   if (isFollowingScenario(playView, playState)) return '';
-  return { messages: 'deliver', timers: 'fire', friends: 'propose', diagram: '' }[playView.focus];
+  return { messages: 'deliver', timers: 'fire', friends: '', diagram: '' }[playView.focus];
 };
 
 const restartKeyHint: KeyRow['currentHint'] = ({ playView }, { playState }) =>
@@ -214,6 +228,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'a',
         hint: 'deliver similar',
+        currentHint: hintOnMessage,
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -225,8 +240,9 @@ export const playKeys: readonly KeySection[] = [
     scopes: ['in-flight'],
     rows: [
       {
-        keys: 'x backspace',
+        keys: 'backspace x',
         hint: 'drop',
+        currentHint: hintOnMessage,
         label: 'drop the selected message',
         effect: playMessageCommand('dropCommand'),
         whyUnavailable: mayHandleMessage,
@@ -246,6 +262,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'D',
         hint: 'drop similar',
+        currentHint: hintOnMessage,
         label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -253,6 +270,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: '2',
         hint: 'duplicate',
+        currentHint: hintOnMessage,
         label: 'duplicate the selected message',
         effect: playMessageCommand('duplicateCommand'),
         whyUnavailable: mayHandleMessage,
@@ -266,7 +284,6 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'p',
         hint: 'propose',
-        currentHint: ({ playView }) => (playView?.focus === 'friends' ? '' : null),
         label: 'make the selected node propose a value (a film title)',
         effect: plays(askForValue),
         whyUnavailable: mayProposePlayValue,
@@ -274,15 +291,15 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'n',
         hint: 'new ballot',
-        currentHint: hintInNodeList,
+        currentHint: hintOnFriend,
         label: 'make the selected node start a new ballot',
-        effect: playNodeCommand(({ name }) => `ballot ${name}`),
+        effect: playNodeCommand(({ name }) => `ballot ${name}`, null),
         whyUnavailable: mayControlPlayNode,
       },
       {
         keys: 'X',
         hint: 'crash',
-        currentHint: hintInNodeList,
+        currentHint: hintOnFriend,
         label: 'crash the selected node; only the data on its disk survives',
         effect: playNodeCommand(({ name }) => `crash ${name}`),
         whyUnavailable: mayControlPlayNode,
@@ -324,7 +341,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'z',
         hint: 'pause',
-        currentHint: hintInNodeList,
+        currentHint: hintOnFriend,
         label: 'pause the selected node, or resume it',
         effect: playNodeCommand(
           ({ name, processState }) => `${processState === 'paused' ? 'resume' : 'pause'} ${name}`,
@@ -334,34 +351,40 @@ export const playKeys: readonly KeySection[] = [
     ],
   },
   {
-    heading: 'Lists',
+    heading: 'Selecting',
     scopes: ['play'],
     rows: [
       {
         keys: 'tab',
-        hint: 'next list',
-        label: 'go to the next list: messages, timers, nodes, diagram',
+        hint: 'next',
+        currentHint: ({ playView }) => (playView?.focus === 'messages' ? 'timers' : null),
+        label: 'go on from the picture to the timers, the friends and the diagram',
         effect: focusNextList(1),
       },
-      { keys: 'shift-tab', label: 'previous list', effect: focusNextList(-1) },
-      { keys: '1', label: 'go to the Friends table, where each friend is one node', effect: focusList('friends') },
+      { keys: 'shift-tab', label: 'go back through the same', effect: focusNextList(-1) },
+      { keys: '1', label: 'let Up and Down select only friends', effect: focusList('friends') },
       {
-        keys: '3',
-        label: 'go to the list of messages in flight (sent, but not delivered yet)',
+        keys: '0 3',
+        label: 'go to the picture, where Up and Down select each friend, and then the messages that it has sent',
         effect: focusList('messages'),
       },
-      { keys: 'up k', label: 'move up in the list', effect: movePlayCursor('line', -1) },
-      { keys: 'down j', label: 'move down in the list', effect: movePlayCursor('line', 1) },
-      { keys: 'home g', label: 'go to the top of the list', effect: movePlayCursor('end', -1) },
-      { keys: 'end G', label: 'go to the bottom of the list', effect: movePlayCursor('end', 1) },
+      { keys: 'up k', label: 'select the previous friend, message or timer', effect: movePlayCursor('line', -1) },
+      {
+        keys: 'down j',
+        hint: 'select',
+        label: 'select the next friend, message or timer',
+        effect: movePlayCursor('line', 1),
+      },
+      { keys: 'home g', label: 'select the first, or the oldest message', effect: movePlayCursor('end', -1) },
+      { keys: 'end G', label: 'select the last, or the newest message', effect: movePlayCursor('end', 1) },
       {
         keys: 'page-up ctrl-u',
-        label: 'scroll the Story pane back to earlier moves',
+        label: 'show the earlier moves in the story',
         effect: movePlayCursor('page', -1),
       },
       {
         keys: 'page-down ctrl-d',
-        label: 'scroll down in the list of past moves',
+        label: 'scroll the story towards the newest move',
         effect: movePlayCursor('page', 1),
       },
     ],
@@ -452,14 +475,19 @@ type MessageCommand = Extract<keyof PlayState['messages'][number], `${string}Com
 
 function playMessageCommand(name: MessageCommand): KeyEffect {
   return plays((state, { playView, playState }) =>
-    playTextCommand(state, playView, playState.messages[playView.selected.messages]?.[name]),
+    playTextCommand(state, playView, selectedPlayMessage(playView, playState)?.[name]),
   );
 }
 
-function playNodeCommand(command: (friend: PlayNode) => string): KeyEffect {
+/** @param picked Null if the command sends messages, one of which is then selected. */
+function playNodeCommand(command: (friend: PlayNode) => string, picked?: null): KeyEffect {
   return plays((state, at) => {
     const friend = selectedPlayNode(at);
-    return playTextCommand(state, at.playView, friend && command(friend));
+    return playTextCommand(
+      state,
+      picked === undefined ? at.playView : { ...at.playView, picked },
+      friend && command(friend),
+    );
   });
 }
 
@@ -473,7 +501,7 @@ function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transit
   if (isFollowingScenario(playView, playState)) return playNextStep(state, at);
   switch (playView.focus) {
     case 'messages':
-      return playTextCommand(state, playView, playState.messages[playView.selected.messages]?.deliverCommand);
+      return playTextCommand(state, playView, selectedPlayMessage(playView, playState)?.deliverCommand);
     case 'timers':
       return playTextCommand(state, playView, playState.timers[playView.selected.timers]?.command);
     default:
@@ -482,7 +510,11 @@ function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transit
 }
 
 function playNextStep(state: State, { playView, playState: { scenarioProgress } }: PlayContext): Transition {
-  return playTextCommand(state, { ...playView, isFreePlay: false }, scenarioProgress?.nextCommand ?? undefined);
+  return playTextCommand(
+    state,
+    { ...playView, isFreePlay: false, picked: null },
+    scenarioProgress?.nextCommand ?? undefined,
+  );
 }
 
 /** Undoes all moves after this event. The user can redo them. */
@@ -535,7 +567,7 @@ function followOrNameHomeKey(state: State, { playView }: PlayContext): Transitio
 }
 
 function focusList(focus: PlayPane): KeyEffect {
-  return plays((state, { playView }) => transitionTo({ ...state, playView: { ...playView, focus } }));
+  return plays((state, { playView }) => transitionTo({ ...state, playView: { ...playView, focus, picked: null } }));
 }
 
 function focusNextList(direction: Direction): KeyEffect {
@@ -543,36 +575,38 @@ function focusNextList(direction: Direction): KeyEffect {
     const lists: readonly PlayPane[] = ['messages', 'timers', 'friends'];
     const panes = state.diagram.isShown ? [...lists, 'diagram' as const] : lists;
     const focus = panes[(panes.indexOf(playView.focus) + direction + panes.length) % panes.length] ?? 'messages';
-    return transitionTo({ ...state, playView: { ...playView, focus } });
+    return transitionTo({ ...state, playView: { ...playView, focus, picked: null } });
   });
 }
 
-/** Moves the cursor in the focused list. PgUp and PgDn scroll the move history or the diagram instead. */
+/** Moves the selection. PgUp and PgDn scroll the story or the diagram instead. */
 export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
-  return plays((state, { playView, playState }) => {
+  return plays((state, { playView, playState }, facts) => {
     const { focus } = playView;
     const scrollDiagram = (scroll: Scroll): Transition =>
       transitionTo(state, { type: 'scroll', pane: 'diagram', scroll });
     if (focus === 'diagram') return scrollDiagram({ by, direction });
     if (by === 'page' && state.diagram.isShown)
       return scrollDiagram({ by: 'rows', rows: direction * historyRowsPerKey });
-    if (by === 'page') return transitionTo(scrollHistory(state, playView, playState, direction));
-    const index = indexAfterMove(playView.selected[focus], playState[focus].length, by, direction);
-    return transitionTo({ ...state, playView: { ...playView, selected: { ...playView.selected, [focus]: index } } });
+    if (by === 'page') return transitionTo(scrollStory(state, { playView, playState }, facts, direction));
+    if (focus === 'messages' && by === 'line')
+      return transitionTo({ ...state, playView: withAdjacentPick(playView, playState, direction) });
+    const list = focus === 'messages' && playState.messages.length === 0 ? 'friends' : focus;
+    const index = indexAfterMove(playView.selected[list], playState[list].length, by, direction);
+    const moved = { ...playView, selected: { ...playView.selected, [list]: index } };
+    return transitionTo({ ...state, playView: list === 'messages' ? withPickedMessage(playView, index) : moved });
   });
 }
 
 /** Number of rows that one key press scrolls the move history. */
 const historyRowsPerKey = 5;
 
-function scrollHistory(state: State, playView: PlayView, playState: PlayState, direction: Direction): State {
-  const { historyRows: rows, historyColumns: columns } = currentPlayLayout(state, playView, playState);
-  const most = historyScrollMax(playState, playView, { rows, columns });
-  return {
-    ...state,
-    playView: {
-      ...playView,
-      historyScrollRows: Math.max(0, Math.min(most, playView.historyScrollRows - direction * historyRowsPerKey)),
-    },
-  };
+function scrollStory(state: State, context: PlayContext, facts: RunFacts, direction: Direction): State {
+  const { playView } = context;
+  const at = { state, ...context };
+  const { lowerRows: rows, storyColumns: columns } = playLayoutOf(at, facts);
+  if (columns === 0) return state;
+  const step = Math.max(1, Math.min(historyRowsPerKey, rows - 2));
+  const scrolled = Math.min(storyScrollMax(at, { rows, columns }), playView.historyScrollRows - direction * step);
+  return { ...state, playView: { ...playView, historyScrollRows: Math.max(0, scrolled) } };
 }

@@ -130,13 +130,7 @@ function rowLines(row: DiagramRow, layout: DiagramLayout, state: State): readonl
 export function plainDiagramText(state: State, facts: RunFacts, view: DiagramView, rows: number): string {
   const configuration = facts.cluster.preset?.configuration;
   if (configuration === undefined) return '';
-  const layout = cachedDiagramLayout(
-    state,
-    facts,
-    view,
-    configuration,
-    state.columns - (state.screen === 'play' ? 0 : 2),
-  );
+  const layout = cachedDiagramLayout(state, facts, view, configuration, state.columns - 2);
   const { items, itemsBelow } = view.window.page(diagramPageRows(rows, view.window.chosen !== null));
   return [
     columnNamesLine(layout).trimEnd(),

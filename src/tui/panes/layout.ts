@@ -179,15 +179,17 @@ function headerRowsOf({ columns, rows }: Pick<State, 'columns' | 'rows'>): numbe
 }
 
 const tallRowsMin = 50;
+const tallPlayRowsMin = 38;
 const smallDiagramRowsMin = 13;
 const rowsBelowDiagram = 8;
 
 /** Whether the screen is tall enough for a diagram under the picture, and the trace has messages to draw there. */
 export const wantsSmallDiagram = (state: State, { cluster }: RunFacts): boolean =>
-  (state.rows >= tallRowsMin || shownGuide(state) !== null) &&
-  state.screen !== 'play' &&
-  state.nodeView === 'picture' &&
-  (cluster.preset?.trace ?? 'steps') === 'steps';
+  state.screen === 'play'
+    ? state.rows >= tallPlayRowsMin
+    : (state.rows >= tallRowsMin || shownGuide(state) !== null) &&
+      state.nodeView === 'picture' &&
+      (cluster.preset?.trace ?? 'steps') === 'steps';
 
 /** The keys, and a row for the thing to try. The picture never takes that row, so hiding it moves nothing. */
 const usualFooterRows = (rows: number): number => (rows < tryLineRowsMin ? 1 : 2);

@@ -21,6 +21,7 @@ import { isDiagramFocused, type LivePane, type State } from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { type OverlaidRows, withOverlay } from '../parts/overlay.js';
+import type { PlayMove } from '../picture/play-picture.js';
 import { Row } from '../parts/rows.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
 
@@ -170,6 +171,7 @@ type PaintInput = {
   readonly panes: LivePanes;
   /** The time of the run that the picture shows. Between two records, it is ahead of `facts.elapsedMs`. */
   readonly momentMs?: number;
+  readonly playMove?: PlayMove | null;
 };
 
 /** Marks where the painted rows go in Ink's output. It is a Unicode private-use character, which no text contains. */

@@ -1,6 +1,6 @@
 /**
  * Paints a list pane: a title, followed by the lines or by the reason why the list is empty. The event log, the
- * messages, the slots, the diagram, the faults, the held messages and the playground's lists are painted this way.
+ * messages, the slots, the diagram, the faults and the held messages are painted this way.
  */
 import { parseTextFilter } from '../../views/words/text-filter.js';
 import type { TraceRecord } from '../../schema/trace.js';

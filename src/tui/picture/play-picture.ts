@@ -18,7 +18,12 @@ import {
 import { faultMarksOf, type Network, type ShownMessage } from './network.js';
 
 /** The keys of the network's messages are those of `PlayState.messages`, and a card's node is `PlayNode.node`. */
-export type PlayScene = { readonly picture: Picture; readonly network: Network };
+export type PlayScene = {
+  readonly picture: Picture;
+  readonly network: Network;
+  /** The messages that travel at this moment of a move. */
+  readonly movingKeys: readonly string[];
+};
 
 /** A move that is being shown: the state before it, and how much of `playMoveMs` has passed, from 0 to 1. */
 export type PlayMove = { readonly before: PlayState; readonly progress: number };
@@ -30,24 +35,22 @@ const halfway = 0.5;
 /** In the first half of a move, the delivered messages finish their way. In the second, the answers set out. */
 export function playSceneOf(state: PlayState, move: PlayMove | null = null): PlayScene {
   const arriving = move === null ? [] : deliveredBy(move, state);
-  if (move !== null && isArriving(move, state)) {
+  if (move !== null && move.progress < halfway && arriving.length > 0) {
     const { before, progress } = move;
     const messages = before.messages.map((each) =>
       shownMessage(each, before, arriving.includes(each) ? halfway + progress : halfway),
     );
-    return sceneOf(before, messages);
+    return sceneOf(before, messages, arriving);
   }
   const leaving = move === null ? halfway : arriving.length > 0 ? move.progress - halfway : move.progress * halfway;
   const waited = new Set(move?.before.messages.map(({ key }) => key));
-  return sceneOf(state, [
+  const sent = move === null ? [] : state.messages.filter(({ key }) => !waited.has(key));
+  const messages = [
     ...state.messages.map((each) => shownMessage(each, state, waited.has(each.key) ? halfway : leaving)),
     ...state.lostMessages.map((each) => ({ ...shownMessage(each, state, halfway), state: 'lost' as const })),
-  ]);
+  ];
+  return sceneOf(state, messages, sent);
 }
-
-/** Whether a message of the move has yet to arrive, so that the cards are still those before it. */
-export const isArriving = (move: PlayMove, state: PlayState): boolean =>
-  move.progress < halfway && deliveredBy(move, state).length > 0;
 
 function deliveredBy({ before }: PlayMove, { messages, lostMessages }: PlayState): readonly PlayMessage[] {
   const others = new Set([...messages, ...lostMessages].map(({ key }) => key));
@@ -69,7 +72,7 @@ function shownMessage(
   return { key, from, to, message, state: isHeld ? 'held' : 'flying', progress, copies: 1, stopsAtWall };
 }
 
-function sceneOf(state: PlayState, messages: readonly ShownMessage[]): PlayScene {
+function sceneOf(state: PlayState, messages: readonly ShownMessage[], moving: readonly PlayMessage[]): PlayScene {
   const { friends, quorumSize, acceptorCount, chosenValues, faults } = state;
   const nameOf = (node: NodeId): string => friends.find((friend) => friend.node === node)?.name ?? `n${node}`;
   const ballotText = ({ round, node }: Ballot): string => `${round}.${nameOf(node)}`;
@@ -83,7 +86,8 @@ function sceneOf(state: PlayState, messages: readonly ShownMessage[]): PlayScene
     quorums: { voters, phase1: state.promiseQuorumSize, phase2: quorumSize },
     labelOf: (message) => decreeLabel(message, ballotText),
   };
-  return { picture, network: { messages, ...faultMarksOf(faults.rules, nameOf), rateOf: () => 0 } };
+  const network = { messages, ...faultMarksOf(faults.rules, nameOf), rateOf: () => 0 };
+  return { picture, network, movingKeys: moving.map(({ key }) => key) };
 }
 
 const decided = (value: string): Span => decisionSpan(value, 'the decree');
@@ -122,7 +126,7 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
   const voted =
     vote === null
       ? textRow('voted')
-      : textRow('voted', valueSpan(vote.value, 'voted'), span(' '), {
+      : textRow('voted', ...votedValue(vote.value, state), span(' '), {
           ...span(vote.ballot),
           isValue: vote.ballot !== promisedBallot,
         });
@@ -145,6 +149,12 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
     brief: knows != null ? decided(decidedProposal) : vote === null ? promise : valueSpan(`(${vote.value})`, 'voted'),
   };
 }
+
+/** The votes for two values that are both chosen are red, even before any node knows of either. */
+const votedValue = (value: string, { chosenValues }: PlayState): readonly Span[] =>
+  chosenValues.length > 1 && chosenValues.some((each) => each.value === value)
+    ? [span('!', 'bad'), valueSpan(value, 'bad')]
+    : [valueSpan(value, 'voted')];
 
 function wishRow({ ballotProgress, requestedValue }: PlayNode): CardRow | null {
   if (ballotProgress !== null && ballotProgress.value !== '')

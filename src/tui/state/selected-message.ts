@@ -29,20 +29,32 @@ export const withSelectedMessage = (state: State, { key }: Flight): State => ({
   selectedMessageKey: messageKeyText(key),
 });
 
-/** Moves the selection by one. Each node is followed by its waiting messages. */
+/** Up and Down stop at each node, and after it at each of its waiting messages. */
+export function adjacentStop<Node, Waiting>(
+  nodes: readonly Node[],
+  messagesOf: (node: Node) => readonly Waiting[],
+  current: { readonly node: Node | undefined; readonly message: Waiting | undefined },
+  direction: Direction,
+): { readonly node: Node; readonly message: Waiting | null } | undefined {
+  const stops = nodes.flatMap((node) => [null, ...messagesOf(node)].map((message) => ({ node, message })));
+  const index = stops.findIndex(({ node, message }) =>
+    current.message === undefined ? node === current.node : message === current.message,
+  );
+  return stops[Math.max(0, Math.min(stops.length - 1, index + direction))];
+}
+
 export function selectAdjacentOnPicture(state: State, direction: Direction, facts: RunFacts): State {
   const waiting = waitingMessages(facts);
-  const stops = tableOrder(facts.cluster.nodes.values()).flatMap(({ node }) => [
-    { node, flight: null },
-    ...waiting.filter(({ key }) => key.from === node).map((flight) => ({ node, flight })),
-  ]);
-  const current = selectedMessage(state, facts);
-  const index = stops.findIndex(({ node, flight }) => node === state.selected && flight === current);
-  const next = stops[Math.max(0, Math.min(stops.length - 1, index + direction))];
+  const next = adjacentStop(
+    tableOrder(facts.cluster.nodes.values()).map(({ node }) => node),
+    (node) => waiting.filter(({ key }) => key.from === node),
+    { node: state.selected ?? undefined, message: selectedMessage(state, facts) ?? undefined },
+    direction,
+  );
   if (next === undefined) return state;
-  return next.flight === null
+  return next.message === null
     ? { ...state, selected: next.node, selectedMessageKey: null }
-    : withSelectedMessage(state, next.flight);
+    : withSelectedMessage(state, next.message);
 }
 
 /** Such as "p0 to a1: accept 1.p0 = 55". */

@@ -215,14 +215,21 @@ export type GuideStep = {
 };
 
 export type PlayList = 'messages' | 'timers' | 'friends';
-/** A part of the playground that can have the focus: a list, or the diagram while it is open. */
+/**
+ * What Up and Down move through in the playground. 'messages' is the whole picture, friends included, and 'friends' its
+ * cards alone.
+ */
 export type PlayPane = PlayList | 'diagram';
 
 /** The view of the playground: the focused list, the selected lines, and the scroll position of the move history. */
 export type PlayView = {
   readonly focus: PlayPane;
   readonly selected: { readonly [list in PlayList]: number };
-  /** Number of rows by which the move history is scrolled back from its end. */
+  /** What the user has last selected on the picture; null after a move that sends new messages to choose from. */
+  readonly picked: 'message' | 'friend' | null;
+  /** The number of commands that were played before the user's first. */
+  readonly openingCount: number;
+  /** At 0, the story shows only the newest move. Above, it shows all, scrolled back by one row less than this. */
   readonly historyScrollRows: number;
   /**
    * Whether the user has switched from following the scenario to choosing moves freely. The moves alone do not tell us,
@@ -403,8 +410,6 @@ export type Action =
   | { readonly type: 'answered'; readonly text: string }
   /** Starts the step-by-step walkthrough that belongs to the run or playground just opened. */
   | { readonly type: 'guided'; readonly guide: Guide }
-  /** Selects an item of a list in the playground, and focuses the list. */
-  | { readonly type: 'choose-item'; readonly list: PlayPane; readonly index: number }
   /** A typed command was performed. `isProposal` is set if it proposed a value. */
   | { readonly type: 'played'; readonly isProposal: boolean }
   | { readonly type: 'not-played'; readonly reason: string; readonly inputLine: InputLine | null }
