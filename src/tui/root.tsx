@@ -1,7 +1,7 @@
 /** The root component: header, content and footer. */
 import { Box, Text } from 'ink';
 import { useSyncExternalStore } from 'react';
-import { type Glyphs, accent, bold, goodChip, inverse, looks, warnChip } from './terminal/look.js';
+import { type Glyphs, bold, dim, goodChip, inverse, looks, paintAs, warnChip } from './terminal/look.js';
 import type { Store } from './store.js';
 import { type ScreenCanvas, PaintedRows, type LivePanes, paintLivePanes } from './panes/live-panes.js';
 import type { RunFacts } from './state/facts.js';
@@ -34,7 +34,7 @@ import type { OverlaidRows } from './parts/overlay.js';
 import { stylePattern } from './terminal/width.js';
 import { NodeTable } from './panes/node-table.js';
 import { Header } from './panes/header.js';
-import { formatGuide, formatTour } from './state/tour.js';
+import { formatTour, tourMarkOf } from './state/tour.js';
 
 type RootProps = { readonly store: Store; readonly canvas: ScreenCanvas; readonly glyphs: Glyphs };
 
@@ -150,16 +150,11 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
 
 function TourLine({ state, facts }: Pick<Props, 'state' | 'facts'>) {
   const { tour, columns, tourRows } = state;
-  const { guide } = state;
-  if (guide !== null && state.screen === 'play') {
-    const { label, texts } = formatGuide(guide, columns, tourRows);
-    const [first = '', ...others] = texts.map(bold);
-    const chip = inverse(bold(label));
-    return <Rows rows={[`${chip} ${first}`, ...others]} />;
-  }
   if (tour === null) return null;
   const { label, texts } = formatTour(tour, facts.playState?.playedCommands.length ?? null, columns, tourRows);
-  const [first = '', ...others] = texts.map(accent);
+  const mark = tourMarkOf(tour, facts, texts);
+  const markRows = mark === null ? [] : [` ${paintAs(mark.sample.look, mark.sample.text)}  ${dim(mark.meaning)}`];
+  const [first = '', ...others] = [...texts.slice(0, texts.length - markRows.length).map(bold), ...markRows];
   const chip = tour.isDone ? goodChip : tour.offTrackReason === null ? inverse : warnChip;
   return <Rows rows={[`${chip(bold(label))} ${first}`, ...others]} />;
 }

@@ -2,6 +2,7 @@
  * Opens what the user chooses in the dashboard: a cluster, a simulation, a recording, a playground, or a deliberately
  * broken version of Paxos.
  */
+import type { RuleMessageType } from '../../faults/settings.js';
 import { loadRun } from '../basics/load-run.js';
 import type { RunToStart } from '../basics/run-to-start.js';
 import { openRecording } from '../../recording/open.js';
@@ -45,16 +46,8 @@ export function createTargetOpener(
     ...set,
   ];
 
-  /** Opens a preset. Settings from the command line win over `defaultOverrides`. */
-  const openPreset = async (
-    name: string,
-    isSimulated: boolean,
-    {
-      defaultOverrides = [],
-      set = [],
-    }: { readonly defaultOverrides?: readonly string[]; readonly set?: readonly string[] },
-  ): Promise<OpenTargetResult> => {
-    const overrides = [...defaultOverrides, ...typedFor(name, set)];
+  const openPreset = async (name: string, isSimulated: boolean, set: readonly string[]): Promise<OpenTargetResult> => {
+    const overrides = typedFor(name, set);
     const seed = isSimulated ? { seed: defaultSeed } : {};
     const loaded = await loadRun(name, { overrides, isNamed: name === named, ...seed }, installation);
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
@@ -102,8 +95,7 @@ export function createTargetOpener(
     if (step === null)
       return { ok: false, reason: `the tour has no task "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
-    // Uses the fast pace, so that the student sees the first election soon.
-    if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });
+    if (setup.type === 'preset') return pausingAt(setup.pausesAt, await openPreset(setup.name, setup.isSimulated, []));
     const { possibleBugs = [] } = setup;
     const riddle = possibleBugs[drawSeed() % possibleBugs.length] ?? null;
     const commands = setup.commands.map((command) => command.replaceAll(defaultFilm, film ?? defaultFilm));
@@ -114,11 +106,7 @@ export function createTargetOpener(
     async open(to) {
       switch (to.type) {
         case 'preset':
-          return openPreset(
-            to.name,
-            to.isSimulated || options.sim === true,
-            to.set === undefined ? {} : { set: to.set },
-          );
+          return openPreset(to.name, to.isSimulated || options.sim === true, to.set ?? []);
         case 'play':
           return (await import('../scenarios/open-playground.js')).openPlayground(to.scenario, installation);
         case 'step':
@@ -147,4 +135,15 @@ export function createTargetOpener(
       return recordings.reduce((worst, each) => exitCodeWithRecording(each.recordingProblem(), worst), code);
     },
   };
+}
+
+/** Lets a run pause when its first message of this type is on the way. */
+function pausingAt(type: RuleMessageType, found: OpenTargetResult): OpenTargetResult {
+  if (!found.ok || !('start' in found)) return found;
+  const start = async (): Promise<OpenRunResult> => {
+    const opened = await found.start();
+    if (opened.ok && 'session' in opened) await opened.session.request({ type: 'pause-at', types: [type] });
+    return opened;
+  };
+  return { ok: true, start };
 }

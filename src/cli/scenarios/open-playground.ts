@@ -247,7 +247,10 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
   const [first = '', ...others] = commands;
   const command = hiddenBug === null ? first : withBugSwitched(first, hiddenBug, true);
   const script = { steps: [{ command, comment: [], eventCount: 0 }], closingComment: [] };
-  const playground = createPlayground({ title: '', script, createMachine });
+  // What the set-up has lost is no part of the task.
+  const playground = withState(createPlayground({ title: '', script, createMachine }), (state) =>
+    state.playedCommands.length > commands.length ? state : { ...state, lostMessages: [] },
+  );
   for (const command of others) {
     const refusal = playground.playCommand(command);
     if (refusal !== null) throw new Error(`${command}: ${refusal}`);

@@ -53,11 +53,11 @@ export function labelText(route: Route, room: number, { nameOf, isWireShared, va
   if (detail !== '' && !hasRowBelow && detailRoom >= detailWidthMin)
     return { text: words(head, values.cut(detail, detailRoom), tail), below: '' };
   const nameRoom = room - widthOf(words(ends, tail)) - 1;
-  const isNameBelow = hasRowBelow && !fits(words(head, tail)) && fits(words(name, detail));
+  const isNameBelow = hasRowBelow && !fits(words(head, tail)) && (nameRoom < 5 || fits(words(name, detail)));
   const text = [words(head, tail), nameRoom >= 5 && !isNameBelow ? words(ends, cutName(name, nameRoom), tail) : null]
     .concat(words(ends, tail), ends, senders, words(times, held), times)
     .find((each) => each !== null && fits(each));
-  const rest = isNameBelow ? words(name, detail) : detail;
+  const rest = isNameBelow ? ([words(name, detail), name].find(fits) ?? detail) : detail;
   return { text: text ?? '', below: hasRowBelow && room >= detailWidthMin ? values.cut(rest, room) : '' };
 }
 

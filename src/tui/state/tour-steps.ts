@@ -2,6 +2,8 @@
  * The steps of the tour: tasks, challenges, and steps about the replicated log. Each step has a function that says
  * whether the step is completed.
  */
+import type { RuleMessageType } from '../../faults/settings.js';
+import { marks, type TourMark } from './tour-marks.js';
 import { noOp } from '../../paxos/encoding/command.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodesOf, type RunFacts } from './facts.js';
@@ -71,16 +73,22 @@ const deadProposerHint = (seen: TourScreenState): string | null =>
     ? 'The only proposer is dead. Select it with Up or Down, and press r to restart it.'
     : null;
 
+const decidedHint = ({ facts }: TourScreenState, condition: string): string | null =>
+  facts?.cluster.chosenProposal == null
+    ? null
+    : `A value is already decided. ${condition}, press d to run Paxos again, for a new "decree".`;
+
 export const tourSteps: readonly TourStep[] = [
   {
     name: 'ballot',
     setup: { type: 'play', commands: [friendsCommand] },
     task:
-      'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
-      'Enter. Do her first messages name the film?',
+      'Three friends choose a film, and you deliver every message. Let Amy propose one: press p, then Enter. Do her ' +
+      'first messages name the film?',
+    marks: [marks.card],
     explanation:
-      "Amy's first messages do not name the film. They carry only her ballot, 1.Amy. A ballot is a round number " +
-      "plus the proposer's name, so two proposers never share a ballot. Each new attempt uses a higher ballot.",
+      'No: the three messages that wait on the wires carry only her ballot, 1.Amy. That is a round number plus her ' +
+      'name, so two proposers never share a ballot.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -88,11 +96,12 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: proposeSetup },
     continues: true,
     task:
-      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
-      'the 3 friends). What do the friends promise?',
+      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has 2 of 3, a majority. What do ' +
+      'the friends promise?',
+    marks: [marks.message, marks.promised, marks.meter],
     explanation:
-      "The friends promise to reject every ballot below 1.Amy. A promise also reports the friend's last vote, so " +
-      'that Amy finds out whether a film may already be chosen. Here, nobody has voted yet.',
+      "They promise to reject every ballot below 1.Amy. A promise also reports the friend's last vote, so that Amy " +
+      'finds out whether a film may be chosen. Nobody has voted yet.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -101,11 +110,12 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: promiseSetup },
     continues: true,
     task:
-      'Phase 2: now Amy names her film, Alien. Deliver her accept messages one by one until the film is CHOSEN. How ' +
-      'many votes are needed? Does anybody know that the film is chosen?',
+      'Phase 2: Amy names her film. Deliver her accept messages until it is CHOSEN. How many votes does that take, ' +
+      'and who knows?',
+    marks: [marks.selected, marks.voted],
     explanation:
       'A film is chosen for good once two friends (a majority) have voted for it in the same ballot. But nobody ' +
-      "knows that yet, since no friend has heard of another friend's vote.",
+      'knows that yet: the votes still wait on the wires.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -114,11 +124,12 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: chosenValueSetup },
     continues: true,
     task:
-      'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
-      'out. How many votes must that friend receive? Must they be from the same ballot?',
+      'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds out. How ' +
+      'many must arrive?',
+    marks: [marks.shared, marks.votes],
     explanation:
-      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
-      "different ballots do not add up. Even Amy's own vote is a message that you must deliver to her.",
+      'A friend "knows" the film after two votes (a majority) from the same ballot. Votes from different ballots do ' +
+      "not add up. Even Amy's own vote is a message to her.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -126,12 +137,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
-      'Press 1 for the Friends table, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
-      'until he has two promises. Which film must he propose?',
+      'We rewind: Alien is chosen, but nobody knows. Select Cal (Down), propose (p, Enter), and deliver until phase ' +
+      '2. Which film is it?',
+    marks: [marks.wants, marks.report],
     explanation:
-      'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
-      'vote to Cal. That is what phase 1 is for: a chosen film stays chosen.',
+      'Cal must propose Alien. Every majority includes a friend who voted for it, and who reports that vote. That ' +
+      'is what phase 1 is for: a chosen film stays chosen.',
     isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
     offTrackReason: noMessagesHintForCal,
   },
@@ -139,12 +150,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'A new game: Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Neither film has a majority. ' +
-      'Press 1, and select Cal with Down. Make him propose (p, then Enter). Deliver messages ' +
-      'until he has the promises of Amy and Ben. Which film must he propose?',
+      "Amy and Ben voted for different films. Let Cal propose (Down, p, Enter). Deliver Amy's and Ben's promises, " +
+      'not his own. Which film wins?',
+    marks: [marks.drop],
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot, because it might be chosen. He can ignore Alien. ' +
-      'If Alien had been chosen, Ben would have heard of it in phase 1, and proposed it.',
+      'Cal must propose Barbie, the film from the higher ballot, because it might be chosen. If Alien had been ' +
+      'chosen, Ben would have heard of it in phase 1.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -164,12 +175,11 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Press 1, and select Cal with Down. Make him propose (p, then Enter). Deliver ' +
-      'his accept messages. Is Alien still the only chosen film?',
+      'These friends skip phase 1. Alien is chosen. Let Cal propose (Down, p, Enter), and deliver his accepts. Does ' +
+      'it stay the only film?',
     explanation:
-      'Now two films are chosen, so the friends may go to different cinemas. Cal skipped phase 1, so nobody told ' +
-      'him about Alien. That is why Paxos needs phase 1.',
+      'Two films are chosen (red, with a !), so the friends go to different cinemas. Cal skipped phase 1, so nobody ' +
+      'told him about Alien. That is why Paxos needs it.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
   },
@@ -177,12 +187,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'restart',
     setup: { type: 'play', commands: [...chosenValueSetup, 'deliver Amy->Amy accepted', 'drop all accepted'] },
     task:
-      'The friends follow all rules again. Amy has promised and voted, and is counting the votes for her film. ' +
-      'Press X (shift-x) to crash her, and r to restart her. Watch her row: what does she forget, and what does ' +
-      'she remember?',
+      'All rules hold again. Amy is counting votes. Crash her (X, that is shift-x), and restart her (r). What does ' +
+      'her card forget?',
+    marks: [marks.down],
     explanation:
-      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. She forgets ' +
-      'how many votes she had collected as a proposer. That does no harm: she can start a new ballot.',
+      'She forgets the votes that she had counted, which does no harm: she can start a new ballot. Her promise and ' +
+      'her own vote stay: she wrote both to disk before sending them.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
@@ -194,12 +204,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Press 1, then Down, to select ' +
-      'Ben. Press X to crash him. Press R (shift-r) to restart him with an empty disk. May he still vote?',
+      'Alien is chosen. Select Ben (Down), crash him (X), and restart him with an empty disk (R, that is shift-r). ' +
+      'May he still vote?',
     explanation:
-      'Ben must not vote. He forgot his vote for Alien, and Cal never voted. Together, Ben and Cal are a majority ' +
-      'that knows nothing of Alien. They could choose a second film. So a node that has lost its disk must not ' +
-      'vote.',
+      'No, so his card says "disk lost". He forgot his vote, and Cal never voted. The two are a majority that knows ' +
+      'nothing of Alien, and could choose a second film.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -210,13 +219,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      'Amy is in phase 2. Meanwhile, Cal has started phase 1 with a higher ballot. Deliver Cal\'s "prepare" to Ben ' +
-      'first, then Amy\'s "accept". (Up and Down select a message; Enter delivers it.) How does Ben answer Amy, and ' +
-      'what will she do?',
+      'Cal has a higher ballot than Amy. Deliver his "prepare" to Ben first, then Amy\'s "accept". How does Ben ' +
+      'answer her?',
+    marks: [marks.select],
     explanation:
-      "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal's " +
-      'ballot may be rejected. Such a duel can go on for ever. To end it, real systems use random waits or elect a ' +
-      'leader.',
+      "Ben rejects Amy's ballot. She will retry with a higher one, and then Cal may be rejected. Such a duel can go " +
+      'on for ever, so real systems use random waits or a leader.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -227,54 +235,51 @@ export const tourSteps: readonly TourStep[] = [
   },
   {
     name: 'one-dies',
-    setup: { type: 'preset', name: 'run3', isSimulated: false },
+    setup: { type: 'preset', name: 'run3', isSimulated: false, pausesAt: 'prepare' },
     task:
-      'Now the nodes are real processes. Wait until a value is decided. Select one of the three acceptors with ' +
-      'Down, and press X to kill it. Then press d to run Paxos again (a new "decree"). Can the two remaining ' +
-      'acceptors decide a value?',
+      'Now the nodes are real processes. Wait until they are PAUSED. Kill one acceptor (Down, X), and go on (Z). ' +
+      'Can two acceptors decide?',
+    marks: [marks.roles, marks.paused, marks.timer],
     explanation:
       'Paxos still decides. Any two of the three acceptors are a majority, so nobody waits for the dead one. Press ' +
-      'r to restart the dead acceptor. Its disk is intact.',
+      'r to restart it: its disk is intact.',
     isDone: (seen) => {
       const [dead, another] = deadNodes(seen, 'acceptor');
       const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
-      return isWithoutIt && (seen.facts?.cluster.decree ?? 0) > 0 && seen.facts?.cluster.chosenProposal !== null;
+      return isWithoutIt && seen.facts?.cluster.chosenProposal !== null;
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
         ? 'Two acceptors are dead, but this task asks you to kill only one. Select a dead acceptor with Up or ' +
           'Down, and press r to restart it.'
-        : deadProposerHint(seen),
+        : (deadProposerHint(seen) ?? decidedHint(seen, 'With one acceptor dead (Down, X)')),
   },
   {
     name: 'two-die',
-    setup: { type: 'preset', name: 'run3', isSimulated: false },
+    setup: { type: 'preset', name: 'run3', isSimulated: false, pausesAt: 'prepare' },
     task:
-      'The cluster starts afresh. Select an acceptor with Down, and press X to kill it. Kill a second acceptor in ' +
-      'the same way. Then press d to run Paxos again. Can Paxos still decide a value?',
+      'The cluster starts afresh. When it is PAUSED, kill two acceptors (Down, X, Down, X), and go on (Z). Can ' +
+      'Paxos still decide?',
+    marks: [marks.killed, marks.timer],
     explanation:
-      'One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
-      'Press r to restart a dead acceptor, and a value will be decided.',
+      'One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. Press r to ' +
+      'restart a dead acceptor, and a value will be decided.',
     isDone: (seen) =>
       deadNodes(seen, 'acceptor').length >= 2 &&
       seen.facts?.cluster.chosenProposal === null &&
       seen.facts.verdict.stuck !== null,
-    offTrackReason: (seen) =>
-      deadNodes(seen, 'acceptor').length === 1 && (seen.facts?.cluster.decree ?? 0) > 0
-        ? 'One dead acceptor does not stop Paxos, as you saw before. Kill a second acceptor, then press d.'
-        : deadProposerHint(seen),
+    offTrackReason: (seen) => deadProposerHint(seen) ?? decidedHint(seen, 'With two acceptors dead (Down, X)'),
   },
   {
     name: 'no-op',
-    setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
+    setup: { type: 'preset', name: 'skip-slot', isSimulated: true, pausesAt: 'accept' },
     task:
-      'To agree on many commands, nodes keep a log of numbered slots, and run Paxos once per slot. A leader ' +
-      'proposes the commands. Here the leader leaves slot 0 empty and dies. Press 4 to list the slots, then g to ' +
-      'select slot 0. What will the next leader put there?',
+      'A log runs Paxos once per slot. This leader skips slot 0, and dies. Go on (Z), list the slots (4), and ' +
+      'select slot 0 (g). What fills it?',
+    marks: [marks.slots],
     explanation:
-      'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
-      'an empty slot would block all later ones. Press the "]" key for three more tasks about logs, or P for the ' +
-      'home screen.',
+      'A no-op, which does nothing. Replicas execute slots in order, so an empty one would block all later ones. ' +
+      'Three more tasks about logs follow; P goes to the home screen.',
     isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
   },
 ];
@@ -296,7 +301,13 @@ type TourSetup =
    * student must find out which one.
    */
   | { readonly type: 'play'; readonly commands: readonly string[]; readonly possibleBugs?: readonly BugName[] }
-  | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };
+  /** The cluster pauses when the first message of the type `pausesAt` is on its way. */
+  | {
+      readonly type: 'preset';
+      readonly name: string;
+      readonly isSimulated: boolean;
+      readonly pausesAt: RuleMessageType;
+    };
 
 /**
  * The value that the node Amy proposes in the tour by default. (Values in the tour are film titles.) If the student
@@ -311,6 +322,8 @@ export type TourStep = {
   /** Set if the step reuses the previous step's cluster. */
   readonly continues?: true;
   readonly task: string;
+  /** The marks that are new in this step, in the order in which they appear. The newest in sight is explained. */
+  readonly marks?: readonly TourMark[];
   /** The text after the task is done. If several answers are possible, each answer has its own text. */
   readonly explanation: string | { readonly [answer: string]: string };
   isDone(seen: TourScreenState): boolean;
@@ -343,8 +356,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'The answer is bug 3: a friend (an acceptor) promises to reject lower ballots, but accepts them anyway. So one ' +
-      'film can be chosen in an old ballot, and a different film in a newer ballot.',
+      'The answer is bug 3: a friend promises to reject lower ballots, but accepts them anyway. So an old ballot ' +
+      'and a newer one can choose different films.',
   },
 };
 
@@ -359,12 +372,11 @@ export const challenges: readonly TourStep[] = [
     name: 'break-promises',
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
-      'These friends have a bug: they do not write promises to disk, so a crash makes them forget. Your goal: get ' +
-      'two different films chosen. Press p to propose, X to crash a friend, r to restart, and u to undo. Tab moves ' +
-      'between messages, timers and friends.',
+      'These friends do not write promises to disk, so a crash makes them forget. Get two different films chosen. ' +
+      'Up and Down select; p proposes, X crashes a friend, r restarts, and u undoes.',
     explanation:
-      'A promise must survive a crash. Here a promise was forgotten, so two different films each got a majority. ' +
-      'Press ctrl-s to save your moves as a scenario.',
+      'A promise must survive a crash. Here one was forgotten, so two films each got a majority. ctrl-s saves your ' +
+      'moves.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     fewestCommands: 14,
   },
@@ -376,9 +388,8 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'Play to find out which bug the friends have, then type its number, as in ":answer 1". Bug 1: a crash makes ' +
-      'a friend forget a promise. Bug 2: a promise does not report earlier votes. Bug 3: a friend breaks promises ' +
-      'even without a crash.',
+      'Find the friends\' bug, and type its number, as in ":answer 1". Bug 1: a crash makes a friend forget a ' +
+      'promise. Bug 2: a promise does not report earlier votes. Bug 3: a friend breaks promises without a crash.',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -389,12 +400,11 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'Even without a bug, Paxos can run for ever and choose nothing. Let Amy and Cal interrupt each other with ' +
-      `higher ballots until both reach round ${duelRounds}. A rejected proposer retries when its timer expires. ` +
-      'To make a timer expire, press Tab to go to the timers, then Enter.',
+      `Even without a bug, Paxos can run for ever. Let Amy and Cal interrupt each other until both reach round ${duelRounds}. ` +
+      'A rejected proposer retries when its timer expires: press Tab for the timers, then Enter.',
     explanation:
-      'Everyone followed the rules, but Amy and Cal kept interrupting each other, so nothing was chosen. Real ' +
-      'systems avoid this with random waits or a leader. Press ctrl-s to save your moves as a scenario.',
+      'Everyone followed the rules, but nothing was chosen. Real systems avoid this with random waits or a leader. ' +
+      'ctrl-s saves your moves.',
     isDone: ({ playState }) =>
       playState !== null &&
       playState.chosenValues.length === 0 &&
@@ -422,13 +432,14 @@ const replicaNodes = ({ facts }: TourScreenState): readonly NodeView[] =>
 export const logTourSteps: readonly TourStep[] = [
   {
     name: 'new-leader',
-    setup: { type: 'preset', name: 'replicas', isSimulated: true },
+    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'accept' },
     task:
-      'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
-      'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
+      'Three replicas keep one log. When they are PAUSED, kill the one marked "leader" (X), and go on (Z). Who ' +
+      'leads then? Is a command lost?',
+    marks: [marks.slots],
     explanation:
-      'A new leader took over. In phase 1, it collected the earlier votes of a majority, so no chosen command is ' +
-      'lost. To try another failure, press the "{" key to go back in time. Then press A to rerun from that moment.',
+      'A new leader took over. In phase 1 it collected the votes of a majority, so no chosen command is lost. For ' +
+      'another failure, go back in time with "{", and rerun with A.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -445,31 +456,31 @@ export const logTourSteps: readonly TourStep[] = [
       const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
       return isFollower
         ? 'You killed a replica that is not the leader. Press r to restart that replica, then kill the leader, ' +
-            'which is marked L.'
+            'which its card names.'
         : null;
     },
   },
   {
     name: 'new-seat',
-    setup: { type: 'preset', name: 'replicas', isSimulated: true },
+    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'accept' },
     task:
-      'A replica that loses its disk forgets its promises. To vote again, it must rejoin as a new member. Select r2 ' +
-      'and press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
-      'r2" and press Enter.',
+      'A replica that loses its disk forgets its promises, and must rejoin as a new member. Kill r2 (Down, X), and ' +
+      'restart it with an empty disk (R, y). Type ":members remove r2 add r2" and Enter. If PAUSED, press Z.',
     explanation:
-      'r2 has rejoined as a new member. Your "members" command went into the log, so all replicas agree on the ' +
-      'first slot in which r2 may vote. As a new member, r2 has no old promises that it could break.',
+      'r2 has rejoined, with no old promises that it could break. Your command went into the log, so all replicas ' +
+      'agree on the first slot in which r2 may vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
     name: 'one-order',
-    setup: { type: 'preset', name: 'multicast-loss', isSimulated: true },
+    setup: { type: 'preset', name: 'multicast-loss', isSimulated: true, pausesAt: 'accept' },
     task:
-      'Two clients submit a hundred lines of text each, and 10% of the messages are lost. Press p, type a line of ' +
-      'your own, and press Enter. Do both learners print your line, and at the same position?',
+      'Two clients submit 100 lines each. Add your own (p, a line, Enter), and go on (Z). Do both learners print ' +
+      'it, at the same position?',
+    marks: [marks.lossy],
     explanation:
-      'This is atomic broadcast: all learners print the same lines in the same order. Paxos puts each line ' +
-      'in a slot, and learners print slot by slot. A learner asks the acceptors for any slot that it has missed.',
+      'This is atomic broadcast: all learners print the same lines in the same order. Each line gets a slot, and a ' +
+      'learner asks the acceptors for any slot that it has missed.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

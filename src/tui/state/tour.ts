@@ -1,10 +1,11 @@
-/** The lines at the top of the terminal. They show the tour's current task, or a step-by-step guide to a run. */
-import { maxOf } from '../../collections/long-lists.js';
+/** The lines at the top of the terminal. They show the tour's current task. */
 import { alignLeft, shorten, widthOf, wrapText } from '../terminal/width.js';
 import type { Direction } from './list-window.js';
 import type { PlayState } from '../../schema/playground.js';
 import type { HomeEntry, HomeTarget } from './menu.js';
-import type { Guide, State, Tour } from './state.js';
+import type { RunFacts } from './facts.js';
+import type { State, Tour } from './state.js';
+import { marks, type TourMark } from './tour-marks.js';
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
@@ -119,18 +120,16 @@ export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
 
 /** Sets the size of the screen. `rows` is its whole height, including `tourRows`. */
 export function withScreenSize(state: State, columns: number, rows: number): State {
-  const { guide } = state;
-  const guideRows = guide === null || state.screen !== 'play' ? 0 : guideHeight(guide, columns, rows);
-  const tourRows = state.tour === null ? guideRows : tourHeight(columns, rows);
+  const tourRows = state.tour === null ? 0 : tourHeight(columns, rows);
   const left = rows - tourRows;
   return { ...state, columns, rows: left, tourRows };
 }
 
-/** Number of rows at the top of the terminal for the tour's instructions. */
+/** Number of rows at the top of the terminal: for the task and a mark of the picture, or for the task's answer. */
 function tourHeight(columns: number, rows: number): number {
   if (rows < 20) return 1;
-  if (columns >= 150) return 2;
-  return columns >= 100 ? 3 : 4;
+  if (columns >= 160) return 2;
+  return columns >= 80 ? 3 : 4;
 }
 
 const explanationOf = (step: TourStep | null, answer: string): string =>
@@ -161,22 +160,10 @@ export function formatTour(
   return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };
 }
 
-const guideRowsMax = 6;
-
-/** Returns the height of a step-by-step guide. All steps get the same height, so that the panes below never move. */
-function guideHeight(guide: Guide, columns: number, rows: number): number {
-  const longest = maxOf(
-    guide.steps.map(({ text }, index) => wrapBesideLabel(guideLabel({ ...guide, index }), text, columns).length),
-  );
-  return Math.min(longest, rows < 20 ? 1 : guideRowsMax);
-}
-
-const guideLabel = ({ title }: Guide): string => ` ${title} `;
-
-/** Returns the guide's label, such as "Step 2 of 5", and the current step's text, wrapped to fit beside the label. */
-export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {
-  const label = guideLabel(guide);
-  return { label, texts: rowsBesideLabel(label, guide.steps[guide.index]?.text ?? '', columns, rows) };
+/** The mark of the picture that the tour explains in its last row; null if there is none, or the text needs the row. */
+export function tourMarkOf({ step, isDone }: Tour, facts: RunFacts, texts: readonly string[]): TourMark | null {
+  if (isDone || texts.length < 2 || texts.at(-1)?.trim() !== '') return null;
+  return [...(findStep(step)?.marks ?? []), marks.lost].findLast((mark) => mark.isInSight?.(facts) ?? true) ?? null;
 }
 
 type LabelledRows = { readonly label: string; readonly texts: readonly string[] };
