@@ -115,6 +115,8 @@ for (let step = 1; step <= 16; step++) {
   play.child.write('\r');
 }
 await play.shows(/step 17 of/);
+// The messages of the last move come to rest.
+await sleep(1_000);
 save('./play.svg', svgOf(play.terminal, [{ atMs: 0, elements: frameOf(play.terminal) }]));
 await play.quit();
 

@@ -9,18 +9,20 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   promise: ['\r\r\r\r\r'],
   chosen: ['\r\r\r'],
   learn: ['\r\r\r\r\r'],
-  adopt: ['1Gp', /Cal proposes: Casablanca/, '\r\r\r\r\r\r'],
-  highest: ['1Gp', /Cal proposes:/, '\r\r\r', /Ben to Cal +promise/, 'j\r\r'],
-  'without-phase-1': ['1Gp', /Cal proposes:/, '\r', /Cal to Cal +accept/, '\r\r'],
+  adopt: ['jjp', /Cal proposes: Casablanca/, '\r\r\r\r\r\r'],
+  highest: ['jjp', /Cal proposes:/, '\r\r\r', /› Cal to Cal: prepare/, '\u007f\r\r'],
+  'without-phase-1': ['jjp', /Cal proposes:/, '\r', /› Cal to Amy: accept/, '\r\r'],
   restart: ['X', /Amy crashes/, 'r'],
-  'lost-disk': ['1jX', /Ben crashes/, 'R'],
-  duel: ['jj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
-  'one-dies': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'd'],
-  'two-die': [/decided \d+, known to/, 'jX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'd'],
-  'no-op': [/r1 (?:\S+ )?LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
-  'new-leader': [/r0 \S+ LEADER/, 'X'],
+  'lost-disk': ['jX', /Ben crashes/, 'R'],
+  duel: ['jjjj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
+  'one-dies': [/3 messages wait/, 'jjjj', /X kill a1/, 'X', /a1 (?:\S+ )?killed/, 'Z'],
+  'two-die': [/3 messages wait/, 'jjjjX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'Z'],
+  'no-op': [/Z go/, 'Z', /r1 (?:\S+ )?LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
+  'new-leader': [/Z go/, 'X', /r0 (?:\S+ )?killed/, 'Z'],
   'new-seat': [
-    /r0 \S+ LEADER/,
+    /Z go/,
+    'Z',
+    /Z pause/,
     'jjX',
     /r2 (?:\S+ )?killed/,
     'R',
@@ -29,7 +31,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
     /r2 \S+ joining/,
     ':members remove r2 add r2\r',
   ],
-  'one-order': [/200 of 200 (?:values )?learned/, 'p', /Submit:/, 'hello\r'],
+  'one-order': [/Z go/, 'p', /Submit:/, 'hello\rZ'],
 };
 
 let terminal: Terminal;
@@ -46,7 +48,7 @@ describe.each([
   test.each(steps.map(({ name, setup }, place) => [place + 1, name, setup.type] as const))(
     'step %i, %s',
     async (place, name, type) => {
-      const isThere = type === 'play' ? 'Friends +promised' : 'node +role|up';
+      const isThere = type === 'play' ? '1 Friends' : 'node +role|up';
       await terminal.until(new RegExp(`^ ${title} ${place} of ${of.length}  [\\s\\S]*(?:${isThere})`));
       for (const press of keys[name] ?? []) {
         if (typeof press === 'string') terminal.press(press);
@@ -58,7 +60,7 @@ describe.each([
   );
 
   test('P returns to the home screen without asking about unsaved moves', async () => {
-    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|r\d (?:\S+ )?LEADER)/);
+    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:1 Friends|r\d (?:\S+ )?LEADER)/);
     terminal.press('P');
     await terminal.until(/Enter open/);
     expect(terminal.screen()[0]).toMatch(/^ paxos-tui {2}/);
@@ -70,7 +72,7 @@ describe.each([
 
 test('the challenge find-the-rule reports whether an answer is right', async () => {
   terminal = openProgram(['tour', 'find-the-rule'], { columns: 120, rows: 36 });
-  await terminal.until(/^ Challenge 2 of 3 [\s\S]*Friends +promised/);
+  await terminal.until(/^ Challenge 2 of 3 [\s\S]*1 Friends/);
   // One of the three answers is right, and it varies from run to run.
   const said: string[] = [];
   for (const answer of ['1', '2', '3']) {

@@ -102,11 +102,12 @@ const walking = (columns = 80, rows = 24): Hand => new Hand(playgroundOf(case1, 
 test('the first row shows the chosen value even after a violation, and both if two are chosen', () => {
   const friends = 'cluster friends=Amy,Ben,Cal quirk=skips-prepare';
   const hand = new Hand(playedFreely(friends, 'propose Amy value=Casablanca', 'deliver Amy->Amy accept'));
-  expect(hand.rows()[0]).toBe(' play ·  VIOLATED safe-at  · nothing is chosen · quorum 2 of 3');
+  expect(hand.rows()[0]).toBe('  VIOLATED safe-at  · play · nothing is chosen');
   for (const command of ['deliver Amy->Ben accept', 'propose Cal value=Oppenheimer', 'deliver all accept'])
     expect(hand.playground.playCommand(command)).toBeNull();
   hand.press('j');
-  expect(hand.rows()[0]).toBe(' play ·  VIOLATED agreement  · Casablanca and Oppenheimer are CHOSEN');
+  expect(hand.rows()[0]).toBe('  VIOLATED agreement  · play · Casablanca and Oppenheimer are CHOSEN');
+  expect(hand.rows().join('\n')).toMatch(/!Casablanca[\s\S]*agreement: two different values/);
 });
 
 describe('keys', () => {
@@ -142,6 +143,22 @@ describe('keys', () => {
     const hand = freely('propose Amy value=Alien').press('1jj3jX');
     expect(hand.desk).toMatchObject({ focus: 'messages', selected: { friends: 2, messages: 1 } });
     expect(hand.commands.at(-1)).toBe('crash Cal');
+  });
+
+  test('Up and Down stop at each friend, and then at its messages; a friend takes no key of a message', () => {
+    const hand = freely('propose Ben value=Alien').press('kk');
+    expect(hand.press('x\r').commands).toHaveLength(2);
+    expect(hand.notice).toBe('Select a message with Up or Down first.');
+    expect(hand.press('jjj').rows().join('\n')).toContain('› Ben to Ben: prepare 1.Ben');
+    expect(hand.press('\u007f').commands.at(-1)).toBe('drop Ben->Ben prepare 1.Ben');
+    expect(hand.press('jjjX').commands.at(-1)).toBe('crash Cal');
+  });
+
+  test('the story shows only the newest move, and PgUp the earlier ones', () => {
+    const hand = new Hand(playedFreely(fiveFriends, 'crash Ben', 'crash Cal'), 120, 36);
+    expect(hand.rows().join('\n')).toContain('Cal crashes');
+    expect(hand.rows().join('\n')).not.toContain('Ben crashes');
+    expect(hand.press('\u001b[5~').rows().join('\n')).toContain('Ben crashes');
   });
 
   test('u undoes up to the beginning, and ctrl-r redoes', () => {
@@ -245,12 +262,12 @@ describe('leaving and asking', () => {
   });
 
   test('5 shows the message diagram with names, and a second 5 shows the story again', () => {
-    const hand = walking(120, 60).press('5').press('\r'.repeat(16));
+    const hand = walking(120, 80).press('5').press('\r'.repeat(16));
     const text = hand.rows().join('\n');
-    expect(text).toMatch(/^Amy +Ben +Cal +Dan +Eva$/m);
-    expect(text).toMatch(/^●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two messages were dropped by hand.
+    expect(text).toMatch(/^│Amy +Ben +Cal +Dan +Eva +│$/m);
+    expect(text).toMatch(/^│●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two messages were dropped by hand.
     expect(text).toMatch(
-      /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in ballot 1\.Amy\. No node knows this yet ═/m,
+      /^│═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in ballot 1\.Amy\. No node knows this yet ═/m,
     );
     expect(hand.press('5').rows().join('\n')).toContain(' Story ');
   });
@@ -267,7 +284,7 @@ describe('leaving and asking', () => {
     const [count, follows] = [hand.commands.length, hand.rows()];
     hand.press('\u001b[A\u001b[A');
     expect(hand.rows().join('\n')).toMatch(
-      /Enter: rewind to this time, y: explain decision[ ─]*\n Amy has a quorum: promises from Amy, Ben and Cal/,
+      /Enter: rewind to this time, y: explain decision[ ─]*│\n│ Amy has a quorum: promises from Amy, Ben and Cal/,
     );
     expect(hand.escape().rows()).toEqual(follows);
     const there = hand.press('\u001b[A\u001b[A\r').commands.length;
@@ -298,12 +315,12 @@ describe('the mouse', () => {
     const hand = new Hand(playedFreely(fiveFriends, 'propose Amy value=Alien'), columns, rows);
     const click = (text: RegExp): void => {
       const row = hand.rows().findIndex((each) => text.test(each));
-      hand.press(`\u001b[<0;4;${row + 1}M`);
+      hand.press(`\u001b[<0;${(hand.rows()[row]?.search(text) ?? 0) + 2};${row + 1}M`);
     };
-    click(/Amy to Cal +prepare/);
+    click(/Amy prepare[^▶◀]*▶/);
     hand.press('\r');
-    expect(hand.commands.at(-1)).toBe('deliver Amy->Cal prepare 1.Amy');
-    click(/^ +Dan /);
+    expect(hand.commands.at(-1)).toBe('deliver Amy->Dan prepare 1.Amy');
+    click(/╭ Dan /);
     hand.press('X');
     expect(hand.commands.at(-1)).toBe('crash Dan');
   });

@@ -131,7 +131,9 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
           isValue: vote.ballot !== promisedBallot,
         });
   const knowsRow = decidedProposal === '' ? null : textRow('knows', decided(decidedProposal));
-  const [wish, meter, knows] = [wishRow(friend), meterRowOf(friend, state), knowsRow].map((row) => row && minor(row));
+  const [wish, meter, knows] = [wishRow(friend, state), meterRowOf(friend, state), knowsRow].map(
+    (row) => row && minor(row),
+  );
   const others = [wish, meter, knows].filter((row) => row != null);
   const edgeRow = others.at(-1);
   const promise = promisedBallot === '' ? nothing : span(promisedBallot, 'accent');
@@ -150,15 +152,15 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
   };
 }
 
-/** The votes for two values that are both chosen are red, even before any node knows of either. */
+/** Two values that are both chosen are red, even before any node knows of either. */
 const votedValue = (value: string, { chosenValues }: PlayState): readonly Span[] =>
   chosenValues.length > 1 && chosenValues.some((each) => each.value === value)
     ? [span('!', 'bad'), valueSpan(value, 'bad')]
     : [valueSpan(value, 'voted')];
 
-function wishRow({ ballotProgress, requestedValue }: PlayNode): CardRow | null {
+function wishRow({ ballotProgress, requestedValue }: PlayNode, state: PlayState): CardRow | null {
   if (ballotProgress !== null && ballotProgress.value !== '')
-    return textRow('value', valueSpan(ballotProgress.value, 'voted'));
+    return textRow('value', ...votedValue(ballotProgress.value, state));
   return requestedValue === null ? null : textRow('wants', valueSpan(requestedValue));
 }
 

@@ -74,9 +74,11 @@ function newestStep(
     const text = `${formatQuantity(count, 'move')} have led here. Your own moves are explained in this frame.`;
     return { title: '', lines: linesOf(text, dim, width).slice(0, room) };
   }
-  const explanation = explanationLines(move, width);
+  // A second chosen value is no good news.
+  const told = playState.chosenValues.length > 1 ? { ...move, moods: [] } : move;
+  const explanation = explanationLines(told, width);
   const spare = Math.max(0, room - next.length);
-  const kept = explanation.length <= spare ? explanation : explanationLines(move, width, spare);
+  const kept = explanation.length <= spare ? explanation : explanationLines(told, width, spare);
   return { title: `${count} › ${move.sentence}`, lines: [...kept, ...next].slice(-room) };
 }
 

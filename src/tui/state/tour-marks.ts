@@ -16,10 +16,10 @@ const hasFriend =
 const hasDeadNode = (facts: RunFacts): boolean => nodesOf(facts).some((node) => node.processState === 'killed');
 
 export const marks = {
-  card: { sample: span('┏ Amy ━┓┄┄┄'), meaning: 'a friend, and her wire to the network. A thick frame is selected.' },
+  card: { sample: span('┏ Amy ━┓┄┄┄'), meaning: 'a friend, and her wire. The thick frame is the selected one.' },
   message: {
     sample: span('●── Amy prepare ▶', 'accent'),
-    meaning: "a message: it left at the ●, and waits on its receiver's wire",
+    meaning: 'a message: it left at ●, and waits before its receiver',
   },
   promised: {
     sample: span('promised 1.Amy'),
@@ -40,7 +40,6 @@ export const marks = {
     meaning: 'a vote is violet, since it may still lose. What is chosen is green.',
     isInSight: hasFriend(({ vote }) => vote !== null),
   },
-  shared: { sample: span('Amy Ben ▶', 'voted'), meaning: 'where room is short, like messages share a label' },
   votes: {
     sample: span('votes ● ○ ○', 'voted'),
     meaning: 'the votes that have reached this friend',
@@ -52,8 +51,8 @@ export const marks = {
     isInSight: hasFriend(({ requestedValue, name }) => name === 'Cal' && requestedValue !== null),
   },
   report: {
-    sample: span('promise (…)', 'accent'),
-    meaning: 'in brackets, a promise reports the earlier vote of its sender',
+    sample: span('(accepted …)'),
+    meaning: 'under the picture: the earlier vote that a promise reports',
     isInSight: ({ playState }) =>
       playState?.messages.some(({ message }) => message.type === 'promise' && message.accepted !== null) === true,
   },
@@ -93,7 +92,7 @@ export const marks = {
   },
   slots: {
     sample: span('(put A)', 'voted'),
-    meaning: "a slot of a replica's log: in brackets voted for, green if decided",
+    meaning: 'a slot of a log: in brackets if voted for, green if decided',
   },
   lossy: { sample: span('┊', 'warn'), meaning: 'an amber network loses messages: here, 10% of them' },
 } satisfies { readonly [name: string]: TourMark };

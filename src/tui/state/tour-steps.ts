@@ -126,7 +126,7 @@ export const tourSteps: readonly TourStep[] = [
     task:
       'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds out. How ' +
       'many must arrive?',
-    marks: [marks.shared, marks.votes],
+    marks: [marks.votes],
     explanation:
       'A friend "knows" the film after two votes (a majority) from the same ballot. Votes from different ballots do ' +
       "not add up. Even Amy's own vote is a message to her.",
@@ -150,8 +150,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      "Amy and Ben voted for different films. Let Cal propose (Down, p, Enter). Deliver Amy's and Ben's promises, " +
-      'not his own. Which film wins?',
+      'Amy and Ben voted for different films. Let Cal propose (Down, p, Enter). Deliver their promises before his ' +
+      'own. Which film does he take?',
     marks: [marks.drop],
     explanation:
       'Cal must propose Barbie, the film from the higher ballot, because it might be chosen. If Alien had been ' +
@@ -237,8 +237,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false, pausesAt: 'prepare' },
     task:
-      'Now the nodes are real processes. Wait until they are PAUSED. Kill one acceptor (Down, X), and go on (Z). ' +
-      'Can two acceptors decide?',
+      'Now the nodes are real processes. When PAUSED, press Down until a1 is selected, kill it (X), and go on (Z). ' +
+      'Can a2 and a3 decide?',
     marks: [marks.roles, marks.paused, marks.timer],
     explanation:
       'Paxos still decides. Any two of the three acceptors are a majority, so nobody waits for the dead one. Press ' +
@@ -258,7 +258,7 @@ export const tourSteps: readonly TourStep[] = [
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false, pausesAt: 'prepare' },
     task:
-      'The cluster starts afresh. When it is PAUSED, kill two acceptors (Down, X, Down, X), and go on (Z). Can ' +
+      'The cluster starts afresh. When PAUSED, select a1 (Down) and kill it (X), then a2 too, and go on (Z). Can ' +
       'Paxos still decide?',
     marks: [marks.killed, marks.timer],
     explanation:
@@ -464,7 +464,7 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'accept' },
     task:
-      'A replica that loses its disk forgets its promises, and must rejoin as a new member. Kill r2 (Down, X), and ' +
+      'A replica that loses its disk must rejoin as a new member. Select r2 (Down), kill it (X), and ' +
       'restart it with an empty disk (R, y). Type ":members remove r2 add r2" and Enter. If PAUSED, press Z.',
     explanation:
       'r2 has rejoined, with no old promises that it could break. Your command went into the log, so all replicas ' +

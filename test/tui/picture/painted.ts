@@ -40,7 +40,8 @@ export type ReadMessage = {
   readonly isLost: boolean;
 };
 
-const name = String.raw`[a-z]+\d+`;
+/** A node's label, or a friend of the playground. */
+const name = String.raw`(?:[a-z]+\d+|Amy|Ben|Cal|Dan|Eva)`;
 const names = `${name}(?:[ -]${name}(?![.\\w]))*`;
 const labelPattern = new RegExp(`(?:^|[─┄~◀◂✕])? (${names})(?:→(${names}))?`);
 

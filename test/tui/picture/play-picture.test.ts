@@ -9,7 +9,6 @@ import { fiveFriends, playedFreely } from '../../sim/play/tables.js';
 import { type Painted, readMessages, textOf } from './painted.js';
 
 const threeFriends = 'cluster friends=Amy,Ben,Cal';
-const friendName = '(?:Amy|Ben|Cal|Dan|Eva)';
 
 type Options = { readonly size?: readonly [number, number]; readonly key?: string; readonly move?: PlayMove };
 
@@ -35,7 +34,7 @@ describe.each([
       for (const { name } of state.friends) expect(textOf(painted(state, { size }))).toContain(`╭ ${name} `);
       for (const { key, from, to, message } of state.messages) {
         const picture = painted(state, { size, key });
-        const lit = readMessages(picture, friendName).filter(({ reached }) => reached.length > 0);
+        const lit = readMessages(picture).filter(({ reached, joined }) => reached.length > 0 && joined.length > 0);
         const ends = lit.map(({ senders, joined, reached }) => ({ senders, joined, reached }));
         expect(ends, textOf(picture)).toEqual([{ senders: [from], joined: [from], reached: [to] }]);
         seen.add(message.type);
@@ -51,7 +50,7 @@ test('a dropped message, and one for a crashed friend, end in a cross until the 
   const playground = playedFreely(threeFriends, 'propose Amy value=Alien', 'crash Cal');
   const lostAfter = (command: string): readonly string[] => {
     expect(playground.playCommand(command)).toBeNull();
-    const lost = readMessages(painted(playground.state()), friendName).filter(({ isLost }) => isLost);
+    const lost = readMessages(painted(playground.state())).filter(({ isLost }) => isLost);
     return lost.flatMap(({ reached }) => reached);
   };
   expect(lostAfter('drop Amy->Ben prepare')).toEqual(['Ben']);
@@ -63,8 +62,13 @@ test('a delivered message travels to its card, which then changes, and the answe
   const playground = playedFreely(threeFriends, 'propose Amy value=Alien');
   const before = playground.state();
   playground.playCommand('deliver Amy->Cal prepare');
-  const at = (progress: number): string => textOf(painted(playground.state(), { size: [118, 14], move: { before, progress } }));
-  const headColumn = (text: string) => text.split('\n').find((row) => row.includes('▶'))?.indexOf('▶') ?? Number.NaN;
+  const at = (progress: number): string =>
+    textOf(painted(playground.state(), { size: [118, 14], move: { before, progress } }));
+  const headColumn = (text: string) =>
+    text
+      .split('\n')
+      .find((row) => row.includes('▶'))
+      ?.indexOf('▶') ?? Number.NaN;
   expect(headColumn(at(0.45))).toBeGreaterThan(headColumn(at(0)));
   expect(at(0.45)).not.toMatch(/promised 1\.Amy|Cal promise/);
   expect(at(0.55)).toMatch(/promised 1\.Amy/);

@@ -21,9 +21,11 @@ import {
   formatTour,
   continuesGame,
   nextStepTarget,
+  tourMarkOf,
   updateTour,
   withTourStep,
 } from '../../../src/tui/state/tour.js';
+import { marks } from '../../../src/tui/state/tour-marks.js';
 import { factsOf, feedAt, stateAt } from '../scene.js';
 
 type Played = {
@@ -156,7 +158,7 @@ test.each(Object.entries(played).filter(([, { astray }]) => astray !== undefined
     play(playground, commands);
     const now = updateTour(fresh, seenAt(playground));
     expect(now).toEqual({ ...fresh, offTrackReason: expect.stringMatching(words) });
-    const { label, texts } = formatTour(now, null, 80, 4);
+    const { label, texts } = formatTour(now, null, 80, 3);
     expect(label).toMatch(/: try again $/);
     expect(
       texts
@@ -287,9 +289,9 @@ describe('a step on a cluster', () => {
 
 describe('the tour banner and the navigation between steps', () => {
   test.each([
-    [80, 4],
-    [100, 3],
-    [150, 2],
+    [80, 3],
+    [159, 3],
+    [160, 2],
     [200, 2],
   ])('at %i columns, %i rows show each text in full', (columns, rows) => {
     const film = 'Oppenheimer'; // The film that the first step suggests.
@@ -307,6 +309,27 @@ describe('the tour banner and the navigation between steps', () => {
         expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, press \] for the next task $/ : /^ \w+ \d+ of \d+ $/);
       }
     }
+  });
+
+  test('at 80 columns, a task of the tour takes two rows, and a mark with its meaning one', () => {
+    for (const { name } of [...tourSteps, ...logTourSteps.filter((step) => step.marks !== undefined)]) {
+      const tour = { step: name, isDone: false, offTrackReason: null, answer: '', film: 'Oppenheimer' };
+      expect([name, formatTour(tour, null, 80, 3).texts[2]?.trim()]).toEqual([name, '']);
+    }
+    expect(Object.values(marks).filter(({ sample, meaning }) => ` ${sample.text}  ${meaning}`.length > 80)).toEqual([]);
+  });
+
+  test('a mark is explained when it appears', () => {
+    const playground = createTourPlayground(['cluster friends=Amy,Ben,Cal', 'propose Amy value=Alien'], null);
+    const tour = { step: 'promise', isDone: false, offTrackReason: null, answer: '', film: 'Alien' };
+    const markAfter = (...commands: readonly string[]) => {
+      play(playground, commands);
+      return tourMarkOf(tour, { ...factsOf(feed), playState: playground.state() }, ['a task', '']);
+    };
+    expect(markAfter()).toBe(marks.message);
+    expect(markAfter('deliver Amy->Ben prepare')).toBe(marks.promised);
+    expect(markAfter('drop Amy->Cal prepare')).toBe(marks.lost);
+    expect(markAfter('deliver Ben->Amy promise')).toBe(marks.meter);
   });
 
   test('the tour resumes at the step that was left, or after it if it was completed', () => {

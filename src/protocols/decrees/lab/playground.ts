@@ -186,6 +186,7 @@ class PlaygroundSession implements Playground {
     // The commands `cluster` and `election` start a new list of records.
     const records = world.records.slice(world.records === recordsBefore ? eventsBefore : 0);
     world.lost = world.records === recordsBefore ? lostAmong([...before, ...heldBefore], records, world) : [];
+    for (const datagram of [...cluster.world.inFlight, ...cluster.world.heldMessages]) keyOf(datagram, world.keys);
     const told = taught.length > 0 ? taught : records.flatMap((record) => eventLogSentences(record, cluster));
     const explanation =
       told.length > 0
@@ -441,13 +442,17 @@ function playMessagesOf(cluster: ScenarioCluster, keys: PlaygroundWorld['keys'])
   return [...flying, ...waiting];
 }
 
+/** Each command numbers its new messages, so that a replay gives them the same keys. */
+const keyOf = (datagram: Datagram, keys: PlaygroundWorld['keys']): string =>
+  getOrAdd(keys, datagram, () => `${messageKeyText(datagram.key)} ${keys.size}`);
+
 function describeDatagram(
   datagram: Datagram,
   cluster: ScenarioCluster,
   keys: PlaygroundWorld['keys'],
 ): Pick<PlayMessage, 'key' | 'message' | 'from' | 'to' | 'description'> {
   const { from, to, message } = datagram;
-  const key = getOrAdd(keys, datagram, () => `${messageKeyText(datagram.key)} ${keys.size}`);
+  const key = keyOf(datagram, keys);
   return {
     key,
     message,
