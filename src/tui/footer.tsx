@@ -150,7 +150,7 @@ function standingHints(state: State, facts: RunFacts, labelWidthMax = 10): reado
 /** The keys that follow the standing ones if there is room, unless the moment calls for others. */
 const preferredKeys = ['L', '4', 'b', 'B', 'o'];
 
-const firstPlayKeys = ['space', 'enter', 'backspace', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
+const firstPlayKeys = ['space', 'enter', 'x', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
 
 /**
  * Returns as many key hints as fit into the footer, in order of priority. Room is reserved for the standing keys
@@ -243,7 +243,7 @@ const keySigns: { readonly [name: string]: string } = { right: '→', backspace:
 /** Puts quotes around the keys that would read as punctuation between two hints. */
 function footerKeyName(name: string, { isAscii, screen }: State): string {
   if (/^[.,:]$/.test(name)) return `"${name}"`;
-  const sign = screen === 'run' || screen === 'play' ? keySigns[name] : undefined;
+  const sign = screen === 'run' ? keySigns[name] : undefined;
   return sign === undefined || isAscii ? displayedKeyName(name) : sign;
 }
 

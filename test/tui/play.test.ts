@@ -317,7 +317,7 @@ describe('the mouse', () => {
       const row = hand.rows().findIndex((each) => text.test(each));
       hand.press(`\u001b[<0;${(hand.rows()[row]?.search(text) ?? 0) + 2};${row + 1}M`);
     };
-    click(/Amy prepare[^▶◀]*▶/);
+    click(/Amy prepare(?: 1\.Amy)? ▶/);
     hand.press('\r');
     expect(hand.commands.at(-1)).toBe('deliver Amy->Dan prepare 1.Amy');
     click(/╭ Dan /);

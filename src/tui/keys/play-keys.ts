@@ -240,7 +240,7 @@ export const playKeys: readonly KeySection[] = [
     scopes: ['in-flight'],
     rows: [
       {
-        keys: 'backspace x',
+        keys: 'x backspace',
         hint: 'drop',
         currentHint: hintOnMessage,
         label: 'drop the selected message',

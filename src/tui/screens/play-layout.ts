@@ -54,9 +54,10 @@ export function playLayoutOf(at: PlayMoment, facts: RunFacts): PlayLayout {
   return { ...hidden, pictureRows: pictureRows + padding, diagramRows, lowerRows };
 }
 
-/** A tour has its task above the screen, and needs less of the story. */
-function storyRowsWanted({ state: { rows, tour } }: PlayMoment): number {
+/** A tour has its task above the screen, and needs less of the story. The answer to a question needs more. */
+function storyRowsWanted({ state: { rows, tour, guide } }: PlayMoment): number {
   if (rows < 20) return 3;
+  if (guide !== null) return 9;
   return rows >= 30 ? 9 : tour === null ? 8 : 5;
 }
 

@@ -56,7 +56,7 @@ export const marks = {
     isInSight: ({ playState }) =>
       playState?.messages.some(({ message }) => message.type === 'promise' && message.accepted !== null) === true,
   },
-  drop: { sample: span('Backspace', 'key'), meaning: "drops the selected message, such as Cal's to himself" },
+  drop: { sample: span('x', 'key'), meaning: "drops the selected message, such as Cal's to himself" },
   lost: {
     sample: span('─ Cal promise ✕', 'bad'),
     meaning: 'a lost message: its line ends before the card',

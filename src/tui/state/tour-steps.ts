@@ -400,7 +400,8 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      `Even without a bug, Paxos can run for ever. Let Amy and Cal interrupt each other until both reach round ${duelRounds}. ` +
+      'Even without a bug, Paxos can run for ever. Let Amy and Cal interrupt each other until ' +
+      `both reach round ${duelRounds}. ` +
       'A rejected proposer retries when its timer expires: press Tab for the timers, then Enter.',
     explanation:
       'Everyone followed the rules, but nothing was chosen. Real systems avoid this with random waits or a leader. ' +
