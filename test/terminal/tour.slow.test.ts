@@ -15,8 +15,8 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   restart: ['X', /Amy crashes/, 'r'],
   'lost-disk': ['jX', /Ben crashes/, 'R'],
   duel: ['jjjj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
-  'one-dies': [/3 messages wait/, 'jjjj', /X kill a1/, 'X', /a1 (?:\S+ )?killed/, 'Z'],
-  'two-die': [/3 messages wait/, 'jjjjX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'Z'],
+  'one-dies': [/Z go/, 'jjjj', /X kill a1/, 'X', /a1 (?:\S+ )?killed/, 'Z'],
+  'two-die': [/Z go/, 'jjjjX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'Z'],
   'no-op': [/Z go/, 'Z', /r1 (?:\S+ )?LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
   'new-leader': [/Z go/, 'X', /r0 (?:\S+ )?killed/, 'Z'],
   'new-seat': [
