@@ -17,7 +17,7 @@ export async function buildPage(options) {
     target: 'es2022',
     format: 'esm',
     write: false,
-    define: { ...options.define, setImmediate: 'setTimeout', 'process.stdout.isTTY': 'false' },
+    define: { ...options.define, setImmediate: 'setTimeout', 'process.stdout.isTTY': 'false', 'process.env': '{}' },
   });
   const packed = gzipSync(outputFiles[0].text, { level: 9 }).toString('base64');
   const start = (await readFile('src/page/start.js', 'utf8')).replace('PACKED', packed);

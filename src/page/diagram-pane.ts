@@ -8,8 +8,9 @@ import { actingNodeNames, rowSentence, shortRowSentence } from '../views/diagram
 import type { DiagramRow } from '../views/diagram/rows.js';
 import { messagePhase, messageWords } from '../views/words/message-words.js';
 import { limitTextLength } from '../views/words/printable.js';
-import { formatSeconds } from '../views/words/words.js';
-import { create, replaceContent } from './elements.js';
+import { messageKeyText } from '../views/trace/step.js';
+import { formatCount, formatSeconds } from '../views/words/words.js';
+import { create, fill, replaceContent } from './elements.js';
 import type { Arrow, RunStory } from './run-story.js';
 
 /** Sizes in units of the font size. A row has room for two lines of text. */
@@ -20,7 +21,7 @@ const lifelinesWidthRatio = { max: 0.55, preferred: 0.42 } as const;
  * phone, omit the column.
  */
 const timesWidthMin = 40;
-/** If more arrows than this are visible, only the arrows of the selected row are drawn. */
+/** If more arrows than this are visible, only those nearest to the selected row are drawn. */
 const arrowsInSightMax = 60;
 
 export class DiagramPane {
@@ -30,6 +31,8 @@ export class DiagramPane {
   #story: RunStory | null = null;
   #columns: DiagramColumns | null = null;
   #selected = 0;
+  /** The message that is selected on the picture. Its arrow stands out, in place of those of the selected row. */
+  #messageKey: string | null = null;
   /**
    * If the diagram shows an alternative run (a branch): the first row that differs from the recorded run. Null if no
    * row differs.
@@ -67,9 +70,15 @@ export class DiagramPane {
     this.#selected = row;
     const [top, height, rowHeight] = [row * this.#px(sizes.row), this.#pane.clientHeight, this.#px(sizes.row)];
     const { scrollTop } = this.#pane;
-    if (top < scrollTop + rowHeight || top > scrollTop + height - 3 * rowHeight) {
-      this.#pane.scrollTop = top - height * 0.6;
+    if (top < scrollTop + rowHeight || top > scrollTop + height - 2.5 * rowHeight) {
+      this.#pane.scrollTop = top - height * 0.45;
     }
+    this.#draw();
+  }
+
+  selectMessage(key: string | null): void {
+    if (key === this.#messageKey) return;
+    this.#messageKey = key;
     this.#draw();
   }
 
@@ -145,18 +154,26 @@ export class DiagramPane {
     const yOf = (row: number): number => (Math.min(row, rowCount + 0.2) - first + 0.5) * rowHeight;
 
     const isSelected = ({ sentRow, endRow, view }: Arrow): boolean =>
-      sentRow === this.#selected || (endRow === this.#selected && view.endedAtMs !== null && !isLostMessage(view));
-    // The copies of a duplicated message can produce identical arrows. The map keeps only one arrow of each such set.
-    const crossing = new Map(
-      story.arrows
-        .filter(({ sentRow, endRow }) => sentRow < end && endRow >= first)
-        .map((arrow) => [
-          [this.#xOfNode(arrow.from), this.#xOfNode(arrow.to), arrow.sentRow, arrow.endRow, arrow.view.state].join(),
-          arrow,
-        ]),
-    );
-    const arrowsInSight = [...crossing.values()].filter(({ from, to }) => this.#xOfNode(from) !== this.#xOfNode(to));
-    const drawn = arrowsInSight.length > arrowsInSightMax ? arrowsInSight.filter(isSelected) : arrowsInSight;
+      this.#messageKey === null
+        ? sentRow === this.#selected || (endRow === this.#selected && view.endedAtMs !== null && !isLostMessage(view))
+        : messageKeyText(view.key) === this.#messageKey;
+    // If the user has scrolled away from the selected row, the arrows in the middle of the pane matter most.
+    const centre = first <= this.#selected && this.#selected < end ? this.#selected : (first + end) / 2;
+    const distanceOf = (arrow: Arrow): number =>
+      isSelected(arrow) ? -1 : Math.min(Math.abs(arrow.sentRow - centre), Math.abs(arrow.endRow - centre));
+    // Copies of a message, and messages to nodes that share a column, can have identical arrows. One of them is drawn.
+    const distinct = new Map<string, Arrow>();
+    for (const arrow of story.arrows) {
+      const { from, to, sentRow, endRow, view } = arrow;
+      if (sentRow >= end || endRow < first || this.#xOfNode(from) === this.#xOfNode(to)) continue;
+      const line = [this.#xOfNode(from), this.#xOfNode(to), sentRow, endRow, view.state].join();
+      if (!distinct.has(line) || isSelected(arrow)) distinct.set(line, arrow);
+    }
+    const drawn = [...distinct.values()]
+      .sort((one, other) => distanceOf(one) - distanceOf(other))
+      .filter((arrow, index) => index < arrowsInSightMax || isSelected(arrow));
+    const undrawn = distinct.size - drawn.length;
+    fill('undrawn', undrawn === 0 ? '' : `${formatCount(undrawn, 'more arrow')} not drawn`);
     const arrows = drawn.map((arrow) => {
       const isOwn = isSelected(arrow);
       return { isOwn, element: this.#arrow(arrow, yOf, isOwn) };

@@ -4,7 +4,7 @@
  */
 import { printable } from '../views/words/printable.js';
 
-const svgNames: ReadonlySet<string> = new Set(['svg', 'g', 'line', 'path', 'circle', 'text']);
+const svgNames: ReadonlySet<string> = new Set(['svg', 'g', 'line', 'path', 'circle', 'rect', 'text']);
 
 type Attributes = { readonly [name: string]: string | number | null };
 type Child = Node | string | null | readonly Child[];

@@ -2,7 +2,7 @@
 import type { PageData } from './page-data.js';
 import { PlayPage } from './play-page.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { elementById } from './elements.js';
+import { elementById, fill } from './elements.js';
 import { showLecture } from './lecture-bar.js';
 import { RunPage } from './run-page.js';
 
@@ -13,12 +13,18 @@ async function embeddedLines(): Promise<readonly string[]> {
   return (await new Response(stream).text()).split('\n');
 }
 
-const [first = '', ...rest] = await embeddedLines();
-const data = JSON.parse(first) as PageData;
-if (data.type === 'play') new PlayPage(data.title, data.script);
-else {
-  const records = rest.map((line) => JSON.parse(line) as TraceRecord);
-  if (data.lecture !== undefined) showLecture(data.lecture, location.hash);
-  new RunPage(records, data.fromMs);
+try {
+  const [first = '', ...rest] = await embeddedLines();
+  const data = JSON.parse(first) as PageData;
+  if (data.type === 'play') new PlayPage(data.title, data.script);
+  else {
+    const records = rest.map((line) => JSON.parse(line) as TraceRecord);
+    if (data.lecture !== undefined) showLecture(data.lecture, location.hash);
+    new RunPage(records, data.fromMs);
+  }
+} catch (error) {
+  fill('verdict', '? Unknown');
+  elementById('verdict').className = 'unknown';
+  fill('cause', `This page cannot be opened (${String(error)}). Export it again.`);
 }
 document.documentElement.dataset.openedMs = performance.now().toFixed(0);

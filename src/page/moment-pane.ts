@@ -114,29 +114,30 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
   const { verdict: at, cluster } = moment;
   // Some checks run late, so the violations come from the verdict on the whole run.
   const whole = sortAgreementFirst(row === null ? at : story.verdict);
-  const happened = whole.violations.filter((violation) => row === null || story.rowOfViolation(violation) <= row);
+  const happened =
+    row === null
+      ? whole.violations
+      : sortAgreementFirst({ ...whole, violations: story.violationsUpTo(row) }).violations;
   const stateSoFar = happened.length > 0 ? 'violated' : at.unknown.length > 0 ? 'unknown' : 'holds';
   const verdict = hidesFuture ? ({ ...at, state: stateSoFar, violations: happened } as const) : whole;
   const pill = elementById('verdict');
   pill.className = verdict.state;
   pill.textContent = verdictTexts[verdict.state];
   const [worst] = verdict.violations;
-  const left = (hidesFuture ? at : whole).leftAssumptions;
-  const cause = [
-    ...(left === undefined ? [] : [`${asSentence(left)} `]),
-    ...(whole.lostDisks === undefined ? [] : [`In this run, ${whole.lostDisks}. `]),
-  ];
+  const { leftAssumptions } = hidesFuture ? at : whole;
+  fill(
+    'cause',
+    leftAssumptions === undefined ? '' : `${asSentence(leftAssumptions)} `,
+    worst === undefined || whole.lostDisks === undefined ? '' : `In this run, ${whole.lostDisks}.`,
+  );
   elementById('warning').className = verdict.state;
   fill(
     'warning',
     worst === undefined
-      ? [
-          ...cause,
-          ...verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`),
-        ]
+      ? verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`)
       : happened.length > 0
-        ? cause
-        : [...cause, `This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')],
+        ? []
+        : [`This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')],
   );
   fill(
     'judged',

@@ -3,6 +3,7 @@ import type { NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { PastMoment } from '../timeline/timeline.js';
+import { tableOrder } from '../views/cluster/node-cells.js';
 import { actingNodeNames, rowSentence } from '../views/diagram/row-text.js';
 import { messagePhase } from '../views/words/message-words.js';
 import { isAlive } from '../views/trace/node-view.js';
@@ -10,9 +11,11 @@ import { formatList, formatSeconds } from '../views/words/words.js';
 import {
   changeNames,
   changeOf,
-  type ChangeVerb,
+  type ChangeSubject,
   formatAddress,
+  type MessageVerb,
   type NamedChange,
+  type NodeVerb,
   parseAddress,
   type WhatIf,
   whatIfOf,
@@ -21,6 +24,8 @@ import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showComparison, showNodes, showVerdict } from './moment-pane.js';
 import { bringIntoSight, type PageKey, startPage } from './page-shell.js';
+import { type PictureHit, PicturePane } from './picture-pane.js';
+import { type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
 import { type RunStory, runStoryOf } from './run-story.js';
 import { explainLastRecord } from '../views/sentences/explanations.js';
 
@@ -28,20 +33,22 @@ import { explainLastRecord } from '../views/sentences/explanations.js';
 type Branch = { readonly story: RunStory; readonly changes: readonly NamedChange[]; readonly firstRow: number };
 
 const replayStepMs = 1_000;
+/** For how long the messages move after one step by hand. */
+const stepMotionMs = 450;
 const momentsMax = 4;
 
 export class RunPage {
   readonly #recorded: RunStory;
   readonly #configuration: ClusterLayout;
   readonly #diagram = new DiagramPane(elementById('diagram'), elementById('heads'));
+  readonly #picture = new PicturePane((hit) => this.#choose(hit));
+  #scene: RunScene | null = null;
   #story: RunStory;
   #branch: Branch | null = null;
   #row = 0;
-  /**
-   * The node that the user selected, and to which the next what-if change applies. If this is null, the change applies
-   * to the node that acts in the current event.
-   */
-  #chosenNode: NodeId | null = null;
+  /** The node or message that the user selected. If this is null, the node that acts in the event is selected. */
+  #chosen: PictureHit = null;
+  /** The selected node, or the sender of the selected message. */
   #node: NodeId | null = null;
   #whatIf: WhatIf | null = null;
   #replayTimer: ReturnType<typeof setInterval> | null = null;
@@ -65,7 +72,7 @@ export class RunPage {
     const { arrows } = this.#recorded;
     const hasPhases = arrows.some(({ view }) => messagePhase(view.message.type) !== 'other');
     document.body.classList.toggle('without-phases', !hasPhases);
-    elementById('why').addEventListener('toggle', () => this.#describeMoment());
+    elementById('why').addEventListener('toggle', () => showCertificate(this.#story, this.#moment.event));
     startPage(this.#keys(), (data) => this.#onButton(data));
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
@@ -81,7 +88,7 @@ export class RunPage {
 
   #keys(): readonly PageKey[] {
     return [
-      ['. ArrowRight ArrowDown j', 'one event forward', () => this.go(this.#row + 1)],
+      ['. ArrowRight ArrowDown j', 'one event forward', () => this.#stepForward(stepMotionMs)],
       [', ArrowLeft ArrowUp k', 'one event back', () => this.go(this.#row - 1)],
       ['}', 'jump to the next leader change, decision or fault', () => this.#goToMilestone(1)],
       ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
@@ -95,8 +102,15 @@ export class RunPage {
         'show which safety property was violated, and the events that prove the violation',
         () => this.#goToViolation(),
       ],
-      ['X', 'see what happens if the selected node is killed at this event', () => this.#change('kill')],
-      ['r', 'see what happens if the selected node restarts at this event', () => this.#change('restart')],
+      ['f', 'select the next node or message on the picture', () => this.#chooseAdjacent(1)],
+      ['F', 'select the previous node or message', () => this.#chooseAdjacent(-1)],
+      ['Escape', 'select the node that acts in each event', () => this.#choose(null)],
+      ['>', 'go to the next event of the selected node, or to the arrival of the message', () => this.#follow(1)],
+      ['<', 'go to the previous event of the selected node, or to the sending of the message', () => this.#follow(-1)],
+      ['x Backspace', 'see what happens if the selected message is lost', () => this.#changeMessage('drop')],
+      ['2', 'see what happens if the selected message is duplicated', () => this.#changeMessage('duplicate')],
+      ['X', 'see what happens if the selected node is killed at this event', () => this.#changeNode('kill')],
+      ['r', 'see what happens if the selected node restarts at this event', () => this.#changeNode('restart')],
       [
         'l',
         'see what happens if the selected node is disconnected (or reconnected) at this event',
@@ -106,15 +120,11 @@ export class RunPage {
     ];
   }
 
-  #onButton({ row, event, time, who, node, change }: DOMStringMap): void {
+  #onButton({ row, event, time, who, node }: DOMStringMap): void {
     if (row !== undefined) this.go(Number(row));
     if (event !== undefined) this.go(this.#story.rowAt(Number(event)));
     if (time !== undefined) this.go(this.#rowAtTime(Number(time), who ?? ''));
-    if (node !== undefined) {
-      this.#chosenNode = Number(node) as NodeId;
-      this.#describeMoment();
-    }
-    if (change !== undefined) void this.#change(change as ChangeVerb);
+    if (node !== undefined) this.#choose({ node: Number(node) as NodeId, messageKey: null });
   }
 
   /** Explains the first ballot of the run. The text is empty if the run has no ballot. */
@@ -172,6 +182,14 @@ export class RunPage {
     history.replaceState(null, '', formatAddress(this.#address(), this.#configuration));
   }
 
+  /** Goes to the next row, and lets the messages travel there. */
+  #stepForward(motionMs: number): void {
+    const [before, row] = [this.#scene, this.#row];
+    this.go(row + 1);
+    if (before === null || this.#scene === null || this.#row === row) return;
+    this.#picture.move(scenesBetween(before, this.#scene, this.#story), motionMs);
+  }
+
   #address(): Parameters<typeof formatAddress>[0] {
     const event = this.#story.rows[this.#row]?.event ?? 1;
     if (this.#branch === null || this.#story === this.#recorded) return { changes: [], event };
@@ -196,12 +214,17 @@ export class RunPage {
     fill('sentence', `${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trim());
     fill('lesson', explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' '));
     const moment = this.#momentAt(event);
-    showNodes(moment, this.#momentAt(this.#row === 0 ? event : (rowEvents[this.#row - 1] ?? event)), this.#chosenNode);
+    this.#scene = runSceneOf(this.#story, this.#row, moment);
+    if (this.#chosen?.messageKey != null && this.#message === undefined) this.#chosen = null;
     showVerdict(moment, this.#story, this.#row, this.#diagram.hidesFuture);
     if (elementById<HTMLDetailsElement>('why').open) showCertificate(this.#story, event);
-    this.#showActions(moment);
+    this.#showSelection();
     const { story = this.#recorded, changes = [] } = this.#diagram.hidesFuture ? {} : (this.#branch ?? {});
-    const made = changes.map((change) => `${diagramNames.label(change.node)} ${changeNames[change.verb]}`);
+    const made = changes.map(
+      (change) =>
+        `${'message' in change ? `${diagramNames.label(change.message.from)}'s message to ` : ''}` +
+        `${diagramNames.label(change.node)} ${changeNames[change.verb]}`,
+    );
     const branches = [['As recorded', this.#recorded] as const, [`With ${formatList(made)}`, story] as const];
     showComparison(changes.length === 0 ? [] : branches, changes[0]?.event ?? 0);
   }
@@ -210,30 +233,112 @@ export class RunPage {
     return this.#whatIf !== null && (this.#story !== this.#recorded || event <= this.#whatIf.lastEvent);
   }
 
-  #showActions({ cluster, event }: PastMoment): void {
-    const [actor = cluster.leader] = this.#story.rows[this.#row]?.nodes ?? [];
-    const node = cluster.nodes.get(this.#chosenNode ?? actor ?? this.#node ?? (-1 as NodeId));
+  get #moment(): PastMoment {
+    return this.#momentAt(this.#story.rowEvents[this.#row] ?? 0);
+  }
+
+  get #message(): SceneMessage | undefined {
+    return this.#scene?.messages.find(({ key }) => key === this.#chosen?.messageKey);
+  }
+
+  #choose(hit: PictureHit): void {
+    this.#chosen = hit;
+    fill('notice', '');
+    this.#showSelection();
+    fill('chosen', hit === null ? '' : `Selected: ${this.#message?.text ?? this.#story.diagramNames.label(hit.node)}.`);
+  }
+
+  /** Each node is followed by the messages that it has sent, as in the dashboard. */
+  #chooseAdjacent(direction: -1 | 1): void {
+    const stops = tableOrder(this.#moment.cluster.nodes.values()).flatMap(({ node }) => [
+      { node, messageKey: null },
+      ...(this.#scene?.messages ?? []).flatMap(({ key, flight }) =>
+        flight.key.from === node ? { node, messageKey: key } : [],
+      ),
+    ]);
+    const key = this.#message?.key ?? null;
+    const index = stops.findIndex(({ node, messageKey }) => node === this.#node && messageKey === key);
+    this.#choose(stops.at((index + direction) % stops.length) ?? null);
+  }
+
+  #showSelection(): void {
+    const { rows, rowEvents } = this.#story;
+    const moment = this.#moment;
+    const { cluster, event } = moment;
+    const [actor = cluster.leader] = rows[this.#row]?.nodes ?? [];
+    const node = cluster.nodes.get(this.#chosen?.node ?? actor ?? this.#node ?? (-1 as NodeId));
+    const message = this.#message ?? null;
+    this.#node = node?.node ?? null;
+    if (this.#scene !== null) this.#picture.show(this.#scene, { node: this.#node, message });
+    this.#diagram.selectMessage(message?.key ?? null);
+    showNodes(moment, this.#momentAt(rowEvents[this.#row - 1] ?? event), this.#chosen?.node ?? null);
+    const [back, on] = message === null ? ['its last event', 'its next event'] : ['its sending', 'its arrival'];
+    fill(
+      'selection',
+      node === undefined
+        ? []
+        : [
+            create('b', {}, message?.text ?? `${node.label}:`),
+            button(back, { key: '<' }, '<'),
+            button(on, { key: '>' }, '>'),
+          ],
+      button('select another', { key: 'f' }, 'f'),
+    );
     if (node === undefined || !this.#canChange(event)) {
       fill('actions');
       return;
     }
-    this.#node = node.node;
-    const isRecorded = this.#story === this.#recorded;
-    const change = (verb: ChangeVerb, key: string): HTMLElement => button(changeNames[verb], { change: verb }, key);
-    fill(
-      'actions',
-      create('b', {}, `Branch here, with ${node.label}:`),
-      change(isAlive(node) ? 'kill' : 'restart', isAlive(node) ? 'X' : 'r'),
-      change(node.lossRatio === 1 ? 'heal' : 'cut-off', 'l'),
-      this.#branch === null ? '' : button(isRecorded ? 'show your branch' : 'show the recording', { key: 'V' }, 'V'),
-    );
+    const change = (verb: NodeVerb | MessageVerb, key: string): HTMLElement => button(changeNames[verb], { key }, key);
+    const changes =
+      message === null || message.flight.state === 'lost'
+        ? [
+            create('b', {}, `Branch here, with ${node.label}:`),
+            change(isAlive(node) ? 'kill' : 'restart', isAlive(node) ? 'X' : 'r'),
+            change(node.lossRatio === 1 ? 'heal' : 'cut-off', 'l'),
+          ]
+        : [create('b', {}, 'Branch here, with this message:'), change('drop', 'x'), change('duplicate', '2')];
+    const other = this.#story === this.#recorded ? 'show your branch' : 'show the recording';
+    fill('actions', changes, this.#branch === null ? '' : button(other, { key: 'V' }, 'V'));
   }
 
-  async #change(verb: ChangeVerb): Promise<void> {
-    const event = this.#story.rowEvents[this.#row];
-    if (event === undefined || this.#node === null || !this.#canChange(event)) return;
+  /** Goes to the selected node's adjacent event, or to an end of the selected message. */
+  #follow(direction: -1 | 1): void {
+    const { rows, eventOf, arrivalOf, rowAfter, diagramNames } = this.#story;
+    const [node, flight] = [this.#node, this.#message?.flight];
+    if (flight !== undefined) {
+      const { from, incarnation, step } = flight.key;
+      const event = direction === 1 ? arrivalOf(flight) : eventOf({ node: from, incarnation, sequence: step });
+      if (event === null) fill('notice', 'This message does not arrive in this run.');
+      else this.go(rowAfter(event));
+    } else if (node !== null) {
+      const isOwn = ({ nodes }: (typeof rows)[number], index: number): boolean =>
+        Math.sign(index - this.#row) === direction && nodes.includes(node);
+      const row = direction === 1 ? rows.findIndex(isOwn) : rows.findLastIndex(isOwn);
+      this.#chosen = { node, messageKey: null };
+      if (row === -1)
+        fill('notice', `${diagramNames.label(node)} has no ${direction === 1 ? 'later' : 'earlier'} event.`);
+      else this.go(row);
+    }
+  }
+
+  #changeNode(verb: NodeVerb): void {
+    if (this.#node !== null) void this.#change({ verb, node: this.#node });
+  }
+
+  #changeMessage(verb: MessageVerb): void {
+    const flight = this.#message?.flight;
+    if (flight === undefined) fill('notice', 'No message is selected. Click one on the picture, or press f.');
+    else void this.#change({ verb, node: flight.to, message: flight.key });
+  }
+
+  async #change(subject: ChangeSubject): Promise<void> {
+    const { event } = this.#moment;
+    if (!this.#canChange(event)) {
+      fill('notice', 'Not possible: this page cannot simulate the run from this event.');
+      return;
+    }
     const earlier = this.#story === this.#recorded ? [] : (this.#branch?.changes ?? []);
-    await this.#openBranch([...earlier.filter((change) => change.event <= event), { event, verb, node: this.#node }]);
+    await this.#openBranch([...earlier.filter((change) => change.event <= event), { event, ...subject }]);
   }
 
   async #openBranch(changes: readonly NamedChange[]): Promise<void> {
@@ -267,8 +372,8 @@ export class RunPage {
   }
 
   #cutOffOrHeal(): void {
-    const node = this.#node === null ? undefined : this.#moments[0]?.moment.cluster.nodes.get(this.#node);
-    void this.#change(node?.lossRatio === 1 ? 'heal' : 'cut-off');
+    const node = this.#node === null ? undefined : this.#moment.cluster.nodes.get(this.#node);
+    this.#changeNode(node?.lossRatio === 1 ? 'heal' : 'cut-off');
   }
 
   #switchBranch(): void {
@@ -293,8 +398,9 @@ export class RunPage {
     elementById('play').setAttribute('aria-pressed', 'true');
     this.#replayTimer = setInterval(() => {
       if (this.#row === this.#story.rows.length - 1) this.#holdReplay();
-      else this.go(this.#row + 1);
+      else this.#stepForward(replayStepMs);
     }, replayStepMs);
+    this.#stepForward(replayStepMs);
   }
 
   #holdReplay(): void {

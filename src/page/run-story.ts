@@ -37,6 +37,12 @@ export type RunStory = {
   readonly verdict: Verdict;
   /** Returns the first row by which all the evidence of a violation has happened. */
   rowOfViolation(violation: Violation): number;
+  /** Returns the violations of the whole run that have happened by this row. Some checks report them later. */
+  violationsUpTo(row: number): readonly Violation[];
+  /** Returns the event in which a message is first received, or null if it never is. */
+  arrivalOf(message: { readonly key: MessageKey; readonly to: NodeId }): number | null;
+  /** Returns the first row that shows the state after an event. */
+  rowAfter(event: number): number;
   /** Returns the row of an event, or the last row before it. */
   rowAt(event: number): number;
   /**
@@ -110,11 +116,13 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
     milestoneRows.add(rowAt(next));
   }
   const eventOf = (place: RecordPlace): number | null => eventsByPlace.get(placeKey(place)) ?? null;
-  const rowOfViolation = ({ evidence }: Violation): number => {
-    const last = maxOf(evidence.map((each) => eventOf(each) ?? 1));
-    const row = rowEvents.findIndex((shown) => shown >= last);
-    return row === -1 ? rows.length - 1 : row;
-  };
+  const rowAfter = (wanted: number): number =>
+    Math.min(
+      rows.length - 1,
+      firstPlace(rowEvents, (shown) => shown >= wanted),
+    );
+  const rowOfViolation = ({ evidence }: Violation): number =>
+    rowAfter(maxOf(evidence.map((each) => eventOf(each) ?? 1)));
   return {
     records,
     feed,
@@ -125,7 +133,10 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
     milestoneRows: [...milestoneRows].sort((a, b) => a - b),
     verdict,
     rowAt,
+    rowAfter,
     rowOfViolation,
+    violationsUpTo: (row) => verdict.violations.filter((violation) => rowOfViolation(violation) <= row),
+    arrivalOf: ({ key, to }) => arrivalEvents.get(copyKey(key, to)) ?? null,
     eventOf,
   };
 }

@@ -10,8 +10,10 @@ import type { SessionRequest } from '../schema/session.js';
 import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
 import { isDeepEqual } from '../sim/retrace.js';
 import { createSimulatedSession } from '../sim/simulated-session.js';
+import { messageKeyText } from '../views/trace/step.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { allNodes, labelOf } from '../paxos/configuration.js';
+import type { MessageKey } from '../paxos/node-runner.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 
 /** A what-if change, such as killing a node. It is applied right after event number `event`. */
@@ -94,7 +96,11 @@ async function simulateBranch(
   const { session, records } = simulate(run, pace);
   for (const { event, request } of changes) {
     while (records.length < event && session.clock.step());
+    // Only in a pause can a message be taken off the network.
+    if (request.type === 'held') await session.request({ type: 'pause-cluster' });
     const answer = await session.request(request);
+    if (request.type === 'held') await session.request({ type: 'resume-cluster' });
+    session.clock.stop();
     if (!answer.ok) return answer;
   }
   const expectation = createExpectation();
@@ -122,22 +128,33 @@ const requestsByVerb = {
   'cut-off': (node: NodeId): SessionRequest => ({ type: 'loss', node, lossRatio: 1 }),
   heal: (node: NodeId): SessionRequest => ({ type: 'loss', node, lossRatio: 0 }),
 };
-export type ChangeVerb = keyof typeof requestsByVerb;
+export type NodeVerb = keyof typeof requestsByVerb;
+export type MessageVerb = 'drop' | 'duplicate';
 
-/** For each kind of change, the word that describes the node afterwards. */
-export const changeNames: { readonly [verb in ChangeVerb]: string } = {
+/** For each kind of change, the word that describes the node or the message afterwards. */
+export const changeNames: { readonly [verb in NodeVerb | MessageVerb]: string } = {
   kill: 'killed',
   restart: 'restarted',
   'cut-off': 'cut off',
   heal: 'connected again',
+  drop: 'lost',
+  duplicate: 'duplicated',
 };
 
-/** A what-if change, written in the URL as, for example, `kill-p2`. It happens right after event number `event`. */
-export type NamedChange = { readonly event: number; readonly verb: ChangeVerb; readonly node: NodeId };
+/** A change of a node, such as `kill-p2` in the URL, or of a message to it: `drop-a4-2.0.17.1` ends in its key. */
+export type ChangeSubject =
+  | { readonly verb: NodeVerb; readonly node: NodeId }
+  | { readonly verb: MessageVerb; readonly node: NodeId; readonly message: MessageKey };
 
-export const changeOf = ({ event, verb, node }: NamedChange): Change => ({
-  event,
-  request: requestsByVerb[verb](node),
+/** A what-if change that happens right after event number `event`. */
+export type NamedChange = ChangeSubject & { readonly event: number };
+
+export const changeOf = (change: NamedChange): Change => ({
+  event: change.event,
+  request:
+    'message' in change
+      ? { type: 'held', node: change.node, message: change.message, how: change.verb }
+      : requestsByVerb[change.verb](change.node),
 });
 
 /**
@@ -149,7 +166,8 @@ type PageAddress = { readonly changes: readonly NamedChange[]; readonly event: n
 export function formatAddress({ changes, event }: PageAddress, configuration: ClusterLayout): string {
   let last = 0;
   const parts = changes.flatMap((change) => {
-    const name = `${change.verb}-${encodeURIComponent(labelOf(configuration, change.node))}`;
+    const key = 'message' in change ? `-${messageKeyText(change.message).replaceAll(' ', '.')}` : '';
+    const name = `${change.verb}-${encodeURIComponent(labelOf(configuration, change.node))}${key}`;
     const isLater = change.event !== last;
     last = change.event;
     return isLater ? [`event-${change.event}`, name] : [name];
@@ -169,13 +187,25 @@ export function parseAddress(hash: string, configuration: ClusterLayout): PageAd
       last = event;
       continue;
     }
-    const verb = (Object.keys(requestsByVerb) as ChangeVerb[]).find((each) => part.startsWith(`${each}-`));
-    const node = allNodes(configuration).find(
-      (each) => verb !== undefined && part === `${verb}-${encodeURIComponent(labelOf(configuration, each))}`,
-    );
-    if (verb === undefined || node === undefined || last === 0) return null;
-    changes.push({ event: last, verb, node });
+    const subject = parseSubject(part, configuration);
+    if (subject === null || last === 0) return null;
+    changes.push({ event: last, ...subject });
     event = null;
   }
   return { changes, event };
+}
+
+function parseSubject(part: string, configuration: ClusterLayout): ChangeSubject | null {
+  const nodeNamed = (name: string): NodeId | undefined =>
+    allNodes(configuration).find((each) => encodeURIComponent(labelOf(configuration, each)) === name);
+  const [, how, receiver = '', key = ''] = /^(drop|duplicate)-(.+)-(\d{1,9}(?:\.\d{1,9}){3})$/.exec(part) ?? [];
+  if (how === 'drop' || how === 'duplicate') {
+    const [from = 0, incarnation = 0, step = 0, index = 0] = key.split('.').map(Number);
+    const node = nodeNamed(receiver);
+    const message = { from: from as NodeId, incarnation, step, part: index };
+    return node === undefined ? null : { verb: how, node, message };
+  }
+  const verb = (Object.keys(requestsByVerb) as NodeVerb[]).find((each) => part.startsWith(`${each}-`));
+  const node = verb && nodeNamed(part.slice(verb.length + 1));
+  return verb === undefined || node === undefined ? null : { verb, node };
 }

@@ -98,8 +98,8 @@ export class RecordFeed {
     this.eventLog = createEventLog(options.logLinesMax ?? eventLogLinesMax);
     this.turns = new TurningPointFold(options.turningPointsMax ?? turningPointsMax);
     this.judge = createJudge(true, options.violationsMax ?? violationsMax);
-    // A run whose past is never shown is not drawn, either. Past events take their cluster from the judge.
-    const createCluster = () => createClusterView(options.hasPastLists === false ? null : new Activity());
+    // Past events take their cluster from the judge.
+    const createCluster = () => createClusterView(new Activity());
     this.cluster = createCluster();
     this.judge.blockedReason.view = createCluster();
     this.timeline = new Timeline(this, options);
