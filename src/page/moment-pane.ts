@@ -63,7 +63,12 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
       .filter(isShort)
       .map((node) => create('li', { class: isAlive(node) ? null : 'gone' }, name(node), cell('span', shortText, node))),
   );
-  fill('outcome', outcomeText(moment));
+  showOutcome(outcomeText(moment));
+}
+
+/** The line keeps its height, so a long outcome is whole only in its tooltip. */
+export function showOutcome(text: string): void {
+  fill('outcome', create('span', { title: text }, text));
 }
 
 function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | 'turns' | 'traffic'>): string {

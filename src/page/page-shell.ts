@@ -33,7 +33,7 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
     if (keepingFocus(() => press(key === ' ' ? 'Space' : key))) event.preventDefault();
   });
   document.addEventListener('click', ({ target }) => {
-    const data = (target as HTMLElement).closest<HTMLElement>('button, [data-row]')?.dataset;
+    const data = (target as HTMLElement).closest<HTMLElement>('button, [data-row], [data-message]')?.dataset;
     if (data === undefined) return;
     keepingFocus(() => (data.key === undefined ? onButton(data) : press(data.key)));
   });

@@ -12,6 +12,7 @@ import { messageAt, routesOf } from '../tui/picture/routes.js';
 import type { LookName } from '../tui/terminal/look.js';
 import { type CellShapes, type CellSize, type CellText, shapesOf } from './cell-shapes.js';
 import { create, elementById, fill } from './elements.js';
+import type { PageKey } from './page-shell.js';
 
 /** `hindrances` say what holds the cluster up. */
 export type PageScene = {
@@ -45,21 +46,23 @@ const lookClasses: { readonly [Name in LookName]: string } = {
 };
 
 /** The picture's share of the height that it has together with the diagram. */
-const heightRatioMax = 0.6;
+const heightRatioMax = 0.53;
 /** The width of a character in the usual monospace fonts, in units of the font size. */
 const characterWidth = 0.6;
 
-type Motion = { readonly sceneAt: (progress: number) => PageScene; readonly startMs: number; readonly ms: number };
+/** The way to a scene. With `lightsAll`, the path of every message is lit, even if one is selected. */
+type Motion = { readonly sceneAt: (progress: number) => PageScene; readonly ms: number; readonly lightsAll?: boolean };
 
 export class PicturePane {
   readonly #cells = elementById('cells');
   #scene: PageScene | null = null;
   #selection: Selection = { node: null, message: null };
-  #motion: Motion | null = null;
+  #motion: (Motion & { readonly startMs: number }) | null = null;
   #drawn: { readonly scene: PageScene; readonly arrangement: Arrangement; readonly cell: CellSize } | null = null;
   #drawnShapes = '';
   /** The pane grows with the picture, but does not shrink with it, so that the diagram below stays where it is. */
   #rows = 0;
+  #isHidden = false;
 
   constructor(onClick: (hit: PictureHit) => void) {
     const cells = this.#cells;
@@ -79,6 +82,16 @@ export class PicturePane {
     );
   }
 
+  readonly tableKey: PageKey = [
+    't',
+    'show the table of nodes and a taller diagram in place of the picture, or the picture again',
+    () => {
+      this.#isHidden = !this.#isHidden;
+      elementById('tabled').setAttribute('aria-pressed', String(this.#isHidden));
+      this.#draw();
+    },
+  ];
+
   /** A new scene ends the motion. */
   show(scene: PageScene, selection: Selection): void {
     if (scene !== this.#scene) this.#motion = null;
@@ -87,9 +100,9 @@ export class PicturePane {
   }
 
   /** Shows the way to the current scene. `sceneAt` gets a progress from 0 to 1. */
-  move(sceneAt: Motion['sceneAt'], ms: number): void {
+  move(way: Motion): void {
     if (this.#drawn === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
-    const motion = { sceneAt, startMs: performance.now(), ms };
+    const motion = { ...way, startMs: performance.now() };
     this.#motion = motion;
     const drawFrame = (): void => {
       if (this.#motion !== motion) return;
@@ -97,6 +110,10 @@ export class PicturePane {
       requestAnimationFrame(drawFrame);
     };
     drawFrame();
+  }
+
+  get #shownSelection(): Selection {
+    return this.#motion?.lightsAll === true ? { ...this.#selection, message: null } : this.#selection;
   }
 
   #draw(): void {
@@ -110,7 +127,10 @@ export class PicturePane {
     const cell = { width, height: 2 * width + 1 };
     const { clientWidth, clientHeight } = elementById('events');
     const rowsMax = Math.floor((heightRatioMax * clientHeight) / cell.height);
-    const arrangement = isPhone() ? null : arrange(picture, Math.floor(clientWidth / cell.width) - 2, rowsMax);
+    const arrangement =
+      this.#isHidden || isPhone() ? null : arrange(picture, Math.floor(clientWidth / cell.width) - 2, rowsMax);
+    fill('hindrances', hindrances.join(' · '));
+    fill('corner', picture.cornerText);
     document.body.classList.toggle('has-picture', arrangement !== null);
     this.#cells.classList.toggle('moving', this.#motion !== null);
     this.#drawn = arrangement && { scene, arrangement, cell };
@@ -118,9 +138,7 @@ export class PicturePane {
     this.#rows = Math.max(this.#rows, arrangement.height);
     this.#cells.style.height = `${this.#rows * cell.height}px`;
     this.#cells.style.fontSize = `${cell.width / characterWidth}px`;
-    fill('hindrances', hindrances.join(' · '));
-    fill('corner', picture.cornerText);
-    const shapes = shapesOf(paintPicture(picture, arrangement, network, this.#selection), cell);
+    const shapes = shapesOf(paintPicture(picture, arrangement, network, this.#shownSelection), cell);
     const text = JSON.stringify([shapes, cell]);
     if (text === this.#drawnShapes) return;
     this.#drawnShapes = text;
@@ -135,7 +153,7 @@ export class PicturePane {
     const [x, y] = [Math.floor((clientX - corner.left) / cell.width), Math.floor((clientY - corner.top) / cell.height)];
     const node = cardAt(arrangement, x, y);
     if (node !== null) return { node, messageKey: null };
-    const routes = routesOf(scene.network, scene.picture, arrangement, this.#selection.message?.key ?? null);
+    const routes = routesOf(scene.network, scene.picture, arrangement, this.#shownSelection.message?.key ?? null);
     const message = messageAt(routes, arrangement.networkX, x, y);
     return message && { node: message.from, messageKey: message.key };
   }
@@ -155,8 +173,9 @@ function textElement({ x, y, columns, text, look, isAlone }: CellText, cell: Cel
   const classes = lookClasses[look];
   const isChip = classes.includes('chip');
   if (!isChip && text.trim() === '') return null;
-  const box = { x: x * cell.width, y: y * cell.height, width: columns * cell.width, height: cell.height };
+  // A gap of one pixel keeps the chips of two rows apart.
+  const box = { x: x * cell.width, y: y * cell.height, width: columns * cell.width, height: cell.height - 1 };
   const fit = isAlone ? {} : { textLength: box.width, lengthAdjust: 'spacingAndGlyphs' };
-  const place = { x: box.x + box.width / 2, y: box.y + Math.round(0.76 * box.height), ...fit };
+  const place = { x: box.x + box.width / 2, y: box.y + Math.round(0.76 * cell.height), ...fit };
   return create('g', { class: classes }, isChip ? create('rect', box) : null, create('text', place, text));
 }

@@ -3,17 +3,21 @@ import { createMachine } from '../protocols/machines.js';
 import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
 import { createPlayground } from '../sim/play/create-playground.js';
 import type { ScenarioScript } from '../sim/play/script.js';
+import { playMessageText, playMoveMs, playSceneOf } from '../tui/picture/play-picture.js';
 import { proposerText, timerActionText } from '../views/words/play-words.js';
 import { formatQuantity } from '../views/words/words.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
-import { showCertificate, showVerdict } from './moment-pane.js';
+import { showCertificate, showOutcome, showVerdict } from './moment-pane.js';
 import { startPage } from './page-shell.js';
+import { type PageScene, type PictureHit, PicturePane } from './picture-pane.js';
 import { type RunStory, runStoryOf } from './run-story.js';
 
 export class PlayPage {
   readonly #playground: Playground;
   readonly #diagram = new DiagramPane(elementById('diagram'), elementById('heads'), { isPlay: true });
+  readonly #picture = new PicturePane((hit) => this.#choose(hit));
+  #scene: PageScene | null = null;
   #story: RunStory;
   #message = 0;
   #friend = 0;
@@ -58,6 +62,7 @@ export class PlayPage {
         ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
         ['j ArrowDown', 'next message', () => this.#chooseMessage(this.#message + 1)],
         ['k ArrowUp', 'previous message', () => this.#chooseMessage(this.#message - 1)],
+        ['d', 'deliver the selected message', () => this.#play(this.#chosenMessage?.deliverCommand)],
         ['x Backspace', 'drop the selected message', () => this.#play(this.#chosenMessage?.dropCommand)],
         ['2', 'duplicate the selected message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
         [
@@ -80,11 +85,13 @@ export class PlayPage {
           'show the promises and votes that led to the chosen value',
           () => elementById('why').toggleAttribute('open'),
         ],
+        this.#picture.tableKey,
       ],
-      ({ command, friend, row, act }) => {
+      ({ command, friend, message, row, act }) => {
         if (act === 'propose') this.#propose();
         if (command !== undefined) this.#play(command);
         if (friend !== undefined) this.#friend = Number(friend);
+        if (message !== undefined) this.#message = Number(message);
         if (row !== undefined) this.#returnTo(Number(row));
         this.#show();
       },
@@ -113,7 +120,16 @@ export class PlayPage {
   }
 
   #play(command: string | null | undefined): void {
-    if (command != null) this.#act(() => this.#playground.playCommand(command));
+    if (command == null) return;
+    const before = this.#state;
+    this.#act(() => this.#playground.playCommand(command));
+    const state = this.#state;
+    if (state.playedCommands.length > before.playedCommands.length)
+      this.#picture.move({
+        sceneAt: (progress) => playSceneOf(state, { before, progress }),
+        ms: playMoveMs,
+        lightsAll: true,
+      });
   }
 
   get #friendName(): string {
@@ -134,6 +150,14 @@ export class PlayPage {
   #chooseMessage(index: number): void {
     this.#message = Math.max(0, Math.min(this.#state.messages.length - 1, index));
     this.#show();
+    document.querySelector('.move.chosen')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  #choose(hit: PictureHit): void {
+    const { friends, messages } = this.#state;
+    if (hit?.messageKey === null) this.#chooseFriend(friends.findIndex(({ node }) => node === hit.node));
+    const index = messages.findIndex(({ key }) => key === hit?.messageKey);
+    if (index !== -1) this.#chooseMessage(index);
   }
 
   #chooseFriend(index: number): void {
@@ -156,6 +180,7 @@ export class PlayPage {
     const refusal = act();
     fill('notice', typeof refusal === 'string' ? `Not possible: ${refusal}.` : '');
     this.#story = this.#storyOfTable();
+    this.#scene = playSceneOf(this.#state);
     this.#message = Math.max(0, Math.min(this.#state.messages.length - 1, this.#message));
     this.#diagram.show(this.#story, null);
     this.#diagram.select(this.#story.rows.length - 1);
@@ -174,8 +199,7 @@ export class PlayPage {
       'lesson',
       (scenarioProgress?.nextComment ?? []).map((text) => create('span', {}, `${text} `)),
     );
-    fill(
-      'outcome',
+    showOutcome(
       chosenValues.length === 0
         ? 'nothing is chosen'
         : `CHOSEN ${chosenValues.map(({ proposal }) => proposal).join(' and ')}`,
@@ -190,18 +214,26 @@ export class PlayPage {
     const moment = this.#story.feed.timeline.momentAt(this.#story.feed.timeline.total);
     showVerdict(moment, this.#story, null, true);
     showCertificate(this.#story, moment.event);
+    this.#showPicture();
     this.#showMessages();
     this.#showFriends();
     const isOnScript = scenarioProgress !== null;
     if (isOnScript) history.replaceState(null, '', `#step-${scenarioProgress.playedCount}`);
   }
 
+  #showPicture(): void {
+    const chosen = this.#chosenMessage;
+    const message = chosen === undefined ? null : { key: chosen.key, text: playMessageText(chosen) };
+    const node = this.#state.friends[this.#friend]?.node ?? null;
+    if (this.#scene !== null) this.#picture.show(this.#scene, { node, message });
+  }
+
   #showMessages(): void {
     const { messages, timers } = this.#state;
-    const move = (who: string, what: string, isChosen: boolean, ...buttons: readonly HTMLElement[]): HTMLElement =>
+    const move = (who: string, what: string, index: number | null, ...buttons: readonly HTMLElement[]): HTMLElement =>
       create(
         'li',
-        { class: isChosen ? 'move chosen' : 'move' },
+        { class: index === this.#message ? 'move chosen' : 'move', 'data-message': index },
         create('span', { class: 'what' }, create('b', {}, who), ` ${what}`),
         buttons,
       );
@@ -209,14 +241,14 @@ export class PlayPage {
       move(
         `${message.from} → ${message.to}`,
         `${message.description}${message.isHeld ? ', held' : ''}`,
-        index === this.#message,
+        index,
         button('deliver', { command: message.deliverCommand }),
         button('✕', { command: message.dropCommand, title: 'lose it' }),
         button('×2', { command: message.duplicateCommand, title: 'duplicate it' }),
       ),
     );
     const timerRows = timers.map(({ node, description, command }) =>
-      move(node, timerActionText(description), false, button('now', { command })),
+      move(node, timerActionText(description), null, button('now', { command })),
     );
     const isOpen = document.querySelector('#messages details[open]') !== null;
     fill(

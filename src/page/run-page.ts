@@ -104,6 +104,7 @@ export class RunPage {
       ],
       ['f', 'select the next node or message on the picture', () => this.#chooseAdjacent(1)],
       ['F', 'select the previous node or message', () => this.#chooseAdjacent(-1)],
+      this.#picture.tableKey,
       ['Escape', 'select the node that acts in each event', () => this.#choose(null)],
       ['>', 'go to the next event of the selected node, or to the arrival of the message', () => this.#follow(1)],
       ['<', 'go to the previous event of the selected node, or to the sending of the message', () => this.#follow(-1)],
@@ -187,7 +188,7 @@ export class RunPage {
     const [before, row] = [this.#scene, this.#row];
     this.go(row + 1);
     if (before === null || this.#scene === null || this.#row === row) return;
-    this.#picture.move(scenesBetween(before, this.#scene, this.#story), motionMs);
+    this.#picture.move({ sceneAt: scenesBetween(before, this.#scene, this.#story), ms: motionMs });
   }
 
   #address(): Parameters<typeof formatAddress>[0] {
@@ -282,7 +283,6 @@ export class RunPage {
             button(back, { key: '<' }, '<'),
             button(on, { key: '>' }, '>'),
           ],
-      button('select another', { key: 'f' }, 'f'),
     );
     if (node === undefined || !this.#canChange(event)) {
       fill('actions');
@@ -350,9 +350,14 @@ export class RunPage {
       return;
     }
     const story = runStoryOf(branched.records);
+    // A message is changed in a pause, and shows its fate when that is over.
+    const resumed = branched.records.findIndex(
+      (record, index) =>
+        'message' in last && index >= last.event && record.kind === 'pause' && record.change === 'resumed',
+    );
     const firstRow = Math.max(
       0,
-      story.rows.findIndex((row) => row.event > last.event),
+      story.rows.findIndex((row) => row.event > Math.max(last.event, resumed)),
     );
     this.#branch = { story, changes, firstRow };
     this.#show(story, firstRow);

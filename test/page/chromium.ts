@@ -29,6 +29,8 @@ export type Browser = {
   open(file: string, hash?: string): Promise<void>;
   evaluate(expression: string): Promise<unknown>;
   press(key: string): Promise<void>;
+  /** Clicks with the mouse on the middle of the element that the expression finds. */
+  click(expression: string): Promise<void>;
   /** Sets the size of the window, and whether it asks for dark colours. */
   setWindow(window: { readonly width: number; readonly height: number; readonly isDark: boolean }): Promise<void>;
   /** Waits until the expression is true in the page. */
@@ -107,6 +109,13 @@ export async function startChromium(program: string): Promise<Browser> {
       const event = { key, ...(key.length === 1 ? { text: key } : {}) };
       await send('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
       await send('Input.dispatchKeyEvent', { type: 'keyUp', ...event });
+    },
+    async click(expression) {
+      const middle = await evaluate(`(({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 }))(
+        ${expression}.getBoundingClientRect())`);
+      if (middle === undefined) throw new Error(`there is nothing to click at ${expression}`);
+      for (const type of ['mousePressed', 'mouseReleased'])
+        await send('Input.dispatchMouseEvent', { type, ...(middle as object), button: 'left', clickCount: 1 });
     },
     async setWindow({ width, height, isDark }) {
       await send('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: width < 600 });

@@ -1,5 +1,5 @@
 /** Exported pages in a headless Chromium. The tests are skipped if there is none. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import axe from 'axe-core';
@@ -19,6 +19,12 @@ async function run(...words: readonly string[]): Promise<void> {
 }
 
 const textOf = (id: string): string => `document.getElementById('${id}').textContent`;
+/** Finds the first piece of text on the picture that contains these words. */
+const drawn = (words: string): string =>
+  `[...document.querySelectorAll('#cells text')].find((text) => text.textContent.includes(${JSON.stringify(words)}))`;
+const isMoving = "document.getElementById('cells').classList.contains('moving')";
+const heightOf = (id: string): string => `document.getElementById('${id}').offsetHeight`;
+const wide = { width: 1280, height: 800, isDark: false };
 
 describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('in Chromium', () => {
   let browser: Browser;
@@ -26,6 +32,16 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     browser = await startChromium(chromiumPath ?? '');
   });
   afterAll(() => browser.close());
+  const shown = (id: string): Promise<unknown> => browser.evaluate(textOf(id));
+  async function openRun2(hash: string): Promise<void> {
+    if (!existsSync(file('picture.html'))) {
+      await run('sim', 'run2', '--record', file('picture.ndjson'));
+      await run('export', file('picture.ndjson'), '--as', 'html', '--out', file('picture.html'));
+    }
+    await browser.setWindow(wide);
+    await browser.open(file('picture.html'), hash);
+    await browser.until(`location.hash === '${hash}' && ${textOf('actions')} !== ''`);
+  }
 
   test('a simulated run can be branched by its URL and browsed with keys', async () => {
     await run('sim', 'run2', '--record', file('run2.ndjson'));
@@ -43,6 +59,135 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.evaluate("document.querySelector('#certificate [data-who=a4]').click()");
     expect(await browser.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 57 in ballot 1\.p2/);
     expect(browser.problems).toEqual([]);
+  });
+
+  test('a click selects a card, and the actions apply to it', async () => {
+    await openRun2('#event-187');
+    await browser.click(drawn(' a4 '));
+    await browser.press('>');
+    expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
+    await browser.press('X');
+    await browser.until(`${textOf('sentence')} === 'a4 is killed (SIGKILL).'`);
+    expect(browser.problems).toEqual([]);
+  });
+
+  test('a message is selected by a click or by keys, and can be followed or lost', async () => {
+    await openRun2('#event-187');
+    await browser.click(drawn('p2 accept 57'));
+    const clicked = await shown('chosen');
+    expect(clicked).toMatch(/^Selected: p2 to a\d: accept 1\.p2 = 57\.$/);
+    for (const key of ['Escape', 'f', 'f']) await browser.press(key);
+    expect(await shown('chosen')).toBe('Selected: p2 to a4: accept 1.p2 = 57.');
+    await browser.press('>');
+    expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
+    await openRun2('#event-187');
+    for (const key of 'fx') await browser.press(key);
+    await browser.until(`${drawn('✕')} && ${textOf('branches')}.includes("With p2's message to a3 lost")`);
+    const address = String(await browser.evaluate('location.hash'));
+    expect(address).toMatch(/^#event-187,drop-a3-[\d.]+$/);
+    await browser.open(file('picture.html'), address);
+    await browser.until(drawn('✕'));
+    expect(browser.problems).toEqual([]);
+  });
+
+  test('the picture moves in a replay, and nothing below it jumps', async () => {
+    await openRun2('#event-187');
+    const height = await browser.evaluate(heightOf('diagram'));
+    await browser.press('m');
+    await browser.until(isMoving);
+    await browser.until(`!${textOf('when')}.includes('event 187 ') && ${drawn('accepted 57')}`);
+    for (const key of 'mG') await browser.press(key);
+    await browser.until(`!${isMoving}`);
+    expect(await browser.evaluate(heightOf('diagram'))).toBe(height);
+    await browser.press('t');
+    expect(await browser.evaluate(heightOf('cells'))).toBe(0);
+    expect(await browser.evaluate(heightOf('table'))).toBeGreaterThan(100);
+  });
+
+  test('however many arrows are in sight, those around the selected event are drawn', async () => {
+    await openRun2('#event-197');
+    await browser.setWindow({ ...wide, height: 1400 });
+    for (const key of 't.') await browser.press(key);
+    expect(await shown('sentence')).toMatch(/^57 is CHOSEN/);
+    await browser.until(`${textOf('undrawn')}.includes('more arrows')`);
+    expect(await browser.evaluate("document.querySelectorAll('#diagram g.phase-2').length")).toBeGreaterThan(10);
+    await browser.setWindow(wide);
+  });
+
+  test('the verdict is green only once the run is judged', async () => {
+    await openRun2('#event-187');
+    const colour = "getComputedStyle(document.getElementById('verdict')).backgroundColor";
+    const green = await browser.evaluate(colour);
+    const page = readFileSync(file('picture.html'), 'utf8');
+    const neverLoads = "<script>document.documentElement.dataset.openedMs = '0'</script>";
+    writeFileSync(
+      file('loading.html'),
+      page.replace(/<script>.*<\/script>/s, neverLoads).replace(/<meta http-equiv.*/, ''),
+    );
+    await browser.open(file('loading.html'));
+    expect(await shown('verdict')).toBe('Loading…');
+    expect(await browser.evaluate(colour)).not.toBe(green);
+    writeFileSync(file('damaged.html'), page.replace('id="data">H4sI', 'id="data">AAAA'));
+    await browser.open(file('damaged.html'));
+    expect(await shown('verdict')).toBe('? Unknown');
+    expect(await shown('cause')).toMatch(/^This page cannot be opened/);
+  });
+
+  test('lost disks are named before any violation', async () => {
+    const wipes = ['a1', 'a2', 'a3'].map((node) => `{ at: 1s, restart: ${node}, wipe: true }`);
+    const preset = {
+      title: 'Lost disks',
+      teaches: 'Paxos needs its disks.',
+      nodes: '{ proposers: 2, acceptors: 3, learners: 2 }',
+      clients: '[{ values: [x] }, { values: [y], after: 3s }]',
+      transport: '{ type: multicast }',
+      faults: `[${wipes.join()}, { at: 2s, restart: p1 }, { at: 2s, restart: p2 }]`,
+      expect: '{ within: 5s }',
+    };
+    writeFileSync(
+      file('disks.yaml'),
+      Object.entries(preset)
+        .map(([key, value]) => `${key}: ${value}\n`)
+        .join(''),
+    );
+    await start(['sim', file('disks.yaml'), '--record', file('disks.ndjson')]).exit;
+    await run('export', file('disks.ndjson'), '--as', 'html', '--out', file('disks.html'));
+    await browser.open(file('disks.html'));
+    expect(await browser.evaluate('document.body.innerText')).toMatch(/more disks were lost.*This run violates/s);
+  });
+
+  test('in the playground, a click selects a friend or a message, and the keys act on it', async () => {
+    await run('play', 'case-1', '--as', 'html', '--out', file('clicks.html'));
+    await browser.open(file('clicks.html'), '#step-7');
+    await browser.click(drawn('Cal promise'));
+    await browser.press('d');
+    expect(await shown('when')).toContain('from Cal');
+    await browser.until(`!${isMoving}`);
+    expect(await browser.evaluate(`[${drawn('Cal promise')}, ${drawn('Ben promise')}].map(Boolean)`)).toEqual([
+      false,
+      true,
+    ]);
+    await browser.click(drawn(' Dan '));
+    await browser.press('X');
+    expect(await shown('when')).toContain('Dan');
+    await browser.until(drawn('down'));
+    expect(browser.problems).toEqual([]);
+  });
+
+  test.each([false, true])('every look but that of frames has a contrast of 4.5 (dark: %s)', async (isDark) => {
+    await openRun2('#event-187');
+    await browser.setWindow({ ...wide, isDark });
+    const contrasts =
+      await browser.evaluate(`['', 'dim', 'good', 'voted', 'warn', 'bad', 'accent', 'faint'].map((look) => {
+      const sample = document.getElementById('cells').appendChild(document.createElement('span'));
+      sample.className = look;
+      const [text, ground] = [getComputedStyle(sample).color, getComputedStyle(document.body).backgroundColor].map((colour) => {
+        const [r, g, b] = colour.match(/\\d+/g).map((part) => ((part / 255 + 0.055) / 1.055) ** 2.4);
+        return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+      });
+      return Math.max(text / ground, ground / text) >= 4.5;
+    })`);
+    expect(contrasts).toEqual([true, true, true, true, true, true, true, false]);
   });
 
   test("the legend of a user's protocol names no message of Paxos", async () => {
@@ -95,6 +240,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       "document.title + document.querySelector('main').outerHTML + document.body.innerText",
     );
     expect(shown).not.toContain('\u202e');
+    expect(await browser.evaluate(`Boolean(${drawn('</script>')})`)).toBe(true);
     expect(await browser.evaluate("document.querySelectorAll('img, #title b').length")).toBe(0);
     expect(browser.problems).toEqual([]);
   });
@@ -120,14 +266,25 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
 
   describe.each([
     { width: 1280, height: 720, isDark: false },
+    { width: 1280, height: 720, isDark: true },
+    { width: 375, height: 720, isDark: false },
     { width: 375, height: 720, isDark: true },
-  ])('in a window of $width pixels', (window) => {
+  ])('in a window of $width pixels (dark: $isDark)', (window) => {
     beforeAll(() => browser.setWindow(window));
+    const named = (name: string): string => file(`${window.width}-${window.isDark}-${name}`);
+    /** A phone shows the table. Beside the picture, the table is there for screen readers only. */
+    async function expectPictureOrTable(): Promise<void> {
+      const sizes = await browser.evaluate(
+        `[${heightOf('cells')} > 100, ${heightOf('table')} > 100, ${heightOf('nodes')} > 100]`,
+      );
+      expect(sizes).toEqual([window.width > 600, window.width < 600, true]);
+    }
 
     test('the page of a run shows what a key opens, has no two buttons alike, and passes axe', async () => {
-      await run('sim', 'run2', '--set', 'loss=25%', '--record', file('loss.ndjson'));
-      await run('export', file('loss.ndjson'), '--as', 'html', '--out', file('loss.html'));
-      await browser.open(file('loss.html'));
+      await run('sim', 'run2', '--set', 'loss=25%', '--record', named('loss.ndjson'));
+      await run('export', named('loss.ndjson'), '--as', 'html', '--out', named('loss.html'));
+      await browser.open(named('loss.html'));
+      await expectPictureOrTable();
       for (const key of 'Gy') await browser.press(key);
       await browser.until(`${textOf('certificate')}.includes('was chosen') && ${isInSight('certificate')}`);
       const labels = await browser.evaluate("[...document.querySelectorAll('footer button')].map((b) => b.innerText)");
@@ -135,6 +292,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       expect(await browser.evaluate('document.documentElement.scrollWidth')).toBe(window.width);
       await browser.evaluate("scrollTo(0, 1e6); document.getElementById('diagram').scrollTop = 0");
       await browser.until("document.getElementById('row-0') !== null");
+      await browser.evaluate("document.getElementById('reading').open = true");
       expect(await findings()).toEqual([]);
       await browser.press('?');
       expect(await findings()).toEqual([]);
@@ -143,15 +301,16 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     });
 
     test('the playground passes axe', async () => {
-      await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
-      await browser.open(file('play.html'), '#step-7');
+      await run('play', 'case-1', '--as', 'html', '--out', named('play.html'));
+      await browser.open(named('play.html'), '#step-7');
+      await expectPictureOrTable();
       await browser.evaluate('scrollTo(0, 1e6)');
       expect(await findings()).toEqual([]);
     });
 
     test("a handout's page shows the text of the step, leads to the next one, and passes axe", async () => {
-      await run('lecture', 'disk', '--handout', file('handout'));
-      await browser.open(file('handout/run-1.html'));
+      await run('lecture', 'disk', '--handout', named('handout'));
+      await browser.open(named('handout/run-1.html'));
       expect(await browser.evaluate(isInSight('lecture'))).toBe(true);
       await browser.evaluate("document.querySelector('#lecture a:last-child').click()");
       await browser.until(`${textOf('lecture')}.startsWith('Step 2 of')`);

@@ -36,6 +36,17 @@ test('a branch equals the recording up to the change, and then applies the chang
   expect(feed.cluster.nodes.get(2 as NodeId)?.processState).toBe('killed');
 });
 
+test('a message can be lost in a branch, but only while it is on its way', async () => {
+  const records = await simulatedRecords('run2');
+  const recorded = runStoryOf(records);
+  const accept = recorded.arrows.find(({ view }) => view.message.type === 'accept')?.view ?? expect.fail('no accept');
+  const request = { type: 'held', node: accept.to, message: accept.key, how: 'drop' } as const;
+  const branch = runStoryOf(await branchOf(whatIfIn(records), [{ event: accept.event, request }]));
+  expect([branch.arrivalOf(accept), branch.verdict.state]).toEqual([null, 'holds']);
+  const late = await whatIfIn(records).branch([{ event: recorded.arrivalOf(accept) ?? 0, request }]);
+  expect(late).toMatchObject({ ok: false });
+});
+
 test('a change that the dashboard would refuse is refused', async () => {
   const whatIf = whatIfIn(await simulatedRecords('run2'));
   const twice = await whatIf.branch([
@@ -59,13 +70,21 @@ test('the URL hash names an event and the changes before it', async () => {
   for (const hash of [
     '#event-187',
     '#event-187,kill-p2',
+    '#event-187,drop-a3-2.1.17.0,duplicate-a4-2.1.17.1',
     '#event-187,kill-p2,cut-off-a3,event-200,restart-p2,event-230',
   ]) {
     const address = parseAddress(hash, configuration);
     expect(address).not.toBeNull();
     if (address !== null) expect(formatAddress(address, configuration)).toBe(hash);
   }
-  for (const hash of ['#kill-p2', '#event-1,kill-p9', '#event-x', '#slide-3']) {
+  for (const hash of [
+    '#kill-p2',
+    '#event-1,kill-p9',
+    '#event-1,drop-a3',
+    '#event-1,drop-a99-2.1.17.0',
+    '#event-x',
+    '#slide-3',
+  ]) {
     expect(parseAddress(hash, configuration)).toBeNull();
   }
 });
