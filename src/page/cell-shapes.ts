@@ -1,5 +1,5 @@
 /**
- * Turns the cells of the painted picture into shapes for SVG. A browser's fonts do not keep to a grid, so every piece of
+ * Turns the cells of the painted picture into shapes for SVG. A browser's fonts do not keep to a grid, so each piece of
  * text gets its own place and width, and box-drawing characters become lines.
  */
 import type { Grid } from '../tui/picture/grid.js';
@@ -19,7 +19,7 @@ export type CellText = {
 };
 
 /** All lines of one look and weight, as the data of an SVG path. */
-export type CellLines = { readonly look: LookName; readonly isHeavy: boolean; readonly path: string };
+type CellLines = { readonly look: LookName; readonly isHeavy: boolean; readonly path: string };
 
 export type CellShapes = { readonly texts: readonly CellText[]; readonly lines: readonly CellLines[] };
 

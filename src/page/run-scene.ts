@@ -73,7 +73,7 @@ function factsAt(story: RunStory, row: number, moment: PastMoment): RunFacts {
 }
 
 /**
- * Returns the scenes between two moments, by a progress from 0 to 1. Events may be microseconds or minutes apart, so the
+ * Returns the scenes between two moments, by a progress from 0 to 1. Events may be microseconds or minutes apart, so
  * messages do not follow the clock. First those that are delivered finish their way; then the cards change, and the new
  * messages set out.
  */

@@ -181,7 +181,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       await browser.evaluate(`['', 'dim', 'good', 'voted', 'warn', 'bad', 'accent', 'faint'].map((look) => {
       const sample = document.getElementById('cells').appendChild(document.createElement('span'));
       sample.className = look;
-      const [text, ground] = [getComputedStyle(sample).color, getComputedStyle(document.body).backgroundColor].map((colour) => {
+      const colours = [getComputedStyle(sample).color, getComputedStyle(document.body).backgroundColor];
+      const [text, ground] = colours.map((colour) => {
         const [r, g, b] = colour.match(/\\d+/g).map((part) => ((part / 255 + 0.055) / 1.055) ** 2.4);
         return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
       });
