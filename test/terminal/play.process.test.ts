@@ -33,10 +33,10 @@ describe.each([
     await terminal.until(/next › Amy submits "Oppenheimer"/);
     terminal.press('\r');
     await terminal.until(/Amy picks ballot 1\.Amy/);
-    terminal.press(' '.repeat(11));
+    terminal.press(' '.repeat(10));
     await terminal.until(/CHOSEN forever/);
     await terminal.until(/Oppenheimer is CHOSEN \(nobody knows it\)/);
-    terminal.press(' '.repeat(18));
+    terminal.press(' '.repeat(19));
     await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));
   });
 
