@@ -15,7 +15,7 @@ export const exampleProtocols: readonly ExampleProtocol[] = [
     title: 'Paxos in one file',
     teaches: 'Each node proposes a fruit, and one is chosen.',
     nodeCount: 3,
-    clientCount: 0,
+    clientCount: 1,
     thingsToTry: [
       'Watch ballots and promises on the cards.',
       'Kill a node (X) and restart it (r): it remembers its promise.',

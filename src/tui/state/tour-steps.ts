@@ -272,7 +272,7 @@ export const tourSteps: readonly TourStep[] = [
   },
   {
     name: 'no-op',
-    setup: { type: 'preset', name: 'skip-slot', isSimulated: true, pausesAt: 'accept' },
+    setup: { type: 'preset', name: 'skip-slot', isSimulated: true, pausesAt: 'slot-accept' },
     task:
       'A log runs Paxos once per slot. This leader skips slot 0, and dies. Go on (Z), list the slots (4), and ' +
       'select slot 0 (g). What fills it?',
@@ -433,7 +433,7 @@ const replicaNodes = ({ facts }: TourScreenState): readonly NodeView[] =>
 export const logTourSteps: readonly TourStep[] = [
   {
     name: 'new-leader',
-    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'accept' },
+    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'slot-accept' },
     task:
       'Three replicas keep one log. When they are PAUSED, kill the one marked "leader" (X), and go on (Z). Who ' +
       'leads then? Is a command lost?',
@@ -463,7 +463,7 @@ export const logTourSteps: readonly TourStep[] = [
   },
   {
     name: 'new-seat',
-    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'accept' },
+    setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'slot-accept' },
     task:
       'A replica that loses its disk must rejoin as a new member. Select r2 (Down), kill it (X), and ' +
       'restart it with an empty disk (R, y). Type ":members remove r2 add r2" and Enter. If PAUSED, press Z.',
@@ -474,7 +474,7 @@ export const logTourSteps: readonly TourStep[] = [
   },
   {
     name: 'one-order',
-    setup: { type: 'preset', name: 'multicast-loss', isSimulated: true, pausesAt: 'accept' },
+    setup: { type: 'preset', name: 'multicast-loss', isSimulated: true, pausesAt: 'slot-accept' },
     task:
       'Two clients submit 100 lines each. Add your own (p, a line, Enter), and go on (Z). Do both learners print ' +
       'it, at the same position?',
