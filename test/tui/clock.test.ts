@@ -243,7 +243,7 @@ describe('the page that explains a decision (y)', () => {
 
   test('a node that has not decided yet has no certificate', () => {
     expect(open(at(60)).notice?.text).toBe('p0 has not decided at this point of the run.');
-    expect(open({ ...run, selected: null }).notice?.text).toBe('No node is selected.');
+    expect(open({ ...at(60), selected: null }).notice?.text).toBe('Nothing is chosen at this point of the run.');
   });
 
   test('in the past it names the event, and lists the nodes that knew the decision', () => {

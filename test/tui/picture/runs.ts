@@ -89,14 +89,14 @@ export function momentOf(feed: RecordFeed, event: number) {
   const shown = past.shownState(stateAt(80, 24, { atEvent: event }), false);
   const { messages, heldCopies: heldMessages } = past.panes.messagesFold;
   const facts: RunFacts = factsOf(feed, { ...shown, heldMessages, elapsedMs: shown.cluster.lastRecordAtMs });
-  return { facts, messages: withLateArrivals(messages, feed) };
+  return { facts, messages: withLateArrivals(messages, feed, event) };
 }
 
 /** A message that was given up for lack of a receiver was only delayed, if the receiver reports on it later. */
-function withLateArrivals(messages: readonly MessageView[], { timeline }: RecordFeed): readonly MessageView[] {
+function withLateArrivals(messages: readonly MessageView[], { timeline }: RecordFeed, event: number) {
   if (messages.every(({ state }) => state !== 'no receiver')) return messages;
   const reported = new Set<string>();
-  for (const record of timeline.recordsUntil(timeline.total)) {
+  for (const record of [...timeline.recordsUntil(timeline.total)].slice(event)) {
     const told = fateEventOf(record);
     if (told !== null) reported.add(messageKeyText(told.key));
   }

@@ -69,8 +69,10 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
     if (node.roles.includes('acceptor') || node.roles.includes('replica'))
       check('promised', rowText(card, 'promised') === decreeCells.promised[1](node, facts), card);
     if (facts.cluster.protocol !== 'decrees') {
-      const isRemovedLeader = card.standing?.text === 'removed' && card.isLeader && card.presence === 'up';
-      check('leader', (card.standing?.text === 'LEADER' || isRemovedLeader) === node.isLeader, card);
+      // The card of a replica that is no member says that first.
+      const isOutside = card.standing?.text === 'removed' || card.standing?.text === 'joining';
+      const isTrue = isOutside ? card.isLeader || !node.isLeader : (card.standing?.text === 'LEADER') === node.isLeader;
+      check('leader', isTrue, card);
       continue;
     }
     const [ballot, value] = decreeCells.accepted[1](node, facts).split(' = ');
@@ -81,11 +83,12 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
   }
 }
 
-function compareWithChecker({ facts, picture, feed, event }: Drawn, check: Check): void {
+function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn, check: Check): void {
   const chosenIn = (decree: number): readonly string[] =>
     whyDecided(feed.timeline, event, decreeNumber(decree)).certificates.map(({ proposal }) => proposal.value);
-  // A broken Paxos decides what was never chosen. The picture then says that a rule was broken.
-  const isExcused = facts.verdict.state === 'violated' && picture.brokenRule !== undefined;
+  // A broken Paxos decides what was never chosen, and a forged proposal has no certificate.
+  const isBroken = (facts.cluster.preset?.quirks.length ?? 0) > 0 || picture.brokenRule !== undefined;
+  const isExcused = isBroken || hasForgeries === true;
   const { log } = picture;
   if (log === null) {
     const chosen = chosenIn(facts.cluster.decree);
