@@ -25,7 +25,9 @@ function hasOwnFourthParameter(text: string): boolean {
 function parametersOf(code: string): readonly string[] {
   const parameters = [''];
   let depth = 0;
-  for (const character of /^[\w\s$]*\((.*)/s.exec(code)?.[1] ?? '') {
+  // After `of`, Node's scan of the library's exports would take the pattern for a division, and find none.
+  const afterParenthesis = /^[\w\s$]*\((.*)/s.exec(code)?.[1] ?? '';
+  for (const character of afterParenthesis) {
     if ('([{'.includes(character)) depth++;
     if (')]}'.includes(character) && --depth < 0) break;
     if (character === ',' && depth === 0) parameters.push('');
