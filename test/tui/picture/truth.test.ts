@@ -87,7 +87,7 @@ function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn
   const chosenIn = (decree: number): readonly string[] =>
     whyDecided(feed.timeline, event, decreeNumber(decree)).certificates.map(({ proposal }) => proposal.value);
   // A broken Paxos decides what was never chosen, and a forged proposal has no certificate.
-  const isBroken = (facts.cluster.preset?.quirks.length ?? 0) > 0 || picture.brokenRule !== undefined;
+  const isBroken = (facts.cluster.preset?.quirks?.length ?? 0) > 0 || picture.brokenRule !== undefined;
   const isExcused = isBroken || hasForgeries === true;
   const { log } = picture;
   if (log === null) {
