@@ -137,8 +137,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: Alien is chosen, but nobody knows. Select Cal (Down), propose (p, Enter), and deliver until phase ' +
-      '2. Which film is it?',
+      'We rewind: Alien is chosen, but nobody knows. Select Cal (Down twice), propose (p, Enter), and deliver ' +
+      'until phase 2. Which film is it?',
     marks: [marks.wants, marks.report],
     explanation:
       'Cal must propose Alien. Every majority includes a friend who voted for it, and who reports that vote. That ' +
@@ -150,7 +150,7 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Amy and Ben voted for different films. Let Cal propose (Down, p, Enter). Deliver their promises before his ' +
+      'Amy and Ben voted differently. Let Cal propose (Down twice, p, Enter). Deliver their promises before his ' +
       'own. Which film does he take?',
     marks: [marks.drop],
     explanation:
@@ -175,8 +175,8 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'These friends skip phase 1. Alien is chosen. Let Cal propose (Down, p, Enter), and deliver his accepts. Does ' +
-      'it stay the only film?',
+      'These friends skip phase 1. Alien is chosen. Let Cal propose (Down twice, p, Enter), and deliver his ' +
+      'accepts. Does it stay the only film?',
     explanation:
       'Two films are chosen (red, with a !), so the friends go to different cinemas. Cal skipped phase 1, so nobody ' +
       'told him about Alien. That is why Paxos needs it.',
@@ -242,7 +242,7 @@ export const tourSteps: readonly TourStep[] = [
     marks: [marks.roles, marks.paused, marks.timer],
     explanation:
       'Paxos still decides. Any two of the three acceptors are a majority, so nobody waits for the dead one. Press ' +
-      'r to restart it: its disk is intact.',
+      'r to restart it: it keeps its disk.',
     isDone: (seen) => {
       const [dead, another] = deadNodes(seen, 'acceptor');
       const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
@@ -470,7 +470,10 @@ export const logTourSteps: readonly TourStep[] = [
     explanation:
       'r2 has rejoined, with no old promises that it could break. Your command went into the log, so all replicas ' +
       'agree on the first slot in which r2 may vote.',
-    isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
+    isDone: (seen) => {
+      const running = replicaNodes(seen).filter(isAlive);
+      return running.length > 0 && running.every(({ replica }) => (replica?.configurationNumber ?? 0) > 0);
+    },
   },
   {
     name: 'one-order',
