@@ -56,7 +56,7 @@ export function detectUtf16(bytes: Uint8Array): Utf16Encoding | null {
   const sample = bytes.subarray(0, 512);
   for (const [index, byte] of sample.entries()) if (byte === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
   const [even = 0, odd = 0] = zeros;
-  if (bytes.length % 2 !== 0 || even + odd < sample.length / 4) return null;
+  if (bytes.length === 0 || bytes.length % 2 !== 0 || even + odd < sample.length / 4) return null;
   if (even === 0) return 'utf-16le';
   return odd === 0 ? 'utf-16be' : null;
 }
