@@ -176,7 +176,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'These friends skip phase 1. Alien is chosen. Let Cal propose (Down twice, p, Enter), and deliver his ' +
-      'accepts. Does it stay the only film?',
+      'accepts. Does the choice hold?',
     explanation:
       'Two films are chosen (red, with a !), so the friends go to different cinemas. Cal skipped phase 1, so nobody ' +
       'told him about Alien. That is why Paxos needs it.',
