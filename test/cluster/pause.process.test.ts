@@ -65,8 +65,10 @@ test('an attached dashboard with control pauses at a message, steps and resumes'
   await user.settle();
   const [accept] = user.waiting('slot-accept');
   await user.release(accept ?? expect.fail('no accept waits'), 'drop');
-  await user.step();
-  expect(user.received('slot-accept').filter(({ cause, node }) => cause?.from !== node)).toHaveLength(1);
+  // Other messages of the real processes may be due first.
+  const arrived = () => user.received('slot-accept').filter(({ cause, node }) => cause?.from !== node);
+  await user.stepUntil(() => arrived().length > 0);
+  expect(arrived()).toHaveLength(1);
 });
 
 test("the clock of a user's protocol stands still in a pause, and its own types can be paused at", async () => {

@@ -21,7 +21,7 @@ describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
     terminal.press('p');
     await terminal.until(/^ Ask:/m);
     terminal.press('get b\r');
-    await terminal.until(/"get b" is answered: nothing/);
+    await terminal.until(/"get b" is answered: "nothing"/);
   });
 
   test('the node restarts from what it saved, and catches up', async () => {
