@@ -2,7 +2,7 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
-import type { Protocol, ProtocolEffect, SeenNode } from '../../../src/library/paxos-tui.js';
+import type { Fault, Protocol, ProtocolEffect, SeenNode } from '../../../src/library/paxos-tui.js';
 
 type Keeper = { has: boolean; isAcked: boolean; start(): [] };
 
@@ -97,4 +97,47 @@ test.each<[string, number, () => void]>([
 test('without the mark, a second parameter keeps its default', () => {
   const invariants = { limit: (_: unknown, limit: unknown = 3) => limit === 3 };
   expect(simulate({ protocol: { ...keeping(true), paxosTuiFormat: 1, invariants } }).verdict.holds).toBe(true);
+});
+
+type Flagged = { isUp: boolean; start(): ProtocolEffect[] };
+
+/** Each node of `raisedAtMs` raises its flag then, and n0 saves that. n2 takes a harmless step every millisecond. */
+const flags = (raisedAtMs: readonly number[]): Protocol<Flagged> => ({
+  paxosTuiFormat: 2,
+  nodes: 3,
+  create: (id) => ({
+    isUp: false,
+    start: () => (id === 2 || id in raisedAtMs ? [{ timer: 't', afterMs: raisedAtMs[id] ?? 1 }] : []),
+    timer() {
+      this.isUp = id < 2;
+      return id === 2 ? [{ timer: 't', afterMs: 1 }] : id === 0 ? [{ save: 'up' }] : [];
+    },
+  }),
+  invariants: { 'a flag is down': (_, all) => all.filter(({ node }) => node.isUp).length < raisedAtMs.length },
+});
+
+const evidenceOf = (protocol: Protocol<Flagged>, seed: number, faults: Fault[] = []): readonly string[] =>
+  simulate({ protocol, seed, faults }).verdict.violations.flatMap(({ evidence }) => evidence.map(({ text }) => text));
+
+test.each([1, 2, 3, 4])('seed %i blames the step that breaks an invariant, also while a disk is written', (seed) => {
+  const blamed = (node: string): string => `${node} took the step that caused this violation; its state: isUp=true`;
+  expect(evidenceOf(flags([10]), seed).at(-1)).toBe(blamed('n0'));
+  expect(evidenceOf(flags([10]), seed, [{ at: '11ms', kill: 'n0' }]).at(-1)).toBe(blamed('n0'));
+  expect(evidenceOf(flags([10, 11]), seed).slice(-2)).toEqual(['n0 reached the state isUp=true', blamed('n1')]);
+});
+
+test('an invariant sees each of the steps that share a disk write', () => {
+  const protocol: Protocol<{ count: number; start(): ProtocolEffect[] }> = {
+    paxosTuiFormat: 2,
+    nodes: 1,
+    create: () => ({
+      count: 0,
+      start: () => ['a', 'b', 'c'].map((timer) => ({ timer, afterMs: 10 })),
+      timer() {
+        return [{ save: ++this.count }];
+      },
+    }),
+    invariants: { 'never 2': (_, [n0]) => n0?.disk !== 2 },
+  };
+  expect(simulate({ protocol })).toMatchObject({ verdict: { text: 'invariants: never 2' }, states: [{ count: 2 }] });
 });

@@ -7,6 +7,7 @@ import { createJudge } from '../../../checker/judge.js';
 import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Machine } from '../../../paxos/machine-options.js';
 import { ownLayoutOf } from '../layout.js';
@@ -14,7 +15,7 @@ import type { Preset } from '../../../schema/preset.js';
 import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { limitText } from '../view/own-protocol-words.js';
-import { isDown, isUp } from '../../../sim/world/nodes.js';
+import { completeSync, isDown, isUp } from '../../../sim/world/nodes.js';
 import { createProtocolClient } from '../core/protocol-client.js';
 import { ManualStage } from './manual-stage.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
@@ -25,6 +26,7 @@ import { PrintedLines } from '../core/printed-lines.js';
 import { brokenRule, ProtocolMachine } from '../core/protocol-machine.js';
 import { clientsOf, requestCountOf, requestListsOf } from '../core/client-requests.js';
 import { type AnswerJudge, createAnswerJudge } from '../check/answer-judge.js';
+import { formatOf } from '../core/file-format.js';
 import { modelOf } from '../core/user-model.js';
 import { RunSize } from './run-size.js';
 import { GoalFindings } from '../check/goal-findings.js';
@@ -87,6 +89,14 @@ export function runOnStage(setup: ProtocolSetup, createStage: CreateStage, fault
   return patient.finish();
 }
 
+type Findings = ReturnType<UserChecks['brokenInvariants']>;
+const noFindings: Findings = { broken: [], failure: null };
+
+/** The step after which an invariant was false or threw. Its `record` comes only once its node's disk is written. */
+type LastStep = { readonly effects: readonly Effect[]; readonly findings: Findings; record: StepRecord | null };
+/** The effects of an input that comes after the last step, and that no node gets to see. */
+const notTaken: Effect[] = [];
+
 class ProtocolRunner {
   readonly #records: TraceRecord[] = [];
   readonly #judge = createJudge(false);
@@ -118,6 +128,12 @@ class ProtocolRunner {
   #cutOffReason: string | null = null;
   #verdictVersion: string | number | null = null;
   #isViolated = false;
+  /**
+   * A step is recorded after its disk write, and other steps may be taken in between. Format 1 checks its invariants at
+   * each record all the same, which keeps its verdicts.
+   */
+  readonly #checksWhenTaken: boolean;
+  #lastStep: LastStep | null = null;
   #states: readonly unknown[];
 
   constructor(
@@ -132,6 +148,7 @@ class ProtocolRunner {
       this.#warnings.add(text);
       this.#warningTopics.set(text, topic);
     });
+    this.#checksWhenTaken = formatOf(protocol) > 1;
     this.#preset = presetOf(protocol, name, seed, faults);
     this.#states = Array.from({ length: protocol.nodes }, () => null);
   }
@@ -185,6 +202,7 @@ class ProtocolRunner {
   #advance(): boolean {
     this.#stage ??= this.#startStage();
     const stage = this.#stage;
+    if (this.#lastStep !== null) this.#recordLastStep(stage, this.#lastStep);
     if (this.#isRunning()) this.#noteProgress(stage);
     const nextAtMs = stage.nextAtMs();
     const endMs = this.#afterWorkEndMs ?? this.#workEndMs(stage, nextAtMs);
@@ -239,7 +257,7 @@ class ProtocolRunner {
       // A node may send a message to itself. We pass that message through the network too, so that it is delayed like
       // any other. Otherwise an endless chain of such messages would freeze virtual time.
       isSentToSelf: () => true,
-      createMachine: ({ self }) => this.#createMachine(self),
+      createMachine: ({ self }) => this.#watched(self, this.#createMachine(self)),
       isCancelled: (node, timer) => this.#machines.get(node)?.hasCancelled(timer) ?? false,
     });
   }
@@ -265,6 +283,32 @@ class ProtocolRunner {
     };
   }
 
+  #watched(self: NodeId, machine: Machine): Machine {
+    return {
+      step: (input) => {
+        if (this.#lastStep !== null) return notTaken;
+        const effects = machine.step(input);
+        const findings = this.#checksWhenTaken ? this.#checkAfterStepOf(self) : noFindings;
+        if (findings.broken.length > 0 || findings.failure !== null)
+          this.#lastStep = { effects, findings, record: null };
+        return effects;
+      },
+    };
+  }
+
+  #checkAfterStepOf(node: NodeId): Findings {
+    const isChecked = this.#cutOffReason === null && this.#machines.has(node);
+    return isChecked ? this.#checks.brokenInvariants(this.#runningNodes()) : noFindings;
+  }
+
+  /** Finishes all disk writes at once, so that the trace ends with the steps that the invariants have seen. */
+  #recordLastStep({ nodes }: Stage, last: LastStep): void {
+    for (const { node, incarnation } of nodes.byProcessKey.values()) completeSync(nodes, node, incarnation);
+    if (last.record === null) throw new Error(`a step at ${this.#nowMs()} ms was not recorded after its disk write`);
+    this.#onStep(last.record, last.findings);
+    this.#goal?.fold(last.record);
+  }
+
   /** Looks whether the nodes have done their work, and if so and the faults are over, sets the end of the run. */
   #noteProgress(stage: Stage): void {
     const [nowMs, lastFaultMs, goal] = [stage.nowMs(), stage.lastFaultMs(), this.#goal];
@@ -285,8 +329,13 @@ class ProtocolRunner {
   }
 
   #onRecord(record: TraceRecord): void {
-    if (record.kind === 'step') this.#onStep(record);
-    else this.#append(record);
+    const last = this.#lastStep;
+    if (last !== null && (record.kind !== 'step' || record.effects === notTaken)) return;
+    if (record.kind !== 'step') this.#append(record);
+    else if (record.effects === last?.effects) {
+      last.record = record;
+      return;
+    } else this.#onStep(record, this.#checksWhenTaken ? noFindings : this.#checkAfterStepOf(record.node));
     this.#goal?.fold(record);
     if (record.kind !== 'run') return;
     // The recorded pace is for those who watch the run later.
@@ -298,14 +347,12 @@ class ProtocolRunner {
     if (modelOf(protocol) !== null) this.#goal.note({ type: 'model' });
   }
 
-  #onStep(record: StepRecord): void {
+  #onStep(record: StepRecord, { broken, failure }: Findings): void {
     this.#size.add(record);
     for (const effect of record.effects) {
       if (effect.type === 'warning') this.#warnings.add(effect.text);
       if (effect.type === 'set-timer') this.#latestTimerMs = Math.max(this.#latestTimerMs, record.atMs + effect.maxMs);
     }
-    const isChecked = this.#cutOffReason === null && this.#machines.has(record.node);
-    const { broken = [], failure = null } = isChecked ? this.#checks.brokenInvariants(this.#runningNodes()) : {};
     for (const { invariant, assertion } of broken)
       if (assertion !== null) this.#report({ type: 'assertion-failed', invariant, text: assertion });
     const rules = broken.map(({ invariant }) => brokenRule(invariant));
