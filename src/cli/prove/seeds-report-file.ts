@@ -28,6 +28,8 @@ const reportFileSchema = v.object({
   name: textSchema,
   /** Only in the report on a user's protocol: a digest of the protocol's file. */
   fileDigest: v.optional(textSchema),
+  /** Only if that protocol assumes something, such as "no loss". */
+  assumptions: v.exactOptional(v.pipe(textsSchema, v.readonly())),
   slotWord: v.picklist(['decrees', 'slots']),
   /** First seed of the whole range. The range may be split among several machines. */
   first: countSchema,

@@ -56,6 +56,19 @@ test('shards that keep going are merged, unless the file has changed between the
   });
 });
 
+test('a search, its repetition and a merge name the assumptions; a report without them still opens', async () => {
+  const exports = 'paxosTuiFormat: 2, assumptions: { noLoss: true, nodesDownMax: 0 }, nodes: 2';
+  const create = '() => ({ start: () => [{ decide: 1 }] })';
+  writeFileSync(join(folder, 'tcp.cjs'), `module.exports = { ${exports}, create: ${create} };`);
+  const shard = (part: number) => run(`sim tcp.cjs --seeds 1..4 --shard ${part}/2 --report tcp${part}.json`);
+  const [searched] = await Promise.all([shard(1), shard(2)]);
+  const later = await Promise.all([shard(1), run('sim --merge tcp1.json tcp2.json')]);
+  for (const { stdout } of [searched, ...later]) expect(stdout).toMatch(/^assumed: no loss, .*\ntcp.cjs: no property/);
+  const report: object = JSON.parse(readFileSync(join(folder, 'tcp1.json'), 'utf8'));
+  writeFileSync(join(folder, 'tcp1.json'), JSON.stringify({ ...report, assumptions: undefined }));
+  expect(await run('sim --merge tcp1.json tcp2.json')).toMatchObject({ code: 0 });
+});
+
 test('a sweep that checks nothing is unknown, and counts its undecided runs', async () => {
   writeProtocol('idle.cjs', '[]');
   const { code, stdout } = await run('sim idle.cjs --seeds 1..3 --json');

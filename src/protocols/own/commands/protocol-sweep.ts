@@ -1,5 +1,5 @@
 /** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
-import { assumedLines, unclaimedFaults } from '../../../checker/verdict/verdict.js';
+import { unclaimedFaults } from '../../../checker/verdict/verdict.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { assumptionNames } from '../view/own-protocol-words.js';
 import { noFaults } from '../lab/protocol-faults.js';
@@ -35,9 +35,9 @@ export function protocolSweep(job: ProtocolJob, code: UserFile, range: SeedRange
   const { file, given, options } = job;
   const chosen = runModeOf(options);
   const modes: readonly RunMode[] = chosen !== 'plain' ? [chosen] : given === noFaults ? searchModes : ['swarm'];
-  const fileDigest = userFileDigest(file);
+  const ofFile = { name: file, fileDigest: userFileDigest(file), ...assumedBy(job) };
   return {
-    subject: { command: commandOf(job, null, chosen), name: file, slotWord: 'slots', sights: [], fileDigest },
+    subject: { command: commandOf(job, null, chosen), slotWord: 'slots', sights: [], ...ofFile },
     taskOf: (seed) => ({ file, code, seed, modes, given, repetition: repetitionOf(seed, range, options.repeatEvery) }),
     reportedFailureOf: (failure) => ({ seed: failure.seed, code: codeOf(failure), lines: failureLines(job, failure) }),
     print: (result) => printSweep(job, result),
@@ -78,7 +78,6 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
   const saved = shown === null ? null : saveRun(job, shown);
   if (options.json === true) printJson(job, result, failure, shown, saved?.file ?? null);
   else {
-    if (shown === null) printLines(assumedLines(assumedBy(job)), options);
     if (shown === null || options.keepGoing === true) printReport();
     if (shown !== null) {
       const verdict = verdictOfSearch(shown.run.verdict, endedEarly);
