@@ -40,8 +40,8 @@ export class PastView {
    * unavailable, this is the nearest available state.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
-  /** The messages that have reached a receiver by the end of the run. Made when the moment needs it. */
-  #receivedKeys: ReadonlySet<string> | null = null;
+  /** The messages whose state changes after the moment. Made when the moment needs it. */
+  #changingKeys: ReadonlySet<string> | null = null;
   #row: SelectedRow | null = null;
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
@@ -81,7 +81,7 @@ export class PastView {
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
-      this.#receivedKeys = null;
+      this.#changingKeys = null;
       const { eventLog, messages, turns } = this.#moment;
       // The slot view keeps its cursor while the user steps through past events.
       this.panes = { ...createLivePanes(eventLog, messages, turns), slots: this.#live.slots };
@@ -103,13 +103,15 @@ export class PastView {
     };
   }
 
+  /** Only its receiver can change the state of a message that was given up, be it only by holding it. */
   readonly #comesLater = (key: MessageKey): boolean => {
-    this.#receivedKeys ??= new Set(
+    const event = this.#moment?.event ?? Infinity;
+    this.#changingKeys ??= new Set(
       this.#feed.messages.messages
-        .filter(({ endedAtMs }) => endedAtMs !== null)
+        .filter(({ stateEvent }) => stateEvent > event)
         .map((each) => messageKeyText(each.key)),
     );
-    return this.#receivedKeys.has(messageKeyText(key));
+    return this.#changingKeys.has(messageKeyText(key));
   };
 
   /** The row at the cursor of the diagram, with its explanation. The explanation is computed once for each row. */

@@ -4,7 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
-import { decreeNumber, type NodeId } from '../../../src/paxos/ballot.js';
+import { noFault } from '../../../src/faults/settings.js';
+import { decreeNumber, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { RecordFeed } from '../../../src/timeline/feed.js';
 import { whyDecided } from '../../../src/timeline/why-decided.js';
@@ -86,8 +87,9 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
 function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn, check: Check): void {
   const chosenIn = (decree: number): readonly string[] =>
     whyDecided(feed.timeline, event, decreeNumber(decree)).certificates.map(({ proposal }) => proposal.value);
-  // A broken Paxos decides what was never chosen, and a forged proposal has no certificate.
-  const isBroken = (facts.cluster.preset?.quirks?.length ?? 0) > 0 || picture.brokenRule !== undefined;
+  // Once a rule is broken, a node may decide what was never chosen. With `believes-any-run` it decides what another
+  // run has chosen, and a forged proposal has no certificate either.
+  const isBroken = facts.cluster.preset?.quirks?.includes('believes-any-run') || picture.brokenRule !== undefined;
   const isExcused = isBroken || hasForgeries === true;
   const { log } = picture;
   if (log === null) {
@@ -205,6 +207,24 @@ test('the picture of a shipped scenario agrees with table, checker and messages 
       expect.soft(untruths({ ...drawnAt(feed, event), hasForgeries }, compared), file).toEqual([]);
   expect([...compared]).toEqual(expect.arrayContaining(['voted', 'certificate', 'line', 'in flight', 'drawn once']));
 }, 600_000);
+
+test.each([
+  ['stays held', []],
+  ['is held until the next restart', [[2_500, { type: 'restart', node: nodeId(1), wipe: false }]]],
+] as const)('a message that outlasts a restart and %s is not drawn as lost on its way', async (_, later) => {
+  const requests = [
+    [1_000, { type: 'faults', rules: [{ ...noFault, to: nodeId(1), types: ['prepare'], isHeld: true }], groups: [] }],
+    [1_500, { type: 'restart', node: nodeId(1), wipe: false }],
+    ...later,
+  ] as const;
+  const feed = feedOf(await recordsOf('run3', { untilMs: 3_000, requests }));
+  const toA1At = (atMs: number) =>
+    drawnAt(feed, feed.timeline.eventAtTime(atMs)).shown.find(
+      ({ to, message }) => to === 1 && message.type === 'prepare',
+    );
+  expect(toA1At(1_501)?.state).toBe('flying');
+  expect(toA1At(2_000)).toMatchObject({ key: toA1At(1_501)?.key, state: 'held' });
+});
 
 describe('the comparison rejects', async () => {
   const feed = feedOf(await recordsOf('run3', { untilMs: 3_200 }));
