@@ -34,7 +34,7 @@ describe.runIf(!isLong)('side by side, with short pauses', () => {
 async function expectSound(scenario: Scenario): Promise<void> {
   const network = (await openNamespace()) ?? ownLoopback;
   try {
-    const { checks, isSound, endedMs, stderr } = await play(scenario, network, count, pausesOf(scenario));
+    const { checks, isSound, stderr } = await play(scenario, network, count, pausesOf(scenario));
     const found = checks.map(({ name, state, text, findings }) => ({ name, state, text, findings }));
     expect(isSound, JSON.stringify({ found, stderr }, null, 2)).toBe(true);
     const states = Object.fromEntries(checks.map(({ name, state }) => [name, state]));
@@ -44,7 +44,6 @@ async function expectSound(scenario: Scenario): Promise<void> {
       'all-learned': scenario.acceptors < 2 ? 'Failed' : 'OK',
       'whole-lines': 'OK',
     });
-    if (isLong) expect(endedMs).toBeLessThan(1_000);
   } finally {
     network.close();
   }

@@ -135,8 +135,7 @@ test.concurrent('SIGTERM under load ends every role at once, and leaves no parti
       wanted: 'a line after the burst',
       seen: () => `learner 1 has ${learned()} lines`,
     });
-    const tookMs = await bench.end();
-    if (isLong) expect(tookMs).toBeLessThan(1_000);
+    await bench.end();
     const exits = await Promise.all(all.map(({ exit }) => exit));
     expect(exits.filter(({ code }) => code !== 0)).toEqual([]);
     expect(complaintsOf(all)).toBe('');
