@@ -94,7 +94,8 @@ async function drawAfterKeys(terminal: Terminal, rows: number): Promise<string> 
   // out.
   const ask = (): void => terminal.press('~\u000c');
   const askingAgain = setInterval(ask, askAgainMs);
-  void terminal.exited.then(() => clearInterval(askingAgain));
+  // The wait for the exit has a deadline, which a program that goes on running passes.
+  terminal.exited.then(() => clearInterval(askingAgain)).catch(() => {});
   try {
     for (;;) {
       const frame = await wholeFrameAfter(ask);
