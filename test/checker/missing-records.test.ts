@@ -4,6 +4,7 @@ import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import { createMachine } from '../../src/protocols/machines.js';
+import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
@@ -52,6 +53,25 @@ const damages: Record<string, (records: Records, random: Random) => Records> = {
   'the tail of one node': (records, random) => withoutStretch(records, random, records.length),
 };
 
+/** Damages the run of one seed in every way, and lists the wrong verdicts. `judges` can leave out some of the tries. */
+function wrongVerdicts(preset: Preset, seed: number, tries: number, judges = (_damage: string) => true): string[] {
+  const records: TraceRecord[] = [];
+  const onRecord = (record: TraceRecord): void => void records.push(record);
+  expect(runWithRandomFaults({ preset, seed, createMachine, onRecord }, verdictAlone).verdict.state).toBe('holds');
+  const random = seededRandom(seed);
+  const wrong: string[] = [];
+  for (const [damage, apply] of Object.entries(damages)) {
+    for (let count = 0; count < tries; count++) {
+      const damaged = apply(records, random);
+      if (!judges(damage)) continue;
+      const { state, violations } = verdictOf(damaged);
+      const isWrong = state === 'violated' || (damage === 'the tail' && state === 'holds');
+      if (isWrong) wrong.push(`seed ${seed} without ${damage}: ${violations[0]?.property} ${violations[0]?.text}`);
+    }
+  }
+  return wrong;
+}
+
 describe.each([
   ['duel', []],
   ['replicas', []],
@@ -63,19 +83,16 @@ describe.each([
   test('no damage is a violation, and a missing tail is unknown', async () => {
     const preset = await presetChanged(name, overrides);
     const wrong: string[] = [];
-    for (let seed = 1; seed <= seeds; seed++) {
-      const records: TraceRecord[] = [];
-      const onRecord = (record: TraceRecord): void => void records.push(record);
-      expect(runWithRandomFaults({ preset, seed, createMachine, onRecord }, verdictAlone).verdict.state).toBe('holds');
-      const random = seededRandom(seed);
-      for (const [damage, apply] of Object.entries(damages)) {
-        for (let count = 0; count < triesPerKind; count++) {
-          const { state, violations } = verdictOf(apply(records, random));
-          const isWrong = state === 'violated' || (damage === 'the tail' && state === 'holds');
-          if (isWrong) wrong.push(`seed ${seed} without ${damage}: ${violations[0]?.property} ${violations[0]?.text}`);
-        }
-      }
-    }
+    for (let seed = 1; seed <= seeds; seed++) wrong.push(...wrongVerdicts(preset, seed, triesPerKind));
     expect(wrong).toEqual([]);
   });
+});
+
+test.each([
+  ['the exit of a process', 'duel', 13, 'a stretch of one node'],
+  ['the start with a new disk', 'replicas', 23, 'adjacent lines'],
+  ['a change of members', 'replicas', 24, 'adjacent lines'],
+  ['what a call waits for', 'reconfigure', 14, 'the tail of one process'],
+])('a gap that hides %s is no violation', async (_, name, seed, damage) => {
+  expect(wrongVerdicts(await presetChanged(name, []), seed, 8, (each) => each === damage)).toEqual([]);
 });

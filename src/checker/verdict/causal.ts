@@ -53,6 +53,8 @@ type IncarnationRecords = {
   queueHead: number;
   /** Whether the process of this incarnation has ended, so that nothing more will arrive. */
   hasProcessEnded: boolean;
+  /** The sequence number of the supervisor's record of this process's start; 0 without one. */
+  spawnSequence: number;
   /** Whether we have stopped waiting for this process. We wait again once it reports. */
   isGivenUp: boolean;
   /** We have given up on the steps below this one, and passed on records that depend on them. */
@@ -101,6 +103,8 @@ const sequenceGapsMax = 1_000;
 export class CausalOrder {
   readonly #streams = new Map<number, IncarnationRecords>();
   #supervisorArrived = 0;
+  /** No record of the supervisor is missing from this one on. */
+  #supervisorWholeFrom = 0;
   /** If the nodes are started by hand, maps each node to its first incarnation that reported to us. Otherwise null. */
   #firstIncarnations: Map<NodeId, number> | null = null;
   readonly #notReporting = new Set<NodeId>();
@@ -151,6 +155,7 @@ export class CausalOrder {
     if (record.sequence < this.#supervisorArrived) return;
     if (record.sequence > this.#supervisorArrived) {
       this.listener.onGap(null, record.incarnation, this.#supervisorArrived, record.sequence - 1);
+      this.#supervisorWholeFrom = record.sequence;
     }
     this.#supervisorArrived = record.sequence + 1;
     if (record.kind === 'run' && record.byHand === true) this.#firstIncarnations ??= new Map();
@@ -158,8 +163,10 @@ export class CausalOrder {
     const { subject, subjectIncarnation, event } = record;
     if (event.type === 'spawned') {
       const stream = this.#stream(subject, subjectIncarnation);
+      stream.spawnSequence = record.sequence;
+      // A gap may hide the exit of a process that started before it.
       stream.concurrentIncarnations = [...this.#earlierIncarnations(stream)].filter(
-        ({ hasProcessEnded }) => !hasProcessEnded,
+        ({ hasProcessEnded, spawnSequence }) => !hasProcessEnded && spawnSequence >= this.#supervisorWholeFrom,
       );
     } else if (event.type === 'reporting') {
       if (this.#firstIncarnations?.has(subject) === false) this.#firstIncarnations.set(subject, subjectIncarnation);
@@ -378,6 +385,7 @@ export class CausalOrder {
       queue: [],
       queueHead: 0,
       hasProcessEnded: this.#firstIncarnations !== null,
+      spawnSequence: 0,
       isGivenUp: false,
       givenUpBelow: 0,
       isFullyReported: false,

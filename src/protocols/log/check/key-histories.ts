@@ -63,8 +63,11 @@ export class KeyHistories {
     private readonly violations: Violations,
     private readonly clocks: Clocks,
     app: AppName,
-    /** Whether the checker knows the value of every applied slot. While a value is missing, we report no violation. */
-    private readonly isLogTold: () => boolean,
+    /**
+     * Whether the checker knows the value of every applied slot, and has passed on all records up to this time.
+     * Otherwise a call may be missing, and we report no violation.
+     */
+    private readonly isKnownUpTo: (atMs: number) => boolean,
   ) {
     this.#model = app === 'kv' || app === 'register' ? createAppModel(app) : null;
   }
@@ -157,7 +160,7 @@ export class KeyHistories {
       `a client got the answer "${result}", ` +
       `but no possible order of the operations on key "${key}" gives that answer`;
     const first = evidence(origin, `until this moment, all answers for key "${key}" were consistent`);
-    if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
+    if (!this.isKnownUpTo(origin.atMs) || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',
       text,

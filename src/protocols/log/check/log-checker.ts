@@ -63,7 +63,12 @@ class ReplicaLogChecker {
         if (hasCodeOf(logSettings.app)) appliedSlots.recordReplayedState(snapshot, origin);
       },
     });
-    this.#histories = new KeyHistories(violations, clocks, logSettings.app, () => !this.#replay.lacksValues());
+    this.#histories = new KeyHistories(
+      violations,
+      clocks,
+      logSettings.app,
+      (atMs) => !this.#replay.lacksValues() && !this.runChecker.holdsBackRecordUpTo(atMs),
+    );
     this.#clients = new ClientChecker(violations, this.#replay, clocks, logSettings.app, (operation) =>
       this.#histories.stopJudgingKey(operation),
     );

@@ -111,6 +111,11 @@ export class Acceptors {
     return this.#byKey.get(`${node} ${disk}`) ?? null;
   }
 
+  /** Notes that the record of a start is missing. The node may have a new disk, so its steps count for no acceptor. */
+  recordMissingBoot(node: NodeId): void {
+    this.#currentAcceptors.delete(node);
+  }
+
   /** Records an acceptor's start, and checks that its disk still contains the highest promise that it has made. */
   recordBoot(
     node: NodeId,

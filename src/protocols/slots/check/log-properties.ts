@@ -305,7 +305,8 @@ export class LogProperties {
       `the member list for slot ${history.slot} (configuration ${configuration.number}) does not include ${label}`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
-    this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
+    // The record of a later configuration may be missing.
+    this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${what}`));
   }
 
   /** Checks that the initial members and their quorums are those of the preset. */

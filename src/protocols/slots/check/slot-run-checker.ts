@@ -100,6 +100,8 @@ export class SlotRunChecker {
     });
     this.#order = new CausalOrder({
       deliver: (record, senderLost) => {
+        if (record.sequence > 0 && record.incarnation > (this.#latestJudged.get(record.node) ?? 0))
+          this.logProperties.acceptors.recordMissingBoot(record.node);
         protocolChecker.observeRecord(record, senderLost);
         this.logProperties.recordReport(record.node, record);
       },
@@ -128,6 +130,11 @@ export class SlotRunChecker {
 
   get pendingRecords(): number {
     return this.#order.waiting + this.logProperties.waiting;
+  }
+
+  /** Whether a record from `atMs` or earlier still waits for its cause. */
+  holdsBackRecordUpTo(atMs: number): boolean {
+    return (this.#order.waitingSinceMs ?? Number.POSITIVE_INFINITY) <= atMs;
   }
 
   get pendingSinceMs(): number | null {
