@@ -268,9 +268,8 @@ function processesWithMarker(mark: string): readonly { readonly pid: number; rea
     if (!/^\d+$/.test(name) || Number(name) === process.pid) return [];
     try {
       if (!readFileSync(`/proc/${name}/environ`, 'latin1').split('\0').includes(mark)) return [];
-      return [
-        { pid: Number(name), commandLine: readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0').join(' ').trim() },
-      ];
+      const commandLine = readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0').join(' ').trim();
+      return [{ pid: Number(name), commandLine }];
     } catch {
       return []; // The process has exited, or belongs to another user.
     }
