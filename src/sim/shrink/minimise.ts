@@ -26,6 +26,9 @@ const lenientReplayCommandsMax = 120;
 export function minimiseScript(first: PlayedScript, runner: ScriptRunner, shrinker: Shrinker): MinimisedScript {
   const search = new ScriptSearch(first, runner, shrinker);
   search.dropUnrelatedCommands();
+  search.dropDuplicates();
+  search.dropKinds();
+  search.dropUnrelatedCommands();
   search.dropFaults();
   search.dropCommands();
   for (let before = -1; before !== search.size && !search.isExhausted; ) {
@@ -86,6 +89,25 @@ class ScriptSearch {
       const command = commands[place];
       if (command === undefined || !isWipe(command) || command.action.type !== 'restart') continue;
       this.#tryCommands(commands.with(place, { ...command, action: { ...command.action, isWiped: false } }));
+    }
+  }
+
+  dropDuplicates(): void {
+    const { commands } = this.bestScript.script;
+    const others = withoutDuplicates(commands);
+    if (others.length < commands.length) this.#tryCommands(others);
+  }
+
+  /**
+   * Tries to remove all commands of one kind, such as all heartbeats. They are spread over the whole script, so
+   * `dropCommands` would need a replay for every few of them, and a long script would use up the budget.
+   */
+  dropKinds(): void {
+    for (const kind of commonestKindsIn(this.bestScript.script.commands)) {
+      const { commands } = this.bestScript.script;
+      if (commands.length <= lenientReplayCommandsMax) return;
+      const others = commands.filter((command) => kindOf(command) !== kind);
+      if (others.length < commands.length) this.#tryCommands(others);
     }
   }
 
@@ -212,6 +234,37 @@ const singlesOrPairs = <Item>(items: readonly Item[], some: number): readonly (r
   some === 1
     ? items.map((one) => [one])
     : items.flatMap((one, place) => items.slice(place + 1).map((other) => [one, other]));
+
+/** Removes each `duplicate`, and the second delivery, which would otherwise take a later message that looks alike. */
+function withoutDuplicates(commands: readonly ManualCommand[]): readonly ManualCommand[] {
+  const copyCounts = new Map<string, number>();
+  const delivered = new Set<string>();
+  return commands.filter(({ action }) => {
+    if (action.type !== 'deliver' && action.type !== 'duplicate') return true;
+    const key = JSON.stringify([action.from, action.to, action.message]);
+    const copies = copyCounts.get(key) ?? 0;
+    if (action.type === 'duplicate') {
+      copyCounts.set(key, copies + 1);
+      delivered.delete(key);
+      return false;
+    }
+    const isCopy = copies > 0 && delivered.has(key);
+    if (isCopy) copyCounts.set(key, copies - 1);
+    delivered.add(key);
+    return !isCopy;
+  });
+}
+
+function kindOf({ action }: ManualCommand): string {
+  if (action.type === 'deliver' || action.type === 'duplicate') return `message ${action.message.type}`;
+  return action.type === 'timer' ? `timer ${action.timer.type}` : action.type;
+}
+
+function commonestKindsIn(commands: readonly ManualCommand[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const kind of commands.map(kindOf)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return [...counts].sort(([, one], [, other]) => other - one).map(([kind]) => kind);
+}
 
 const isSameDelivery = (one: ManualAction, other: ManualAction): boolean =>
   one.type === 'deliver' &&

@@ -15,7 +15,7 @@ import { allValuesMatch, withPlainValues } from '../../../sim/shrink/script.js';
 import type { FailedRun, Shrinker } from '../../../sim/shrink/shrinker.js';
 
 /** Less than for single decrees, since the commands take longer to replay. */
-export const slotCommandBudget = 150_000;
+export const slotCommandBudget = 250_000;
 
 /**
  * Matches the log operations that a scenario can express: words separated by single spaces. Rejects "put to=r1" and
