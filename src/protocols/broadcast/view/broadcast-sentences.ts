@@ -21,7 +21,15 @@ import { groupOf } from '../../../paxos/settings/groups.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(record: StepRecord, naming: Naming, logTracker: LogTracker): readonly Sentence[] {
-  const logContext: LogSentenceContext = { ...naming, record, logTracker, operationText: shortOperation };
+  const { label, ballotText, textOf } = naming;
+  const logContext: LogSentenceContext = {
+    label,
+    ballotText,
+    textOf,
+    record,
+    logTracker,
+    operationText: shortOperation,
+  };
   // The leader and the learners all count votes, so several nodes report the same decision. Only the first report is
   // logged at level info.
   const isNews = ({ decree }: { readonly decree: number }): boolean => logTracker.isFirstMention(`decided ${decree}`);

@@ -18,7 +18,7 @@ export class DecreeNarrator implements Narrator {
     return new DecreeNarrator(this.layout, this.votes.fork(), this.submissions.fork(), this.decree);
   }
 
-  describe(record: TraceRecord, naming: Naming): readonly Sentence[] | null {
+  describe(record: TraceRecord, { label, ballotText, textOf }: Naming): readonly Sentence[] | null {
     if (record.kind === 'decree') {
       this.decree = record.decree;
       return [info(`decree ${record.decree} begins: the nodes run Paxos to agree on one more value`)];
@@ -27,7 +27,9 @@ export class DecreeNarrator implements Narrator {
     const { layout, votes, submissions } = this;
     votes.fold(record);
     const sentences = stepSentences(record, {
-      ...naming,
+      label,
+      ballotText,
+      textOf,
       voteTracker: votes,
       pendingSubmissions: submissions,
       phase1Quorum: singleDecreeQuorums(layout).phase1,

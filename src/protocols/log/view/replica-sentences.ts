@@ -30,7 +30,8 @@ import { results } from '../../../paxos/recorded/results.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(record: StepRecord, naming: Naming, logTracker: LogTracker): readonly Sentence[] {
-  const logContext: LogSentenceContext = { ...naming, record, logTracker, operationText };
+  const { label, ballotText, textOf } = naming;
+  const logContext: LogSentenceContext = { label, ballotText, textOf, record, logTracker, operationText };
   const applied = record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : []));
   // Decisions are described before their consequences, such as a snapshot or the answer to a read.
   const firstDecision = record.effects.find(({ type }) => type === 'decide');
