@@ -154,12 +154,12 @@ export class ManualStage implements Stage {
     return !down.includes(node) && down.length < crashedMaxOf(assumptions, members.length);
   }
 
-  /** Kills a node that `mayCrash`, and starts it again on its disk unless the protocol assumes no restarts. */
-  crash(node: NodeId): void {
+  /** Kills a node that `mayCrash`, and starts it again on its disk unless it or every node stays down. */
+  crash(node: NodeId, staysDown = false): void {
     this.#nowMs++;
     this.#timers.delete(node);
     this.#links?.noteCrash(node);
-    if (this.options.assumptions.noRestarts) endNode(this.nodes, node, 'kill', true);
+    if (staysDown || this.options.assumptions.noRestarts) endNode(this.nodes, node, 'kill', true);
     else restartNode(this.nodes, node, false, true);
     this.#endEvent();
   }

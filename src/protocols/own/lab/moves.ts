@@ -1,14 +1,20 @@
 /** A run as a list of moves, which can be played again with some of them left out. */
+import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
+import { diskWriteOf } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { Datagram } from '../../../sim/world/process.js';
 import { TimerNames } from '../view/timer-names.js';
 import type { ManualStage } from './manual-stage.js';
 
+type TakenStep = Pick<StepRecord, 'kind' | 'atMs' | 'node' | 'input' | 'effects'>;
+/** A step as it was taken, or the end of a process. The trace lacks a step if its node is killed during the write. */
+export type Happening = TakenStep | { readonly kind: 'exit'; readonly atMs: number; readonly node: NodeId };
+
 /** A move keeps its `id` when others are left out. It happens no earlier than `atMs`. */
 export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: number } & (
-  | { readonly type: 'crash' }
+  | { readonly type: 'crash'; readonly staysDown: boolean }
   | { readonly type: 'timer'; readonly didSend: boolean }
   /** `sentBy` is the id of the move in which the message was sent. */
   | { readonly type: 'message'; readonly from: NodeId; readonly body: string; readonly sentBy: number }
@@ -17,30 +23,60 @@ export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: 
 /** Stands for the first start of all nodes. */
 const firstStart = -1;
 
-/** A crash takes its move at the restart, or with `staysDown` at the exit. */
-export function movesOf(records: readonly TraceRecord[], staysDown: boolean): readonly Move[] {
-  const idsByStep = new Map<string, number>();
+/** A crash takes its move at the restart, or at the exit if the node stays down. */
+export function movesOf(history: readonly Happening[], records: readonly TraceRecord[]): readonly Move[] {
+  const undone = undoneSteps(history, records);
+  const latest = new Map(history.map((happening) => [happening.node, happening]));
+  const senders = new Map<Message, number>();
   const timers = new TimerNames();
   const moves: Move[] = [];
-  for (const record of records) {
-    if (staysDown && record.kind === 'process' && record.event.type === 'exited')
-      moves.push({ id: moves.length, node: record.subject, atMs: record.atMs, type: 'crash' });
-    if (record.kind !== 'step') continue;
+  for (const happening of history) {
+    const { node, atMs } = happening;
+    if (happening.kind === 'exit') {
+      if (latest.get(node) === happening) moves.push({ id: moves.length, node, atMs, type: 'crash', staysDown: true });
+      continue;
+    }
+    const { input, effects } = happening;
     // A cancelled timer takes no move.
-    if (timers.fold(record) === null && record.input.type === 'timer' && record.effects.length === 0) continue;
-    const move = moveOf(record, moves.length, idsByStep);
-    idsByStep.set(`${record.node} ${record.incarnation} ${record.sequence}`, move?.id ?? firstStart);
+    if ((timers.fold(happening) === null && input.type === 'timer' && effects.length === 0) || undone.has(happening))
+      continue;
+    const move = moveOf(happening, moves.length, senders);
+    for (const effect of effects) if (effect.type === 'send') senders.set(effect.message, move?.id ?? firstStart);
     if (move !== null) moves.push(move);
   }
   return moves;
 }
 
-function moveOf(record: StepRecord, id: number, idsByStep: ReadonlyMap<string, number>): Move | null {
-  const { node, atMs, input, effects, cause } = record;
-  if (input.type === 'boot') return record.incarnation === 1 ? null : { id, node, atMs, type: 'crash' };
-  if (input.type !== 'message' || cause === null)
+/**
+ * Returns the steps that a kill has cut, and whose write the restart did not find. Nothing is left of them, so they
+ * take no move: on a manual stage, every write is finished.
+ */
+function undoneSteps(history: readonly Happening[], records: readonly TraceRecord[]): ReadonlySet<Happening> {
+  const recorded = new Set(records.flatMap((record) => (record.kind === 'step' ? [record.effects] : [])));
+  const cutByNode = new Map<NodeId, TakenStep[]>();
+  const undone = new Set<Happening>();
+  for (const step of history.filter((happening) => happening.kind === 'step')) {
+    const cut = getOrAdd(cutByNode, step.node, () => []);
+    if (step.input.type === 'boot') {
+      const batch = cut.flatMap(({ effects }) =>
+        effects.flatMap((each) => (each.type === 'persist' ? each.record : [])),
+      );
+      if (diskWriteOf(batch).records.at(-1) !== step.input.recovered.at(-1)) for (const each of cut) undone.add(each);
+      cut.length = 0;
+    }
+    if (!recorded.has(step.effects)) cut.push(step);
+  }
+  return undone;
+}
+
+/** A simulation hands on each message as the object that was sent. */
+function moveOf(step: TakenStep, id: number, senders: ReadonlyMap<Message, number>): Move | null {
+  const { node, atMs, input, effects } = step;
+  if (input.type === 'boot')
+    return input.incarnation === 1 ? null : { id, node, atMs, type: 'crash', staysDown: false };
+  if (input.type !== 'message')
     return { id, node, atMs, type: 'timer', didSend: effects.some(({ type }) => type === 'send') };
-  const sentBy = idsByStep.get(`${cause.from} ${cause.incarnation} ${cause.step}`) ?? firstStart;
+  const sentBy = senders.get(input.message) ?? firstStart;
   return { id, node, atMs, type: 'message', from: input.from, body: bodyOf(input.message), sentBy };
 }
 
@@ -70,7 +106,7 @@ export function* playMoves(stage: ManualStage, moves: readonly Move[], played: M
       played.push(move);
       stage.waitUntil(move.atMs - 1);
       if (move.type === 'timer') yield* stage.fireTimers(move.node, move.didSend);
-      else yield stage.crash(move.node);
+      else yield stage.crash(move.node, move.staysDown);
     }
     collect(move.id);
   }

@@ -18,6 +18,7 @@ import { limitText } from '../view/own-protocol-words.js';
 import { completeSync, isDown, isUp } from '../../../sim/world/nodes.js';
 import { createProtocolClient } from '../core/protocol-client.js';
 import { ManualStage } from './manual-stage.js';
+import type { Happening } from './moves.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
@@ -52,6 +53,7 @@ export type ProtocolRun = {
   /** What stood in the nodes' way at the end. */
   readonly obstacles: readonly Hindrance[];
   readonly records: readonly TraceRecord[];
+  readonly history: readonly Happening[];
   readonly events: number;
   /** Each node's state at the end; null for a node that is down. */
   readonly states: readonly unknown[];
@@ -99,6 +101,7 @@ const notTaken: Effect[] = [];
 
 class ProtocolRunner {
   readonly #records: TraceRecord[] = [];
+  readonly #history: Happening[] = [];
   readonly #judge = createJudge(false);
   readonly #outcome = new OwnProtocolOutcome();
   readonly #size = new RunSize();
@@ -188,6 +191,7 @@ class ProtocolRunner {
       lastFaultMs: this.#stage?.lastFaultMs() ?? 0,
       obstacles: this.#hindrances(),
       records: this.#records,
+      history: this.#history,
       events: this.#stage?.eventCount() ?? 0,
       states: this.#states,
       hasDecision: this.#outcome.hasDecision,
@@ -288,6 +292,7 @@ class ProtocolRunner {
       step: (input) => {
         if (this.#lastStep !== null) return notTaken;
         const effects = machine.step(input);
+        this.#history.push({ kind: 'step', atMs: this.#nowMs(), node: self, input, effects });
         const findings = this.#checksWhenTaken ? this.#checkAfterStepOf(self) : noFindings;
         if (findings.broken.length > 0 || findings.failure !== null)
           this.#lastStep = { effects, findings, record: null };
@@ -331,6 +336,8 @@ class ProtocolRunner {
   #onRecord(record: TraceRecord): void {
     const last = this.#lastStep;
     if (last !== null && (record.kind !== 'step' || record.effects === notTaken)) return;
+    if (record.kind === 'process' && record.event.type === 'exited')
+      this.#history.push({ kind: 'exit', atMs: record.atMs, node: record.subject });
     if (record.kind !== 'step') this.#append(record);
     else if (record.effects === last?.effects) {
       last.record = record;

@@ -1,6 +1,5 @@
 /** Makes a failing run small enough to follow: by fewer faults, or by fewer steps. */
 import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
-import { assumptionsOf } from '../core/assumptions.js';
 import { ManualStage } from './manual-stage.js';
 import { type Move, movesOf, playMoves } from './moves.js';
 import { withOneFaultLess } from './protocol-faults.js';
@@ -72,8 +71,8 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
     return true;
   };
   const withoutWaiting = (moves: readonly Move[]): readonly Move[] => moves.map((move) => ({ ...move, atMs: 0 }));
-  const { noRestarts } = assumptionsOf(setup.protocol);
-  const all = movesOf(violating.records, noRestarts).filter(({ atMs }) => !isStall || atMs <= violating.lastFaultMs);
+  const { history, records, lastFaultMs } = violating;
+  const all = movesOf(history, records).filter(({ atMs }) => !isStall || atMs <= lastFaultMs);
   if (!keepsViolation(withoutWaiting(all)) && !keepsViolation(all)) return null;
   for (let isShorter = true; isShorter; ) {
     const lists = shorterLists(best.moves);

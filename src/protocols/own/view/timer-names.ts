@@ -6,7 +6,7 @@ export class TimerNames {
   readonly #namesByNode = new Map<NodeId, Map<number, string>>();
 
   /** Returns the name of the timer that caused the step. Null for any other step, and for a cancelled timer. */
-  fold({ node, input, effects }: StepRecord): string | null {
+  fold({ node, input, effects }: Pick<StepRecord, 'node' | 'input' | 'effects'>): string | null {
     if (input.type === 'boot') this.#namesByNode.set(node, new Map());
     const names = this.#namesByNode.get(node);
     if (names === undefined) return null;
