@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { nodeId } from '../../src/paxos/ballot.js';
+import { toCurrentRecord } from '../../src/schema/released-names.js';
 import { FreezeMeter } from '../../src/system/freeze-meter.js';
 import { runHere } from '../cli/run-here.js';
 import { recordsOf } from '../tui/picture/runs.js';
@@ -98,6 +99,42 @@ expect: { within: 45s }`);
   test('a dead client does not wait, and its request is not called answered', async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nfaults: [{ at: 5ms, kill: c3 }]');
     expect(await judged(file)).toMatchObject({ state: 'not judged' });
+  });
+});
+
+describe('a live run whose stopped nodes exit only with the shutdown', () => {
+  /** Stops the `victims` when the first request is made. `isCut`: the shutdown follows at once. */
+  async function progressOf(victims: readonly number[], how: 'kill' | 'stop', isCut = false) {
+    const recording = written('ndjson', '');
+    await runHere('sim', preset('f: 1\nclients: [{ lanes: [[put a 1]] }]'), '--record', recording);
+    const judge = createJudge();
+    const end = (nodes: readonly number[], how: 'kill' | 'stop', atMs: number): void => {
+      const stamp = { node: null, incarnation: 1, sequence: 0, atMs, subjectIncarnation: 1 } as const;
+      for (const subject of nodes.map(nodeId))
+        judge.fold({ ...stamp, kind: 'process', subject, event: { type: 'ending', how } });
+    };
+    let atMs = 0;
+    for (const line of readFileSync(recording, 'utf8').trim().split('\n').slice(0, -1)) {
+      const record = toCurrentRecord(JSON.parse(line));
+      ({ atMs } = record);
+      judge.fold(record.kind === 'run' ? { ...record, url: 'ws://127.0.0.1:1' } : record);
+      if (record.kind !== 'step' || !record.effects.some(({ type }) => type === 'invoke')) continue;
+      end(victims, how, atMs);
+      if (isCut) break;
+    }
+    const others = [0, 1, 2, 3].filter((node) => !victims.includes(node));
+    end(others, 'stop', atMs);
+    return judge.finish({ kind: 'over', reason: 'the test is over' }).verdict.progress;
+  }
+
+  test.each(['kill', 'stop'] as const)('holds if the work is done after a %s', async (how) => {
+    expect(await progressOf([2], how)).toEqual({ state: 'holds' });
+  });
+
+  test('is blocked by the kills, and not by the shutdown', async () => {
+    const text = 'c3 waits for an answer: r1 and r2 stayed down';
+    expect(await progressOf([1, 2], 'kill', true)).toEqual({ state: 'blocked', text });
+    expect(await progressOf([], 'kill', true)).toMatchObject({ state: 'not judged' });
   });
 });
 

@@ -12,6 +12,8 @@ export class ProgressReport {
   readonly #reportedWaits = new Set<string>();
   #isLive = false;
   #isStopping = false;
+  /** Whether a node has gone on with unfinished work since the latest stop. */
+  #hasWorked = false;
   /**
    * A live run ends by stopping its nodes, after which nobody waits. So its result is the one from before the stops
    * that nothing but the end has followed.
@@ -23,13 +25,22 @@ export class ProgressReport {
     private readonly violations: Violations,
   ) {}
 
-  /** Call it before the judge has seen the record. */
-  foldSupervisor(record: TraceRecord): void {
+  /**
+   * Call it before the judge has seen the record. An exit may come late, so an earlier stop can look like the first of
+   * the shutdown. A step between two stops proves nothing, since the dashboard sorts the records by time.
+   */
+  fold(record: TraceRecord): void {
     if (record.kind === 'run') this.#isLive = record.url !== null;
+    if (this.#isStopping && record.node !== null) this.#hasWorked ||= this.#progress().state !== 'holds';
     if (!this.#isLive || record.kind !== 'process') return;
-    const { type } = record.event;
-    if (type === 'ending' && !this.#isStopping) this.#beforeStops = this.#progress();
-    this.#isStopping = type === 'ending';
+    const { subject, event } = record;
+    if (event.type === 'ending') {
+      const now = this.#progress();
+      if (!this.#isStopping || (this.#hasWorked && now.state === 'holds')) this.#beforeStops = now;
+    }
+    // The shutdown kills only the nodes that cannot be asked to stop.
+    this.#isStopping = event.type === 'ending' && (event.how === 'stop' || !this.judge.nodes.runs(subject));
+    this.#hasWorked = false;
   }
 
   reportStalls(record: TraceRecord): void {

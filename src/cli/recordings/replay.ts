@@ -90,16 +90,14 @@ class TeardownDetector {
     this.#isTeardownKnown && sequence >= this.#teardownSequence;
 
   add(record: TraceRecord): void {
-    if (record.node === null) {
-      const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // Nodes are being stopped. Buffer the records until we know whether this is the final shutdown.
-      if (isEnding && !this.#wasEnding) {
-        this.#release();
-        this.#held = [];
-        this.#teardownSequence = record.sequence;
-      }
-      this.#wasEnding = isEnding;
+    const isEnding = record.kind === 'process' && record.event.type === 'ending';
+    // Nodes are being stopped. Buffer the records until we know whether this is the final shutdown.
+    if (isEnding && !this.#wasEnding) {
+      this.#release();
+      this.#held = [];
+      this.#teardownSequence = record.sequence;
     }
+    this.#wasEnding = isEnding;
     (this.#held ?? this.readyRecords).push(record);
     if (this.#held !== null && this.#held.length > heldRecordsMax) this.#release();
   }
