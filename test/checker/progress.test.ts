@@ -174,6 +174,8 @@ describe("a user's protocol", () => {
       1,
       'violated',
     ],
+    ['no running node', never, '', 'faults=[{at: 300ms, kill: all}]', 3, 'blocked'],
+    ['only paused nodes', never, '', 'faults=[{at: 300ms, pause: all}]', 3, 'blocked'],
     ['a cut that has lost a message', reachable, '', 'faults=[{at: 1ms, cut: n0 -> n1}]', 3, 'blocked'],
     ['a cut that touches nothing', never, '', 'faults=[{at: 1ms, cut: n1 -> n2}]', 1, 'violated'],
     ['light loss', never, '', 'loss=10%', 1, 'violated'],

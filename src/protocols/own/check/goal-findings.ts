@@ -91,7 +91,8 @@ export class GoalFindings {
     this.report(finding);
   }
 
-  noteResult(isReached: boolean): void {
+  noteResult(isReached: boolean | null): void {
+    if (isReached === null) return;
     if (isReached && !this.#isUnsure) this.note({ type: 'goal-reached' });
     if (!isReached && this.#isUnsure) this.note({ type: 'goal-lost' });
     this.#isUnsure = false;

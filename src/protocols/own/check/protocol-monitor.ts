@@ -149,7 +149,7 @@ export class ProtocolMonitor implements RunMonitor {
     const ofAnswers = record.kind === 'step' ? this.#answers.fold(record) : null;
     if (ofAnswers !== null) this.#report(ofAnswers);
     this.#goal?.fold(record);
-    if (!this.#hasCopies || this.#goal?.isAsked !== true || this.#running.size === this.#paused.size) return;
+    if (!this.#hasCopies || this.#goal?.isAsked !== true) return;
     const { isReached, failure } = this.#checks.evaluateGoal(this.#runningNodes());
     if (failure === null) this.#goal.noteResult(isReached);
     else this.#cutOff(failure);

@@ -56,7 +56,9 @@ export class UserChecks {
     return { broken, failure: null };
   }
 
-  evaluateGoal(nodes: readonly UserNode[]): { readonly isReached: boolean; readonly failure: string | null } {
+  /** While no node runs, `isReached` is null: a goal about every node would be reached by none. */
+  evaluateGoal(nodes: readonly UserNode[]): { readonly isReached: boolean | null; readonly failure: string | null } {
+    if (nodes.length === 0) return { isReached: null, failure: null };
     const { result, failure } = this.#evaluate('goal() function', goalOf(this.protocol) ?? (() => true), nodes);
     return { isReached: Boolean(result), failure };
   }
