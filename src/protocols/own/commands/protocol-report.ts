@@ -166,6 +166,10 @@ function stateLines({ states, records }: ProtocolRun): readonly string[] {
 export const faultLines = ({ faults, configuration }: ProtocolRun): readonly string[] => [
   ...faults.rules.flatMap(ruleWords),
   ...faults.events.map(({ atMs, action }) => `at ${atMs}ms: ${actionCommandText(action, namedNodesIn(configuration))}`),
+  ...(faults.clientWaits ?? []).map(
+    ({ client, index, waitMs }) =>
+      `${configuration.names?.[client]} waits ${waitMs} ms before its request number ${index + 1}`,
+  ),
 ];
 
 const ruleWords = (rule: FaultRule): readonly string[] => [

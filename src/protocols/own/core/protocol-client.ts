@@ -33,7 +33,10 @@ export function readClientMessage(body: string): ClientMessage | null {
 
 const retryMs = 100;
 
-export function createProtocolClient(protocol: UserProtocol, self: NodeId): Machine {
+/** The client waits so long before it sends the request at `index` of its list. */
+export type ClientWait = { readonly client: NodeId; readonly index: number; readonly waitMs: number };
+
+export function createProtocolClient(protocol: UserProtocol, self: NodeId, waits: readonly ClientWait[] = []): Machine {
   const [lists, nodeCount, client] = [requestListsOf(protocol), protocol.nodes, self - protocol.nodes];
   const firstId = firstIdOf(lists, client);
   /** The open request comes first. */
@@ -42,6 +45,7 @@ export function createProtocolClient(protocol: UserProtocol, self: NodeId): Mach
   let typedCount = 0;
   let asked = client % nodeCount;
   let attempt = 0;
+  let isAsking = false;
   const send = (): Effect[] => {
     const body = JSON.stringify({ type: 'request', ...waiting[0] });
     return [
@@ -49,9 +53,13 @@ export function createProtocolClient(protocol: UserProtocol, self: NodeId): Mach
       { type: 'set-timer', timer: { type: 'operation-retry', attempt: ++attempt }, minMs: retryMs, maxMs: retryMs },
     ];
   };
-  const begin = (): Effect[] => {
+  const begin = (hasWaited = false): Effect[] => {
     const [open] = waiting;
     if (open === undefined) return [];
+    const wait = waits.find((each) => each.client === self && firstId + each.index === open.id);
+    isAsking = hasWaited || wait === undefined;
+    if (!hasWaited && wait !== undefined)
+      return [{ type: 'set-timer', timer: { type: 'lane-due', lane: 0 }, minMs: wait.waitMs, maxMs: wait.waitMs }];
     return [{ type: 'invoke', session: 0, sequence: open.id, operation: shownText(open.request) }, ...send()];
   };
   return {
@@ -64,7 +72,8 @@ export function createProtocolClient(protocol: UserProtocol, self: NodeId): Mach
         const id = typedIdOf(lists, client, incarnation, typedCount++);
         return waiting.push({ id, request: typedRequest(input.value, lists.flat()) }) === 1 ? begin() : [];
       }
-      if (waiting.length === 0) return [];
+      if (input.type === 'timer' && input.timer.type === 'lane-due') return begin(true);
+      if (waiting.length === 0 || !isAsking) return [];
       if (input.type === 'timer' && input.timer.type === 'operation-retry' && input.timer.attempt === attempt) {
         asked = (asked + 1) % nodeCount;
         return send();

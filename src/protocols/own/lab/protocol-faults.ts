@@ -1,5 +1,6 @@
 /** The faults under which a user's protocol runs. */
 import { maxOf } from '../../../collections/long-lists.js';
+import type { LinkFault } from '../../../faults/link-fault.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import { type FaultRule, noFault } from '../../../faults/settings.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
@@ -8,12 +9,16 @@ import { drawFaultRules, pick } from '../../../sim/schedules/faults.js';
 import { defaultProfile } from '../../../sim/schedules/profile.js';
 import type { Assumptions } from '../../../paxos/settings/assumptions.js';
 import { assumptionsOf } from '../core/assumptions.js';
+import { clientsOf, requestListsOf } from '../core/client-requests.js';
+import type { ClientWait } from '../core/protocol-client.js';
+import { modelOf } from '../core/user-model.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
 export type ProtocolFaults = {
   /** Network faults that apply from the start until the last change to the faults. */
   readonly rules: readonly FaultRule[];
   readonly events: readonly TimedEvent[];
+  readonly clientWaits?: readonly ClientWait[];
   /** Faults that never end. */
   readonly lasting?: Pick<Preset, 'rules' | 'groups' | 'storage'>;
 };
@@ -32,8 +37,11 @@ export const lastFaultMsOf = ({ rules, events }: ProtocolFaults): number =>
 
 /**
  * Draws random faults: messages are lost, duplicated, delayed and reordered, and nodes are killed, paused and cut off.
- * Each fault ends by itself before `faultsEndMs`, but for a crash that no restart may follow. Together with the `given`
+ * Each fault ends by itself by `faultsEndMs`, but for a crash that no restart may follow. Together with the `given`
  * events, they keep to the protocol's assumptions: what these rule out becomes a pause.
+ *
+ * An old leader gives a stale answer only if it is asked after a new one has answered. By then, clients that never wait
+ * have long finished. So if a model checks the answers, odd seeds also let clients wait, and isolate a node.
  */
 export function drawProtocolFaults(
   protocol: UserProtocol,
@@ -55,7 +63,47 @@ export function drawProtocolFaults(
     ...(assumptions.noDuplicates ? { duplicateRatio: 0 } : {}),
     ...(assumptions.orderedLinks ? { reorderRatio: 0 } : {}),
   }));
-  return { rules, events: faults.flat().toSorted((a, b) => a.atMs - b.atMs) };
+  if (seed % 2 === 0 || modelOf(protocol) === null) return { rules, events: inOrder(faults.flat()) };
+  const atMs = random.between(0, faultsEndMs / 2);
+  const isolation = ids.length > 1 ? isolationOf(pick(random, ids), ids, atMs, assumptions) : [];
+  // The requests before a wait take little time, so it ends during the isolation.
+  const clientWaits = clientsOf(protocol).flatMap((client, list) => {
+    const count = requestListsOf(protocol)[list]?.length ?? 0;
+    return count === 0
+      ? []
+      : { client, index: random.between(0, count - 1), waitMs: random.between(atMs, faultsEndMs) };
+  });
+  // Other faults tend to end the isolation, or the lead of the node before it.
+  if (seed % 4 === 1) return { rules: [], events: isolation, clientWaits };
+  return { rules, events: inOrder([...faults.flat(), ...isolation]), clientWaits };
+}
+
+const inOrder = (events: readonly TimedEvent[]): readonly TimedEvent[] => events.toSorted((a, b) => a.atMs - b.atMs);
+
+/** Only the clients still reach the node. If no message may be lost, those of the other nodes are held up instead. */
+function isolationOf(
+  node: NodeId,
+  nodes: readonly NodeId[],
+  atMs: number,
+  { noLoss }: Assumptions,
+): readonly TimedEvent[] {
+  const others = nodes.filter((each) => each !== node);
+  if (!noLoss)
+    return [
+      { atMs, action: { type: 'partition', groups: [[node], others] } },
+      { atMs: faultsEndMs, action: { type: 'partition', groups: [] } },
+    ];
+  const delayOf = (from: readonly NodeId[], to: readonly NodeId[], ms: number): LinkFault => ({
+    type: 'links',
+    effect: { kind: 'delay', minMs: ms, maxMs: ms },
+    affectedLinks: { type: 'links', from, to },
+    types: null,
+  });
+  const delaysAt = (fromMs: number): readonly TimedEvent[] => [
+    { atMs: fromMs, action: delayOf([node], others, faultsEndMs - fromMs) },
+    { atMs: fromMs, action: delayOf(others, [node], faultsEndMs - fromMs) },
+  ];
+  return [...delaysAt(atMs), ...delaysAt(faultsEndMs)];
 }
 
 /** How many nodes a search may take down. If they stay down, one must be left to judge. */
@@ -102,7 +150,7 @@ function drawFaultWithEnd(
 }
 
 export function* withOneFaultLess(faults: ProtocolFaults): Generator<ProtocolFaults> {
-  const { rules, events } = faults;
+  const { rules, events, clientWaits = [] } = faults;
   if (rules.length > 0) yield { ...faults, rules: [] };
   for (const [index, rule] of rules.entries()) {
     for (const part of ['lossRatio', 'duplicateRatio', 'delayMaxMs', 'reorderRatio', 'burst'] as const)
@@ -110,4 +158,5 @@ export function* withOneFaultLess(faults: ProtocolFaults): Generator<ProtocolFau
         yield { ...faults, rules: rules.with(index, { ...rule, [part]: noFault[part] }) };
   }
   for (const index of events.keys()) yield { ...faults, events: events.toSpliced(index, 1) };
+  for (const index of clientWaits.keys()) yield { ...faults, clientWaits: clientWaits.toSpliced(index, 1) };
 }

@@ -268,7 +268,7 @@ class ProtocolRunner {
 
   #createMachine(self: NodeId): Machine {
     const { protocol, seed } = this.setup;
-    if (self >= protocol.nodes) return createProtocolClient(protocol, self);
+    if (self >= protocol.nodes) return createProtocolClient(protocol, self, this.faults.clientWaits);
     const start = (this.#startCounts.get(self) ?? 0) + 1;
     this.#startCounts.set(self, start);
     const random = seededRandom(hashNumbers(seed, 0x5eed, self, start));

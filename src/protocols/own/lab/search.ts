@@ -15,9 +15,9 @@ import { type IdleFault, IdleFaults } from '../../../views/trace/idle-faults.js'
 export function runInMode(setup: ProtocolSetup, mode: RunMode, given: ProtocolFaults): ProtocolRun {
   if (mode === 'strokes') return walkProtocol(setup);
   if (mode === 'plain') return runProtocol(setup, given);
-  const { rules, events } = drawProtocolFaults(setup.protocol, setup.seed, given.events);
-  const all = [...given.events, ...events].toSorted((a, b) => a.atMs - b.atMs);
-  return runProtocol(setup, { ...given, rules, events: all });
+  const drawn = drawProtocolFaults(setup.protocol, setup.seed, given.events);
+  const all = [...given.events, ...drawn.events].toSorted((a, b) => a.atMs - b.atMs);
+  return runProtocol(setup, { ...given, ...drawn, events: all });
 }
 
 /** Like `runInMode`, but a violation keeps only those of its random faults that it needs. */

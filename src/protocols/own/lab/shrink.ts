@@ -2,7 +2,7 @@
 import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
 import { ManualStage } from './manual-stage.js';
 import { type Move, movesOf, playMoves } from './moves.js';
-import { withOneFaultLess } from './protocol-faults.js';
+import { noFaults, withOneFaultLess } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runOnStage, runProtocol } from './run-protocol.js';
 
 export const notRepeatedWarning =
@@ -64,10 +64,12 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
     const run = runOnStage(
       setup,
       (options) => new ManualStage(options, (stage) => playMoves(stage, moves, played), isStall),
+      { ...noFaults, clientWaits: violating.faults.clientWaits ?? [] },
     );
     eventsSpent += eventsPerStart + run.events;
     if (!isAlike(setup, violating, run)) return false;
-    [best.run, best.moves] = [run, played];
+    // The steps themselves show when the clients ask.
+    [best.run, best.moves] = [{ ...run, faults: noFaults }, played];
     return true;
   };
   const withoutWaiting = (moves: readonly Move[]): readonly Move[] => moves.map((move) => ({ ...move, atMs: 0 }));

@@ -45,7 +45,7 @@ export class OwnTracker implements NodeTracker {
       view = { ...view, fixedRole: fixedRole === role ? role : null };
     }
     if (input.type === 'boot' && node.client !== null)
-      view = { ...view, isIdleClient: effects.every(({ type }) => type !== 'invoke') };
+      view = { ...view, isIdleClient: effects.every(({ type }) => type !== 'invoke' && type !== 'set-timer') };
     node.userNode = view;
     node.waits = waitsAfter(node.waits, record);
     if (node.client !== null) this.#foldClientStep(node, record);
