@@ -100,6 +100,21 @@ expect: { within: 45s }`);
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nfaults: [{ at: 5ms, kill: c3 }]');
     expect(await judged(file)).toMatchObject({ state: 'not judged' });
   });
+
+  test.each([
+    ['a log', 'f: 1\nclients: [{ lanes: [[put a 1]] }, { lanes: [[put b 2]], after: 2s }]'],
+    [
+      'a broadcast',
+      `nodes: { proposers: 1, acceptors: 3, learners: 1 }
+clients: [{ values: [x] }, { values: 2, after: 2s }]
+transport: { type: multicast }
+rules: [{ to: l1, delay: 100ms }]`,
+    ],
+  ])('%s whose run ends before a planned request is sent is not judged', async (_what, text) => {
+    const file = preset(text);
+    expect(await judged(file, 'expect={ within: 1s }')).toMatchObject({ code: 3, state: 'not judged' });
+    expect(await judged(file, 'expect={ within: 9s }')).toMatchObject({ code: 0, state: 'holds' });
+  });
 });
 
 describe('a live run whose stopped nodes exit only with the shutdown', () => {

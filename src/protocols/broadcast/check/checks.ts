@@ -19,7 +19,7 @@ export const broadcastChecks: ProtocolChecks = {
     const [log, multicast] = [logSettingsOf(preset.configuration), multicastSettingsOf(preset.configuration)];
     return allowingForWalks(createBroadcastChecker(violations, preset, log, multicast), run, true);
   },
-  createWork: (run) => new BroadcastWork(run.preset.configuration),
+  createWork: ({ preset }) => new BroadcastWork(preset.configuration, preset.clients),
   createObstacleFinder: () => new BroadcastObstacles(),
   certificates: {
     createFold: (latest, layout) => new SlotEventsFold(latest, logSettingsOf(layout)),

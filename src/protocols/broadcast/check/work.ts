@@ -12,6 +12,7 @@ import type { SendEffect } from '../../../paxos/effect.js';
 import { type ClusterLayout, logSettingsOf } from '../../../paxos/layout.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
+import type { ClientPlan } from '../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { OpenRequests } from '../../slots/check/open-requests.js';
@@ -24,14 +25,19 @@ type Offer = { readonly configuration: MemberConfiguration; readonly decidedBelo
 type Learner = { readonly nextSlot: number; readonly sinceMs: number; readonly origin: EvidenceRecord };
 
 export class BroadcastWork {
-  private requests = new OpenRequests();
+  private requests: OpenRequests;
   private configuration: MemberConfiguration | null = null;
   private offers = new Map<NodeId, Offer>();
   private learners = new Map<NodeId, Learner>();
   /** One above the highest slot that is known to be decided. */
   private decidedEnd = 0;
 
-  constructor(private readonly layout: ClusterLayout) {}
+  constructor(
+    private readonly layout: ClusterLayout,
+    plans: readonly ClientPlan[] = [],
+  ) {
+    this.requests = new OpenRequests(plans);
+  }
 
   fork(): BroadcastWork {
     return forkInto(new BroadcastWork(this.layout), this);
@@ -45,8 +51,8 @@ export class BroadcastWork {
     if (record.kind === 'process') this.requests.foldProcess(record);
     if (record.kind !== 'step') return;
     const { node, input, effects } = record;
+    this.requests.foldInput(record);
     if (input.type === 'boot') {
-      this.requests.forget(node);
       this.offers.delete(node);
       this.#moveLearner(record, 0, nowMs);
     }

@@ -8,7 +8,7 @@
  */
 import { maxOf } from '../../../collections/long-lists.js';
 import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
-import type { Preset } from '../../../schema/preset.js';
+import { plannedRequestCount, type Preset } from '../../../schema/preset.js';
 import { lastingLossRatio } from '../../../checker/progress/link-conditions.js';
 import { faultsSentence } from '../../../views/sentences/process-sentences.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
@@ -16,7 +16,6 @@ import type { ExpectationState } from '../../../checker/verdict/verdict.js';
 import { formatQuantity, formatList } from '../../../views/words/words.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { MessageKey } from '../../../paxos/node-runner.js';
-import type { Workload } from '../../../paxos/settings/workload.js';
 import { unmetExpectation } from '../../../checker/verdict/time-limit.js';
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
@@ -116,10 +115,11 @@ export class LogAnswerTracker {
   }
 
   #openClients(view: ClusterView, preset: Preset): readonly { node: NodeId; answered: number; asked: number }[] {
-    return preset.clients.flatMap(({ node, workload }) => {
+    return preset.clients.flatMap((plan) => {
+      const { node } = plan;
       if (!isLive(view, node)) return [];
       const { invoked = 0, answered = 0 } = this.#clients.get(node) ?? {};
-      const asked = Math.max(invoked, plannedOperationCount(workload));
+      const asked = Math.max(invoked, plannedRequestCount(plan));
       return asked > answered ? [{ node, answered, asked }] : [];
     });
   }
@@ -174,10 +174,3 @@ const isLive = ({ nodes }: ClusterView, node: NodeId): boolean => {
 };
 
 const labelOf = ({ nodes }: ClusterView, node: NodeId): string => nodes.get(node)?.label ?? `c${node}`;
-
-/** Returns the number of planned operations. An endless load counts as 0. */
-function plannedOperationCount(workload: Workload | undefined): number {
-  if (workload === undefined) return 0;
-  if (workload.type === 'load') return workload.operations ?? 0;
-  return workload.lanes.reduce((sum, lane) => sum + lane.length, 0);
-}

@@ -19,7 +19,7 @@ export const logChecks: ProtocolChecks = {
     const checker = createLogChecker(violations, run.preset, logSettingsOf(run.preset.configuration));
     return allowingForWalks(checker, run, false);
   },
-  createWork: ({ preset }) => new LogWork(logSettingsOf(preset.configuration).members),
+  createWork: ({ preset }) => new LogWork(logSettingsOf(preset.configuration).members, preset.clients),
   createObstacleFinder: () => new LogObstacles(),
   createAnswerTracker: () => new LogAnswerTracker(),
   certificates: {

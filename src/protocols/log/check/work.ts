@@ -7,6 +7,7 @@ import type { Conditions, OpenWait } from '../../../checker/progress/work.js';
 import { maxOf } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
+import type { ClientPlan } from '../../../schema/preset.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { OpenRequests } from '../../slots/check/open-requests.js';
@@ -14,7 +15,7 @@ import { configurationsInUse, withConfiguration } from '../../slots/check/slot-o
 import { isMembersOperation } from '../core/membership/membership.js';
 
 export class LogWork {
-  private requests = new OpenRequests();
+  private requests: OpenRequests;
   private configurations: readonly MemberConfiguration[] = [];
   /** The replicas that know the members. The others wait for all founders, or for a replica that knows. */
   private initiated = new Set<NodeId>();
@@ -25,7 +26,12 @@ export class LogWork {
   /** The replicas that were seen to start with an empty disk. Others may know members that the trace lacks. */
   private startedEmpty = new Set<NodeId>();
 
-  constructor(private readonly founders: readonly NodeId[]) {}
+  constructor(
+    private readonly founders: readonly NodeId[],
+    plans: readonly ClientPlan[] = [],
+  ) {
+    this.requests = new OpenRequests(plans);
+  }
 
   fork(): LogWork {
     return forkInto(new LogWork(this.founders), this);
@@ -39,8 +45,8 @@ export class LogWork {
     if (record.kind === 'process') this.requests.foldProcess(record);
     if (record.kind !== 'step') return;
     const { node, input, effects } = record;
+    this.requests.foldInput(record);
     if (input.type === 'boot') {
-      this.requests.forget(node);
       this.nextSlots.delete(node);
       if (input.recovered.length === 0) {
         this.initiated.delete(node);

@@ -5,6 +5,7 @@ import { compactEvidence, type EvidenceRecord } from '../../../checker/verdict/v
 import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
+import { type ClientPlan, plannedRequestCount } from '../../../schema/preset.js';
 import type { ProcessRecord, StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 
@@ -15,26 +16,45 @@ export class OpenRequests {
   private byClient = new Map<NodeId, Map<number, OpenRequest>>();
   /** The clients that have ended with an open request, and have had no answer since. */
   private unanswered = new Set<NodeId>();
+  /** How many of its planned requests each client has yet to send. */
+  private unsent: Map<NodeId, number>;
+  private readonly planned: ReadonlyMap<NodeId, number>;
   private count = 0;
   private movedMs = 0;
+
+  constructor(plans: readonly ClientPlan[] = []) {
+    this.planned = new Map(plans.map((plan) => [plan.node, plannedRequestCount(plan)]));
+    this.unsent = new Map(this.planned);
+  }
 
   fork(): OpenRequests {
     return forkInto(new OpenRequests(), this);
   }
 
   get isUndone(): boolean {
-    return this.count + this.unanswered.size > 0;
+    return this.count + this.unanswered.size > 0 || [...this.unsent.values()].some((count) => count > 0);
   }
 
   foldProcess({ subject, event }: ProcessRecord): void {
-    if (event.type === 'exited' || event.type === 'not-reporting') this.forget(subject);
+    if (event.type === 'exited' || event.type === 'not-reporting') this.#forget(subject);
+  }
+
+  /** A restarted client begins its plan again. A load that the user starts or stops takes the place of the plan. */
+  foldInput({ node, input }: StepRecord): void {
+    if (input.type === 'load') this.unsent.delete(node);
+    if (input.type !== 'boot') return;
+    this.#forget(node);
+    this.unsent.set(node, this.planned.get(node) ?? 0);
   }
 
   foldEffect(effect: Effect, origin: StepRecord, nowMs: number): void {
     if (effect.type === 'invoke') {
       if (this.count === 0) this.movedMs = nowMs;
       const open = getOrAdd(this.byClient, origin.node, () => new Map());
-      if (!open.has(effect.sequence)) this.count++;
+      if (!open.has(effect.sequence)) {
+        this.count++;
+        this.unsent.set(origin.node, (this.unsent.get(origin.node) ?? 0) - 1);
+      }
       open.set(effect.sequence, { operation: effect.operation, origin });
     } else if (effect.type === 'respond') {
       if (this.byClient.get(origin.node)?.delete(effect.sequence) === true) this.count--;
@@ -44,7 +64,7 @@ export class OpenRequests {
   }
 
   /** A dead client does not wait, and a restarted one has forgotten its requests. */
-  forget(client: NodeId): void {
+  #forget(client: NodeId): void {
     const count = this.byClient.get(client)?.size ?? 0;
     if (count > 0) this.unanswered.add(client);
     this.count -= count;
