@@ -71,6 +71,11 @@ describe('a paused window', () => {
     expect(seen(7)).toEqual(['0', '1', '2', '3', '4', '4 wrapped', '5']);
   });
 
+  test('shows the start of an item that is taller than the page', () => {
+    const lines = visibleLines(windowOn(items(0, 2)).page(1), 1, null, ({ id }) => [`${id} starts`, `${id} ends`]);
+    expect(lines.map(({ line }) => line)).toEqual(['2 starts']);
+  });
+
   test('scrolls down into items that were added since the pause', () => {
     const window = windowOn(items(0, 9));
     window.pause();

@@ -295,7 +295,10 @@ export function visibleLines<Item>(
   let shown: VisibleLine<Item>[] = [];
   for (let index = end - 1; index >= 0 && shown.length < room; index--) {
     const item = items[index];
-    if (item !== undefined) shown = [...linesOf(item).map((line) => ({ item, line })), ...shown];
+    if (item === undefined) continue;
+    // An item that is taller than the page keeps its start, which says what it is.
+    const lines = shown.length === 0 ? linesOf(item).slice(0, room) : linesOf(item);
+    shown = [...lines.map((line) => ({ item, line })), ...shown];
   }
   const seen = shown.slice(-room);
   for (const item of itemsBelow) {
