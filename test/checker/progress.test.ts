@@ -61,6 +61,15 @@ describe('our protocols', () => {
     expect([state, progress]).toEqual(['holds', { state: 'blocked', text: expect.stringContaining('the partition') }]);
   });
 
+  test('a healthy run that ends early is not judged, and says so', async () => {
+    const judge = createJudge();
+    for (const record of await recordsOf('run3', { untilMs: 1_800 })) judge.fold(record);
+    expect(judge.finish({ kind: 'over', reason: 'the test is over' }).verdict.progress).toEqual({
+      state: 'not judged',
+      text: expect.stringMatching(/^the run ended with work under way \(.* wait for a decision\), before the time/),
+    });
+  });
+
   test('a partition just after the start blocks, and is named', async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nexpect: { within: 120s }');
     expect(await judged(file, 'faults=[{ at: 16ms, partition: r0 | r1 r2 }]')).toMatchObject({

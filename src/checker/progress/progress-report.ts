@@ -77,8 +77,10 @@ export class ProgressReport {
     const { wait, isOwed, hindrances } = first;
     const who = waitText(wait.waiting.map(this.#label), wait);
     if (hindrances.length > 0) return { state: 'blocked', text: `${who}: ${hindrancesText(hindrances, this.#label)}` };
-    const why = isOwed ? 'the run ends too early to call that a stall' : 'the cluster may lack something that it needs';
-    return { state: 'not judged', text: `${who}, but ${why}` };
+    const text = isOwed
+      ? `the run ended with work under way (${who}), before the time limit was up`
+      : `${who}, but the cluster may lack something that it needs`;
+    return { state: 'not judged', text };
   }
 
   readonly #label = (node: NodeId): string => this.violations.label(node);
