@@ -10,7 +10,7 @@ import type { State } from '../state/state.js';
 import { type Glyphs, type Look, looks, outcomeSegment } from '../terminal/look.js';
 import { Backdrop, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { asSentence } from '../../faults/grammar/fault-command.js';
-import { formatQuantity, formatSeconds } from '../../views/words/words.js';
+import { formatClock, formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
 import { targetName } from '../state/menu.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -310,12 +310,7 @@ function verdictSegment(facts: RunFacts): Segment {
 
 /** Formats the time of the run. Virtual time is shown exactly. In a pause, the time stands still. */
 const timeText = ({ kind, cluster, elapsedMs }: RunFacts): string =>
-  kind === 'simulated' ? `time ${formatSeconds(elapsedMs)} s` : elapsedText(cluster.runningTime.msAt(elapsedMs));
-
-function elapsedText(elapsedMs: number): string {
-  const seconds = Math.floor(elapsedMs / 1_000);
-  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-}
+  kind === 'simulated' ? `time ${formatSeconds(elapsedMs)} s` : formatClock(cluster.runningTime.msAt(elapsedMs));
 
 /**
  * For this long after a run starts, having no leader is normal, and the header just says that an election is in

@@ -50,6 +50,12 @@ export const formatThousands = (count: number): string => String(count).replace(
 /** Formats a time in seconds, as in "1.250". */
 export const formatSeconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
+/** Formats a time as the header's clock shows it, as in "1:07". */
+export function formatClock(elapsedMs: number): string {
+  const seconds = Math.floor(elapsedMs / 1_000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+}
+
 /** Formats a quantity with its noun, as in "1 record" or "3 records". */
 export const formatQuantity = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
