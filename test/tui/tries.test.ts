@@ -141,7 +141,7 @@ const killLeader: Deed = (hand) => hand.kill(hand.leader());
 const deeds: { readonly [preset: string]: readonly (readonly [text: string, right: Deed, wrong: Deed])[] } = {
   run: [
     ['Propose a value (p)', propose('7'), keys('d')],
-    ['Select a1 (Down), kill it (X), and propose (p)', all(kill('a1'), propose('8')), all(kill('l2'), propose('8'))],
+    ['Go Down to a1, kill it (X), and propose (p)', all(kill('a1'), propose('8')), all(kill('l2'), propose('8'))],
     ['Restart a1 (r)', keys('r'), all(kill('l2'), keys('r'))],
     [
       '(Z), propose (p), and step (Right) until a1 has voted',
@@ -162,17 +162,17 @@ const deeds: { readonly [preset: string]: readonly (readonly [text: string, righ
       propose('tea'),
     ],
     [
-      'accept for a3 (Down), and deliver it (Enter)',
+      'Down to the accept for a3, and deliver it (Enter)',
       all(accept('down', 'a3'), keys('enter')),
       all(accept('down', 'a4'), keys('enter')),
     ],
     ['(Backspace, twice)', all(keys('backspace'), keys('backspace')), keys('backspace')],
-    ['proposer (X). Then select a5 (Down), and kill it', all(keys('X'), kill('a5')), kill('a5')],
+    ['proposer (X). Then go Down to a5, and kill it', all(keys('X'), kill('a5')), kill('a5')],
     ['Propose milk (p), and go on (Z)', all(propose('milk'), keys('Z'), wait), keys('Z')],
     ['(L 30), open a decree (d)', all((hand) => hand.type('L', '30'), keys('d'), wait, wait), keys('d')],
   ],
   run3: [
-    ['Select a1 (Down), kill it (X), and propose (p)', all(kill('a1'), propose('7')), all(kill('a2'), propose('7'))],
+    ['Go Down to a1, kill it (X), and propose (p)', all(kill('a1'), propose('7')), all(kill('a2'), propose('7'))],
     ['Select a2, kill it too (X), and propose (p)', all(kill('a2'), propose('8')), propose('8')],
     ['Restart a2 (r)', keys('r'), all(kill('l4'), keys('r'))],
     [
@@ -181,7 +181,7 @@ const deeds: { readonly [preset: string]: readonly (readonly [text: string, righ
       all(keys('Z'), propose('9')),
     ],
     [
-      'accept for a2 (Up), drop it (Backspace), and step (Right)',
+      'Up to the accept for a2, drop it (Backspace), and step (Right)',
       all(accept('up', 'a2'), keys('backspace'), keys('right')),
       keys('right'),
     ],
@@ -194,7 +194,7 @@ const deeds: { readonly [preset: string]: readonly (readonly [text: string, righ
       killLeader,
       (hand) => hand.kill(hand.leader() === 'p1' ? 'p2' : 'p1'),
     ],
-    ['Select l2 (Down), kill it (X), and propose (p)', all(kill('l2'), propose('milk')), kill('l2')],
+    ['Go Down to l2, kill it (X), and propose (p)', all(kill('l2'), propose('milk')), kill('l2')],
     ['Restart l2 (r)', keys('r'), all(kill('l1'), keys('r'))],
   ],
   replicas: [
@@ -266,7 +266,7 @@ describe('the line', () => {
     await all(propose('7'), wait)(hand);
     expect(hand.footer()[0]).toMatch(/^ {3}✓ 1\/\d Propose a value/);
     hand.store.dispatch({ type: 'tick', nowMs: 3_000 });
-    expect(hand.footer()[0]).toMatch(/^ Try 2\/\d Select a1/);
+    expect(hand.footer()[0]).toMatch(/^ Try 2\/\d Go Down to a1/);
     hand.press('J');
     expect(hand.footer()[0]).toMatch(/^ Try 3\/\d Restart a1/);
   });

@@ -14,7 +14,7 @@ export const mainPresets: readonly MainPreset[] = [
       things: [
         { text: 'Propose a value (p), and watch both phases.', isDone: isNewValueSettled },
         {
-          text: 'Select a1 (Down), kill it (X), and propose (p): nothing is decided.',
+          text: 'Go Down to a1, kill it (X), and propose (p): nothing is decided.',
           isDone: (now, start) => isDown(now, 'a1') && isNewValueIn('preparing', now, start),
         },
         {
@@ -50,7 +50,7 @@ export const mainPresets: readonly MainPreset[] = [
           isDone: (now, start) => now.isPaused && isNewValueIn('accepting', now, start),
         },
         {
-          text: 'Select the accept for a3 (Down), and deliver it (Enter).',
+          text: 'Go Down to the accept for a3, and deliver it (Enter).',
           isDone: (now) => votersOf(now) === 'a3',
           isMissed: hasOtherVoteThanOfA3,
         },
@@ -60,7 +60,7 @@ export const mainPresets: readonly MainPreset[] = [
           isMissed: hasOtherVoteThanOfA3,
         },
         {
-          text: 'Kill their proposer (X). Then select a5 (Down), and kill it too.',
+          text: 'Kill their proposer (X). Then go Down to a5, and kill it too.',
           isDone: (now) =>
             isDown(now, 'a5') && isNode(now, 'a3', ({ acceptedProposal }) => isOfDeadProposer(acceptedProposal, now)),
         },
@@ -82,7 +82,7 @@ export const mainPresets: readonly MainPreset[] = [
       nodeCount: 9,
       things: [
         {
-          text: 'Select a1 (Down), kill it (X), and propose (p): two votes suffice.',
+          text: 'Go Down to a1, kill it (X), and propose (p): two votes suffice.',
           isDone: (now, start) => isDown(now, 'a1') && !hasVoted(now, 'a1') && isNewValueSettled(now, start),
         },
         {
@@ -98,7 +98,7 @@ export const mainPresets: readonly MainPreset[] = [
           isDone: (now, start) => now.isPaused && isNewValueIn('accepting', now, start),
         },
         {
-          text: 'Select the accept for a2 (Up), drop it (Backspace), and step (Right).',
+          text: 'Go Up to the accept for a2, drop it (Backspace), and step (Right).',
           isDone: (now) => now.isPaused && votersOf(now) === 'a3' && !isAcceptOnItsWay(now),
           isMissed: hasOtherVoteThanOfA3,
         },
@@ -121,7 +121,7 @@ export const mainPresets: readonly MainPreset[] = [
         },
         { text: 'Select the LEADER (Up, Down), kill it (X): the standby leads.', isDone: isLeaderReplaced },
         {
-          text: 'Select l2 (Down), kill it (X), and propose (p): only l1 learns.',
+          text: 'Go Down to l2, kill it (X), and propose (p): only l1 learns.',
           isDone: (now, start) => isDown(now, 'l2') && isNewCommandPlaced(now, start) && !hasAllValues(now, 'l2'),
         },
         {

@@ -204,7 +204,7 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Alien is chosen. Select Ben (Down), crash him (X), and restart him with an empty disk (R, that is shift-r). ' +
+      'Alien is chosen. Go Down to Ben, crash him (X), and restart him with an empty disk (R, that is shift-r). ' +
       'May he still vote?',
     explanation:
       'No, so his card says "disk lost". He forgot his vote, and Cal never voted. The two are a majority that knows ' +
@@ -258,7 +258,7 @@ export const tourSteps: readonly TourStep[] = [
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false, pausesAt: 'prepare' },
     task:
-      'The cluster starts afresh. When PAUSED, select a1 (Down) and kill it (X), then a2 too, and go on (Z). Can ' +
+      'The cluster starts afresh. When PAUSED, go Down to a1 and kill it (X), then a2 too, and go on (Z). Can ' +
       'Paxos still decide?',
     marks: [marks.killed, marks.timer],
     explanation:
@@ -465,7 +465,7 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true, pausesAt: 'slot-accept' },
     task:
-      'A replica that loses its disk must rejoin as a new member. Select r2 (Down), kill it (X), and ' +
+      'A replica that loses its disk must rejoin as a new member. Go Down to r2, kill it (X), and ' +
       'restart it with an empty disk (R, y). Type ":members remove r2 add r2" and Enter. If PAUSED, press Z.',
     explanation:
       'r2 has rejoined, with no old promises that it could break. Your command went into the log, so all replicas ' +
