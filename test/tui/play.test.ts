@@ -184,6 +184,25 @@ describe('keys', () => {
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });
 
+  test('in a scenario, Enter delivers the message or fires the timer that the user has selected', () => {
+    const selectCalsPrepare = ` ${'\u001b[B'.repeat(3)}`;
+    const hand = walking().press(selectCalsPrepare);
+    expect(hand.rows().at(-1)).toContain('Enter deliver');
+    expect(hand.press('\r').commands.at(-1)).toMatch(/^deliver Amy->Cal prepare/);
+    expect(walking().press(`${selectCalsPrepare} `).commands.at(-1)).toBe('deliver Amy->Amy prepare');
+    expect(walking().press(' \t\r').commands.at(-1)).toMatch(/^timer Amy/);
+  });
+
+  test.each([1, 2, 3])('at 80 x 24, case %i opens with its subject, and no step of its story is cut', (number) => {
+    const text = readFileSync(join(import.meta.dirname, `../../scenarios/playground/case-${number}.txt`), 'utf8');
+    const hand = new Hand(playgroundOf(text, 'play')).press('0'); // Any key ends the notice about the mouse.
+    const story = (): string => hand.rows().slice(-8, -2).join('\n');
+    expect(story()).toContain(`Case ${number}: `);
+    for (; hand.playground.state().scenarioProgress?.nextCommand != null; hand.press(' '))
+      expect(story()).not.toContain('…');
+    expect(story()).not.toContain('…');
+  });
+
   test('free play continues after the end of the scenario', () => {
     const hand = walking().press(' '.repeat(40));
     expect(hand.notice).toBe('The scenario has no more steps. You can go on with moves of your own.');

@@ -20,7 +20,7 @@ import {
 import { playLayoutOf } from '../screens/play-layout.js';
 import { storyScrollMax } from '../screens/play-story.js';
 import {
-  isFollowingScenario,
+  doesEnterPlayScenario,
   markedPlayMessage,
   selectedFriend,
   selectedPlayMessage,
@@ -56,7 +56,7 @@ const mayProposePlayValue = playPermission((at) => {
 
 const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
   if (playView.focus === 'diagram' && facts.selectedRow !== null) return null;
-  if (isFollowingScenario(playView, playState)) return null;
+  if (doesEnterPlayScenario(playView, playState)) return null;
   switch (playView.focus) {
     case 'messages':
       return playState.messages.length > 0
@@ -132,7 +132,7 @@ const hintOnFriend: KeyRow['currentHint'] = (state, facts) =>
 const enterKeyHint: KeyRow['currentHint'] = ({ playView }, { playState, selectedRow }) => {
   if (playView === null || playState === null) return null;
   if (playView.focus === 'diagram' && selectedRow !== null) return 'go to this event';
-  if (isFollowingScenario(playView, playState)) return '';
+  if (doesEnterPlayScenario(playView, playState)) return '';
   return { messages: 'deliver', timers: 'fire', friends: '', diagram: '' }[playView.focus];
 };
 
@@ -164,7 +164,7 @@ export const playKeys: readonly KeySection[] = [
         currentHint: enterKeyHint,
         label:
           'deliver the selected message, fire the selected timer, or let the selected node propose.\nIn a ' +
-          'scenario: play its next move.\nIn the diagram: rewind to the selected row',
+          'scenario: play its next move, unless a message or timer is selected.\nIn the diagram: rewind to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -492,13 +492,13 @@ function playNodeCommand(command: (friend: PlayNode) => string, picked?: null): 
 }
 
 /**
- * Handles Enter in the playground. In the diagram, rewinds to the selected event. In a scenario, plays the next step.
- * Otherwise delivers the selected message, fires the selected timer, or asks for a value to propose.
+ * Handles Enter in the playground. In the diagram, rewinds to the selected event. Otherwise delivers the selected
+ * message, or fires the selected timer. With neither, plays the scenario's next step, or asks for a value to propose.
  */
 function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transition {
   const { playView, playState } = at;
   if (playView.focus === 'diagram' && selectedRow !== null) return returnToEvent(state, at, selectedRow.row.event);
-  if (isFollowingScenario(playView, playState)) return playNextStep(state, at);
+  if (doesEnterPlayScenario(playView, playState)) return playNextStep(state, at);
   switch (playView.focus) {
     case 'messages':
       return playTextCommand(state, playView, selectedPlayMessage(playView, playState)?.deliverCommand);

@@ -13,6 +13,9 @@ type StorySize = { readonly rows: number; readonly columns: number };
 
 export type PlayMoment = { readonly state: State; readonly playView: PlayView; readonly playState: PlayState };
 
+/** `hiddenRows` counts the rows that are left out at the start of the newest move's explanation. */
+type StoryPage = { readonly title: string; readonly lines: readonly string[]; readonly hiddenRows?: number };
+
 const linesOf = (text: string, paint: Paint, width: number): readonly string[] =>
   wrapText(text, width).map((line) => paint(line));
 
@@ -22,7 +25,11 @@ export function storyRows(at: PlayMoment, size: StorySize): readonly string[] {
   const all = wholeStory(at, width);
   const isNewest = historyScrollRows === 0;
   const below = isNewest ? 0 : Math.min(historyScrollRows - 1, Math.max(0, all.length - room));
-  const { title, lines } = isNewest
+  const {
+    title,
+    lines,
+    hiddenRows = 0,
+  }: StoryPage = isNewest
     ? newestStep(at, width, room)
     : { title: '', lines: all.slice(0, all.length - below).slice(-room) };
   const above = all.length - below - lines.length - (title === '' ? 0 : 1);
@@ -31,8 +38,9 @@ export function storyRows(at: PlayMoment, size: StorySize): readonly string[] {
     ...(below === 0 ? [] : [{ text: `${below} more below (PgDn)`, paint: warn }]),
   ];
   const tabs = [{ key: '', name: 'Story', isShown: true }];
+  const more = hiddenRows > 0 ? `PgUp for ${hiddenRows} more` : 'PgUp for more';
   return framedRows(
-    { tabs, parts, rightText: above > 0 ? 'PgUp for more' : '', isFocused: false, width: size.columns },
+    { tabs, parts, rightText: above > 0 ? more : '', isFocused: false, width: size.columns },
     Array.from({ length: room }, (_, row) => ` ${lines[row] ?? ''}`),
   );
 }
@@ -58,11 +66,7 @@ const answerLines = ({ state: { guide } }: PlayMoment, width: number): readonly 
   guide === null ? [] : linesOf(guide.steps[guide.index]?.text ?? '', plainPaint, width);
 
 /** If the room is short, the explanation gives way to what comes next, and an ellipsis marks the cut. */
-function newestStep(
-  at: PlayMoment,
-  width: number,
-  room: number,
-): { readonly title: string; readonly lines: readonly string[] } {
+function newestStep(at: PlayMoment, width: number, room: number): StoryPage {
   const { state, playView, playState } = at;
   const count = playState.playedCommands.length;
   const move = playState.playedCommands.at(-1);
@@ -78,8 +82,31 @@ function newestStep(
   const told = playState.chosenValues.length > 1 ? { ...move, moods: [] } : move;
   const explanation = explanationLines(told, width);
   const spare = Math.max(0, room - next.length);
+  const title = `${count} › ${move.sentence}`;
+  // A scenario opens with what it is about.
+  if (count === 1 && move.comment.length > 0 && spare > 0) {
+    const opening = paragraphRows(move.comment.join(' '), { columns: width, rowsMax: spare });
+    return {
+      title,
+      lines: [...opening, ...(opening.length + explanation.length <= spare ? explanation : []), ...next],
+    };
+  }
+  // A scenario's step often delivers several messages, and its point comes last.
+  const ending = playState.scenarioProgress === null ? null : wholeEnding(told, width, spare);
+  if (ending !== null) return { title, lines: [...ending, ...next], hiddenRows: explanation.length - ending.length };
   const kept = explanation.length <= spare ? explanation : explanationLines(told, width, spare);
-  return { title: `${count} › ${move.sentence}`, lines: [...kept, ...next].slice(-room) };
+  return { title, lines: [...kept, ...next].slice(-room) };
+}
+
+/** The longest end of the explanation that fits uncut, and has all sentences with a mood. Null if there is none. */
+function wholeEnding(move: PlayedCommand, width: number, rowsMax: number): readonly string[] | null {
+  const { explanation, moods } = move;
+  for (let from = 0; from < explanation.length; from++) {
+    const lines = explanationLines({ ...move, explanation: explanation.slice(from), moods: moods.slice(from) }, width);
+    if (lines.length <= rowsMax) return lines;
+    if ((moods[from] ?? null) !== null) break;
+  }
+  return null;
 }
 
 const moodPaints: { readonly [Mood in PlayMood]: Paint } = { chosen: good, rejected: warn };

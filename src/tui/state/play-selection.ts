@@ -4,7 +4,7 @@ import type { Direction } from './list-window.js';
 import { adjacentStop } from './selected-message.js';
 import type { PlayView } from './state.js';
 
-/** Whether Enter plays the next step of the scenario. */
+/** Whether the scenario has a next step, and the user has not switched to free play. */
 export const isFollowingScenario = (playView: PlayView, { scenarioProgress }: PlayState): boolean =>
   !playView.isFreePlay && scenarioProgress !== null && scenarioProgress.nextCommand !== null;
 
@@ -21,6 +21,12 @@ export const selectedPlayMessage = (
 /** While Enter plays a scenario, a mark on a message that the user has not picked would promise something else. */
 export const markedPlayMessage = (playView: PlayView, state: PlayState): PlayMessage | undefined =>
   playView.picked === null && isFollowingScenario(playView, state) ? undefined : selectedPlayMessage(playView, state);
+
+/** Whether Enter plays the next step of the scenario. A message or timer that the user has selected comes first. */
+export const doesEnterPlayScenario = (playView: PlayView, state: PlayState): boolean =>
+  isFollowingScenario(playView, state) &&
+  markedPlayMessage(playView, state) === undefined &&
+  !(playView.focus === 'timers' && state.timers.length > 0);
 
 export const withPickedMessage = (playView: PlayView, index: number): PlayView => ({
   ...playView,
