@@ -51,6 +51,17 @@ test('faults from the start and after the end are told in one sentence for each 
   ]);
 });
 
+test.each([
+  [[{}], 'for all links'],
+  [[{ loss: 0, delay: '0ms' }, { duplicate: '100%' }], 'for all links'],
+  [[{ from: 'p0', to: 'acceptors', types: ['accept'] }], 'for p0 -> acceptors of accept'],
+  [[{ types: ['accept'] }], 'for all links of accept'],
+])('the rules %j have one that does nothing', (rules, where) => {
+  expect(idleFaultWarnings(idleIn({ rules }))).toEqual([
+    `the fault in "rules" ${where} never acted: it sets no loss, burst, delay, duplicate, reorder or hold`,
+  ]);
+});
+
 test('a fault without a plan is watched only if a user may have typed it', () => {
   const { script } = new FaultyRun();
   script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [{ ...noFault, isHeld: true }], groups: [] } });

@@ -1,7 +1,7 @@
 /** Finds the faults of a run that never acted. A run in which they passed has not shown what it seems to show. */
 import { actionCommandText } from '../../faults/grammar/fault-command.js';
-import { type NamedNodes, namedNodesIn } from '../../faults/grammar/fault-grammar.js';
-import { faultsFromRules, isEqual, singleEffectRules } from '../../faults/grammar/fault.js';
+import { linksAndTypesText, type NamedNodes, namedNodesIn } from '../../faults/grammar/fault-grammar.js';
+import { coversAllLinks, faultsFromRules, isEqual, singleEffectRules } from '../../faults/grammar/fault.js';
 import { faultsAfter, faultsOnlyIn, isNetworkChange } from '../../faults/grammar/network-change.js';
 import type { PaceName } from '../../faults/pace.js';
 import { arePartitioned, ruleMatches } from '../../faults/rules.js';
@@ -21,7 +21,7 @@ type FaultPlan = Pick<Preset, 'rules' | 'groups' | 'crashes' | 'events'>;
 export type IdleFault = {
   /** The command, and its time if it has one. */
   readonly fault: string;
-  readonly cause: 'not due' | 'no match' | 'spared' | 'no effect' | 'not triggered';
+  readonly cause: 'not due' | 'no match' | 'spared' | 'no effect' | 'not triggered' | 'empty';
   /** A sent type of message that resembles one that the fault names, as "; did you mean ...?". Or empty. */
   readonly hint: string;
 };
@@ -56,6 +56,7 @@ export class IdleFaults {
   #watches: Watch[] = [];
   /** The actions on processes and disks that the trace has not shown so far. */
   #undoneParts: { readonly action: PlannedAction; readonly watch: Watch }[] = [];
+  #emptyRules: readonly IdleFault[] = [];
   #plannedRules: readonly FaultRule[] = [];
   #plannedGroups: readonly FaultSettings['groups'][] = [];
   #settings: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
@@ -95,22 +96,24 @@ export class IdleFaults {
 
   list(): readonly IdleFault[] {
     const preset = this.#preset;
-    if (preset === null || this.#watches.length === 0) return [];
+    if (preset === null || this.#watches.length === 0) return this.#emptyRules;
     const names = namedNodesIn(preset.configuration);
     const clock = createPresetClock(this.#clockRecords, { ...preset, pace: this.options.pace ?? preset.pace });
     const endMs = clock.toPresetMs(this.#lastAtMs);
     // Without steps, a trace does not tell which messages were sent.
     const showsMessages = (preset.trace ?? 'steps') === 'steps';
-    return this.#watches.flatMap((watch): readonly IdleFault[] => {
+    const idle = this.#watches.flatMap((watch): readonly IdleFault[] => {
       const cause = causeOf(watch, endMs);
       if (!showsMessages && (cause === 'no match' || cause === 'spared')) return [];
       return [{ fault: faultText(watch, names), cause, hint: cause === 'no match' ? this.#typeHint(watch) : '' }];
     });
+    return [...this.#emptyRules, ...idle];
   }
 
   #watchPlan(preset: Preset): void {
     this.#preset = preset;
     const { rules, groups, crashes, events } = this.options.plan ?? preset;
+    this.#emptyRules = emptyRulesIn(rules, preset);
     const fromStart: readonly PlannedAction[] = [
       ...faultsFromRules(rules),
       { type: 'partition', groups },
@@ -216,6 +219,17 @@ export class IdleFaults {
   }
 }
 
+/** Returns the rules that name links or messages, but do nothing to them. */
+function emptyRulesIn(rules: readonly FaultRule[], { configuration }: Preset): readonly IdleFault[] {
+  const empty = rules.filter((rule) => singleEffectRules([rule]).length === 0);
+  // Any effect will do to have their links grouped.
+  return faultsFromRules(empty.map((rule) => ({ ...rule, isHeld: true }))).map(({ affectedLinks, types }) => {
+    const where = linksAndTypesText(affectedLinks, types, namedNodesIn(configuration));
+    const fault = `in "rules" for ${coversAllLinks(affectedLinks) ? 'all links ' : ''}${where}`.trimEnd();
+    return { fault, cause: 'empty', hint: '' };
+  });
+}
+
 /** What ends a fault is not watched, unless it is about a process. */
 function beginsFault(action: PlannedAction): boolean {
   if (isNetworkChange(action)) {
@@ -285,6 +299,7 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   spared: 'the messages that matched were spared by chance, or reached no running node',
   'no effect': 'the node was in that state already, or was down',
   'not triggered': 'the node never came to that step',
+  empty: 'it sets no loss, burst, delay, duplicate, reorder or hold',
 };
 
 const faultsNamedMax = 5;
