@@ -60,8 +60,13 @@ export class OwnWork {
     const able = nodes.servers.filter((node) => nodes.runsWithDisk(node));
     const awaited = outcome.isGoalOpen ? 'goal' : outcome.hasOpenRequest ? 'answer' : 'decision';
     const wait: OpenWait = {
-      ...{ id: 'work', waiting: awaited === 'answer' ? clients : nodes.servers, awaited, hindrances },
-      ...{ sinceMs: this.movedMs, origin: this.run, limitMs: goalWithinMs },
+      id: 'work',
+      waiting: awaited === 'answer' ? clients : nodes.servers,
+      awaited,
+      hindrances,
+      sinceMs: this.movedMs,
+      origin: this.run,
+      limitMs: goalWithinMs,
       isServable: this.isEnough(able, nodes.servers) && hindrances.length === 0 && !this.hasTypedRequest,
     };
     return [wait];
