@@ -106,6 +106,8 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
         `and all ${decidedNodesCount} running learners and clients have learned it`,
     };
   }
+  if (decidedNodesCount > 0 && decidedNodesCount === decisionReceiversCount && !hasLiveLearner(view))
+    return unmetExpectation('the running clients know the decision, but no learner is running', elapsedMs, withinMs);
   const only = decidedNodesCount > 0 && decidedNodesCount < decisionReceiversCount ? 'only ' : '';
   const share = `${only}${decidedNodesCount} of the ${decisionReceiversCount}`;
   const known = `${share} running learners and clients ${decidedNodesCount === 1 ? 'knows' : 'know'} the decision`;

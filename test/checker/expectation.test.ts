@@ -41,7 +41,10 @@ describe('a decision is expected', () => {
 
   test('nodes that have exited do not count, but at least one learner must be running', () => {
     expect(stateOf(decides(expecting('decided'), l5).exits(c6), 10).state).toBe('held');
-    expect(stateOf(decides(expecting('decided'), c6).exits(l5), 10).state).toBe('open');
+    expect(stateOf(decides(expecting('decided'), c6).exits(l5), 10)).toEqual({
+      state: 'open',
+      text: 'the running clients know the decision, but no learner is running',
+    });
   });
 
   test('it applies to the current decree', () => {
