@@ -21,6 +21,13 @@ const quickProcesses = ['cli/decisions', 'terminal/run2', 'cluster/replicas', 'c
 );
 /** Tests that take many seconds each. Most try whole commands, such as `hunt`. */
 const slow = 'test/**/*.slow.test.ts';
+/** Pure tests that sweep over many seeds or scenarios. They run with the slow ones, but before them. */
+const sweeps = [
+  'test/checker/{changed-facts,lost-tails,missing-records,quirks}.test.ts',
+  'test/protocols/*/lab/{*fault-profiles,blocked-after-faults,explore/log}.test.ts',
+  'test/sim/{coverage-goals,random-user,run-seed,strokes-seeds}.test.ts',
+  'test/tui/{tries,picture/paths,picture/play-picture,picture/truth,picture/values}.test.ts',
+];
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';
 
@@ -34,6 +41,13 @@ const common = { setupFiles, testTimeout: limitMs, hookTimeout: limitMs, experim
  * processes, two files for each core, since they wait about as much as they compute. Test files share processes and the
  * modules that these have loaded. Only a file that replaces modules has a process of its own.
  */
+const pure = {
+  ...common,
+  // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
+  execArgv: ['--max-semi-space-size=128'],
+  maxWorkers: availableParallelism(),
+  isolate: false,
+};
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
 const withProcesses = {
   ...common,
@@ -49,14 +63,11 @@ export default defineConfig({
         test: {
           name: 'pure',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: [processes, slow, alone],
-          ...common,
-          // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
-          execArgv: ['--max-semi-space-size=128'],
-          maxWorkers: availableParallelism(),
-          isolate: false,
+          exclude: [processes, slow, alone, ...sweeps],
+          ...pure,
         },
       },
+      { test: { name: 'sweeps', include: sweeps, ...pure } },
       { test: { name: 'processes', include: quickProcesses, ...withProcesses } },
       { test: { name: 'slow', include: [processes, slow], exclude: quickProcesses, ...withProcesses } },
       { test: { name: 'alone', include: [alone], ...common, ...besideOthers } },
