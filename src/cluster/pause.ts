@@ -3,7 +3,7 @@
  * workers' schedulers follow it. The processes stay awake: they take requests, and keep the messages that reach them.
  *
  * A step moves the clock to the next moment at which anything is due anywhere, waits until all workers have settled,
- * and repeats that until something could be seen.
+ * and repeats that until the step is over (views/trace/pause-step.ts).
  */
 import { notWaitingText, pauseAtText, problemOfPause } from '../faults/grammar/pause-requests.js';
 import { problemOfProcess, unknownNodeText } from '../faults/grammar/request-problems.js';
@@ -147,20 +147,22 @@ export class ClusterPause {
   async #step(): Promise<SessionAnswer> {
     const { runtimeSettings, supervisor, plannedFaults } = this.options;
     await this.#settle();
-    const dueTimesMs = [...this.#reports.values()].flatMap((report) => report.waveAtMs);
-    const step = new PauseStep(runtimeSettings.runningMs(), dueTimesMs, paces[runtimeSettings.pace]);
+    const downNodes = [...supervisor.workerSlots].flatMap(([node, { worker }]) => (worker === null ? node : []));
+    const step = new PauseStep(runtimeSettings.runningMs(), paces[runtimeSettings.pace], downNodes, true);
     this.#onRecord = (record) => step.fold(record);
     try {
       while (supervisor.phase !== 'closed') {
         const nowMs = runtimeSettings.runningMs();
-        const times = [...this.#reports.values(), plannedFaults()].flatMap((each) => each?.nextAtMs ?? []);
-        const nextMs = times.length === 0 ? null : minOf(times);
-        const answer = step.answerBefore(nowMs, nextMs);
+        const reports = [...this.#reports.values()];
+        const faultAtMs = plannedFaults()?.nextAtMs ?? null;
+        const times = [...reports.map((report) => report.nextAtMs), faultAtMs].filter((atMs) => atMs !== null);
+        const nextAtMs = times.length === 0 ? null : minOf(times);
+        const answer = step.answerBefore({ nextAtMs, faultAtMs, waveAtMs: reports.flatMap((each) => each.waveAtMs) });
         if (answer !== null) {
           if (!answer.ok) this.#idleAnswer = answer;
           return answer;
         }
-        await this.#advanceTo(Math.max(nowMs, nextMs ?? nowMs));
+        await this.#advanceTo(Math.max(nowMs, nextAtMs ?? nowMs));
       }
       return requestRejected('the run has ended');
     } finally {

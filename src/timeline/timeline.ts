@@ -27,6 +27,7 @@ import {
   DiskRecords,
   PastVerdicts,
 } from './past.js';
+import { StepIndex } from './step-index.js';
 import { TimeMarks } from './time-marks.js';
 import { withoutCause } from '../views/trace/step.js';
 import type { EventLogLine } from '../views/sentences/sentence.js';
@@ -103,6 +104,7 @@ export class Timeline {
   readonly #records: PastRecords;
   readonly #decreeIndex: DecreeIndex;
   readonly timeMarks = new TimeMarks();
+  readonly steps = new StepIndex();
   total = 0;
   /** Number of the last event that was dropped. */
   discarded = 0;
@@ -157,6 +159,7 @@ export class Timeline {
     const total = ++this.total;
     this.#decreeIndex.add(record, total);
     this.timeMarks.fold(record, total);
+    this.steps.add(record);
     const stamp = this.#judge.verdictVersion();
     let isMoment = this.#milestones.fold(record) || isTurn;
     if (stamp !== this.#judgeStamp || total === 1) {
@@ -472,6 +475,7 @@ export class Timeline {
     this.discarded = first;
     this.#records.discardUpTo(first, this.#decreeIndex.discardUpTo(first));
     this.#verdicts.discardBefore(first);
+    this.steps.discardUpTo(first);
     this.#milestoneEvents = this.#milestoneEvents.filter((event) => event > first);
     this.#nearCheckpoints = this.#nearCheckpoints.filter(({ event }) => event >= first);
   }

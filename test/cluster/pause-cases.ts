@@ -161,7 +161,7 @@ export function describePause(openRun: OpenRun): void {
   });
 
   test('a planned fault waits for the step that reaches its time', async () => {
-    const user = await open(true, 'run', 'pace=full', 'faults=[{at: 1ms, kill: 0}, {at: 60s, restart: 0}]');
+    const user = await open(true, 'run', 'pace=full', 'faults=[{at: 1ms, kill: 0}, {at: 20s, restart: 0}]');
     const stateOf = () => user.cluster().nodes.get(nodeId(0))?.processState;
     await user.settle();
     await user.settle();

@@ -26,7 +26,7 @@ import type { PeerAddress } from '../../schema/control.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
 import type { NodeObservation } from '../../schema/trace-level.js';
 import { isBackgroundMessage } from '../../faults/fast-forward.js';
-import { isPartOfWave } from '../../views/trace/pause-step.js';
+import { isPartOfWave } from '../../views/trace/steps.js';
 import type { MessageType } from '../../paxos/message.js';
 import type { DelayedMessage, Scheduler } from '../process/scheduler.js';
 import type { Pace } from '../../faults/pace.js';

@@ -27,7 +27,7 @@ export type DelayedMessage = {
   readonly copy: MessageCopy;
   /** Whether it waits for the ordered messages of its sender that came before it. */
   readonly isOrdered?: boolean;
-  /** Whether a step waits for it (views/trace/pause-step.ts). */
+  /** Whether a step waits for it (views/trace/steps.ts). */
   readonly isPartOfWave: boolean;
   /** Hands the message to the node, whatever the rules say. */
   deliver(): void;

@@ -11,7 +11,8 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { PlannedAction } from '../../schema/preset.js';
-import { isPartOfWave } from '../../views/trace/pause-step.js';
+import type { DueTimes } from '../../views/trace/pause-step.js';
+import { isPartOfWave } from '../../views/trace/steps.js';
 import { ruleMessageTypeOf } from '../../views/words/json-words.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
 import { completeSync, deliverDatagram, isDown, isUp, type SimulatedNodes } from './nodes.js';
@@ -98,11 +99,16 @@ export class WorldPause {
     this.#take(({ datagram }) => datagram.to === node);
   }
 
-  /** Returns when the messages are due that a step waits for. */
-  waveAtMs(): readonly number[] {
-    return this.#waiting().flatMap(({ atMs, due: { datagram } }) =>
-      isPartOfWave(datagram.message.type) && datagram.from !== datagram.to && isUp(this.nodes, datagram.to) ? atMs : [],
-    );
+  /** Returns when the things are due that a step looks out for. */
+  dueTimes(): DueTimes {
+    const events = this.heap.sorted();
+    const isOfWave = ({ datagram: { message, from, to }, deliveryFault }: DueDatagram): boolean =>
+      isPartOfWave(message.type) && from !== to && isUp(this.nodes, to) && deliveryFault?.fate !== 'lost';
+    return {
+      nextAtMs: events[0]?.atMs ?? null,
+      faultAtMs: events.find(({ item }) => item.type === 'plan')?.atMs ?? null,
+      waveAtMs: events.flatMap(({ atMs, item }) => (item.type === 'datagram' && isOfWave(item) ? atMs : [])),
+    };
   }
 
   /** Delivers, drops or duplicates one copy of a message that is on its way to `node`. Returns false if there is none. */

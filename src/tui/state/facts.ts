@@ -93,6 +93,7 @@ export type RunFacts = {
     | 'first'
     | 'discarded'
     | 'nextMilestone'
+    | 'steps'
     | 'timeMarks'
     | 'eventAtTime'
     | 'timeOf'
