@@ -6,7 +6,13 @@ import type { NodeId } from '../paxos/ballot.js';
 import { labelOf } from '../paxos/configuration.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import type { HubToWorker } from '../schema/control.js';
-import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
+import {
+  requestAccepted,
+  requestRejected,
+  type SessionAnswer,
+  type SessionRequest,
+  typedRequestId,
+} from '../schema/session.js';
 import { applyNetworkRequest } from '../faults/grammar/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from './workers/conditions.js';
@@ -17,7 +23,7 @@ import {
   problemOfSoleValue,
   toClientInput,
 } from '../faults/grammar/client-requests.js';
-import { bestPlacedClient } from '../faults/grammar/client-reach.js';
+import { bestPlacedClient, type Network, runningProposerOf } from '../faults/grammar/client-reach.js';
 import { notWaitingText } from '../faults/grammar/pause-requests.js';
 import type { NetworkRequest } from '../faults/grammar/network-change.js';
 
@@ -74,10 +80,12 @@ export class SharedRequests {
     const { configuration } = this.#nodes;
     const problem = problemOfProposal(configuration, request);
     if (problem !== null) return requestRejected(problem);
-    const { proposer, client, requestId } = request;
+    const { client, requestId } = request;
     const value = toClientInput(configuration, request.value);
-    const receiver = client === null ? this.#bestPlacedClient(proposer) : this.#reachableClients(client)[0];
+    const receiver =
+      client === null ? bestPlacedClient(this.#network(), request.proposer) : this.#reachableClients(client)[0];
     if (receiver === undefined) return this.#rejectWithoutClient(client);
+    const proposer = request.proposer ?? (requestId === typedRequestId ? this.#runningProposerOf(receiver) : null);
     const marked = requestId === undefined ? {} : { requestId };
     this.#nodes.send(receiver, { type: 'propose', decree: this.#runtimeSettings.decree, value, proposer, ...marked });
     return requestAccepted;
@@ -89,9 +97,13 @@ export class SharedRequests {
     else {
       const problem = problemOfSoleValue(configuration, only);
       if (problem !== null) return requestRejected(problem);
-      const client = this.#bestPlacedClient(only.proposer);
+      const client = bestPlacedClient(this.#network(), only.proposer);
       if (client === undefined) return this.#rejectWithoutClient(null);
-      this.#runtimeSettings.openNextDecree({ ...only, client });
+      this.#runtimeSettings.openNextDecree({
+        ...only,
+        proposer: only.proposer ?? this.#runningProposerOf(client),
+        client,
+      });
     }
     for (const client of configuration.clients) {
       const plan = this.#runtimeSettings.plannedValueOf(client);
@@ -111,10 +123,13 @@ export class SharedRequests {
     return requestAccepted;
   }
 
-  #bestPlacedClient(proposer: NodeId | null): NodeId | undefined {
+  #network(): Network {
     const isRunning = (node: NodeId): boolean => this.#nodes.isReachable(node);
-    const { configuration } = this.#nodes;
-    return bestPlacedClient({ configuration, faults: this.#runtimeSettings.faultSettings, isRunning }, proposer);
+    return { configuration: this.#nodes.configuration, faults: this.#runtimeSettings.faultSettings, isRunning };
+  }
+
+  #runningProposerOf(client: NodeId): NodeId | null {
+    return runningProposerOf(this.#network(), this.#runtimeSettings.preset.clients, client);
   }
 
   /** Returns the given client, or all clients if `client` is null. Clients that are not connected are left out. */

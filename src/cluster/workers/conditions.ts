@@ -24,9 +24,9 @@ export class RuntimeSettings {
   #soleValue: SoleValue | null = null;
 
   constructor(
-    private readonly preset: Preset,
+    readonly preset: Preset,
     public pace: PaceName,
-    private readonly journal: Journal,
+    private readonly journal: Pick<Journal, 'add' | 'nowMs'>,
   ) {
     this.faultSettings = { seed: preset.seed, rules: preset.rules, groups: preset.groups };
     this.scaledClock = startScaledClock(pace);

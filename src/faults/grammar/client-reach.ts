@@ -2,6 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
+import type { ClientPlan } from '../../schema/preset.js';
 import { canReach } from '../rules.js';
 import type { FaultSettings, RuleMessageType } from '../settings.js';
 
@@ -25,6 +26,22 @@ export function bestPlacedClient(network: Network, proposer: NodeId | null): Nod
     if (best === undefined || score > best.score) best = { client, score };
   }
   return best?.client;
+}
+
+/**
+ * Where a client should send a typed value of a decree: the first running proposer, in the order in which the client
+ * would fail over. Null leaves the choice to the client: if no proposer runs, and in protocols whose clients follow a
+ * leader.
+ */
+export function runningProposerOf(
+  { configuration, isRunning }: Network,
+  plans: readonly ClientPlan[],
+  client: NodeId,
+): NodeId | null {
+  if (decisionUnitOf(configuration) !== 'decree') return null;
+  const { proposers } = configuration;
+  const usual = (plans.find(({ node }) => node === client)?.proposerIndex ?? 0) % proposers.length;
+  return [...proposers.slice(usual), ...proposers.slice(0, usual)].find(isRunning) ?? null;
 }
 
 /** The running proposers, acceptors or replicas that a client's value can get to, directly or through others. */
