@@ -1,5 +1,5 @@
 /**
- * Builds and packs the program, and prints the name of the file: `npm run pack -- [FOLDER]`. It packs a copy whose
+ * Packs the built program, and prints the name of the file: `npm run pack -- [FOLDER]`. It packs a copy whose
  * package.json has no scripts. A packed file is built already, but npm would warn everybody who installs it of `prepare`.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,6 @@ async function pack(cwd, ...words) {
   return Object.values(JSON.parse(stdout))[0];
 }
 
-await import('../build.mjs');
 const copy = mkdtempSync(path.join(tmpdir(), 'paxos-tui-pack-'));
 try {
   for (const file of (await pack(root, '--dry-run')).files)

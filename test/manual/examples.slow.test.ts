@@ -131,11 +131,12 @@ async function interrupt(terminal: Terminal): Promise<void> {
   await terminal.until(/^/, () => endOf(terminal) !== null);
 }
 
-/** The gate runs `npm ci` and the scripts itself, around this test. */
+/** The gate runs the scripts itself, around this test. */
 function checkNpmCommand(line: string): void {
   const scripts = Object.keys(JSON.parse(read('package.json')).scripts);
-  const known = ['npm ci', 'npm test', ...scripts.map((name) => `npm run ${name}`)];
-  if (!known.includes(line.split(' -- ')[0] ?? '')) throw new Error(`${line}: there is no such script`);
+  const known = ['npm test', ...scripts.map((name) => `npm run ${name}`)];
+  if (!/^npm start\b/.test(line) && !known.includes(line.split(' -- ')[0] ?? ''))
+    throw new Error(`${line}: there is no such script`);
 }
 
 test.each(manualPages)('the examples of %s are true', (page) => follow(read(page)));

@@ -1,0 +1,76 @@
+/**
+ * Says whether a clone's packages are installed and its program is built. Both answers rest on a file that is written
+ * last, so work that was interrupted counts as not done. This runs before any package exists, and before each start.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const root = fileURLToPath(new URL('..', import.meta.url));
+/** npm lists here what it has installed, once it has finished. */
+export const installedList = path.join(root, 'node_modules/.package-lock.json');
+const builtList = path.join(root, 'node_modules/.cache/paxos-tui-built.txt');
+const sources = [
+  'src',
+  'presets',
+  'build.mjs',
+  'scripts/licences.mjs',
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+];
+const products = ['dist', 'course/paxos.cjs'];
+
+/** @returns {boolean} */
+export function isInstalled() {
+  const installed = packagesIn(installedList);
+  const wanted = packagesIn(path.join(root, 'package-lock.json'));
+  if (installed === null || wanted === null) return false;
+  return Object.entries(wanted).every(([folder, { version, optional }]) => {
+    // The empty name is the project itself. An optional package that npm left out is for another system.
+    if (folder === '' || (optional === true && !(folder in installed))) return true;
+    return installed[folder]?.version === version && existsSync(path.join(root, folder, 'package.json'));
+  });
+}
+
+/** @returns {boolean} */
+export function isBuilt() {
+  return existsSync(builtList) && readFileSync(builtList, 'utf8') === listFiles([...sources, ...products]);
+}
+
+/**
+ * Call this before a build, and its result afterwards. A source that is edited in between then counts as not built.
+ * @returns {() => void}
+ */
+export function beginBuild() {
+  const before = listFiles(sources);
+  return () => {
+    mkdirSync(path.dirname(builtList), { recursive: true });
+    writeFileSync(builtList, before + listFiles(products));
+  };
+}
+
+/** @param {string} lockFile */
+function packagesIn(lockFile) {
+  try {
+    return JSON.parse(readFileSync(lockFile, 'utf8')).packages ?? null;
+  } catch {
+    // The file is missing or half written. `npm ci` then mends it, or says what is wrong.
+    return null;
+  }
+}
+
+/**
+ * A line for each file in or below these names, with its size and the time of its last change.
+ * @param {readonly string[]} names
+ * @returns {string}
+ */
+function listFiles(names) {
+  const lines = names.map((name) => {
+    const stats = statSync(root + name, { throwIfNoEntry: false });
+    if (stats === undefined) return '';
+    if (!stats.isDirectory()) return `${name} ${stats.size} ${stats.mtimeMs}\n`;
+    return listFiles(readdirSync(root + name).map((entry) => `${name}/${entry}`));
+  });
+  return lines.join('');
+}
