@@ -1,37 +1,40 @@
 /** Installs and builds what is missing or outdated in a clone, and says so. Standard output stays the program's. */
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { installedList, isBuilt, isInstalled, root } from './clone-state.mjs';
 
 /** Ends the process if a step fails or is interrupted. */
-export function makeReady() {
-  if (!isInstalled()) install();
-  if (!isBuilt()) runStep('building the program', process.execPath, ['build.mjs']);
+export async function makeReady() {
+  if (!isInstalled()) await install();
+  if (!isBuilt()) await runStep('building the program', process.execPath, ['build.mjs']);
 }
 
-export function install() {
+export async function install() {
   rmSync(installedList, { force: true });
-  // Under `npm install -g`, npm would pass the -g on. On Windows, npm is a batch file, which only a shell can start.
-  const command = 'npm ci --global=false --include=dev --ignore-scripts --no-audit --no-fund';
-  runStep('installing the packages, which can take half a minute', command, null);
+  // Under `npm install -g`, npm would pass the -g on.
+  const words = ['ci', '--global=false', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
+  // On Windows, npm is a batch file, which only a shell can start.
+  const [command, ...rest] = process.platform === 'win32' ? ['cmd.exe', '/c', 'npm', ...words] : ['npm', ...words];
+  await runStep('installing the packages, which can take half a minute', command, rest);
 }
 
 /**
  * @param {string} work
  * @param {string} command
- * @param {string[] | null} words With null, a shell reads the command.
+ * @param {string[]} words
  */
-function runStep(work, command, words) {
+async function runStep(work, command, words) {
   process.stderr.write(`paxos-tui: ${work}\n`);
-  // ctrl-c reaches the step too. We outlive it, so that the prompt returns only when npm has cleaned up.
-  const outlive = () => {};
-  process.on('SIGINT', outlive);
   // The option --allow-scripts belongs to an outer install, and an install into a project refuses it.
-  const options = { cwd: root, stdio: ['ignore', 2, 2], env: { ...process.env, npm_config_allow_scripts: undefined } };
-  const { status, signal } =
-    words === null ? spawnSync(command, { ...options, shell: true }) : spawnSync(command, words, options);
-  process.off('SIGINT', outlive);
-  if (status === 0) return;
+  const env = { ...process.env, npm_config_allow_scripts: undefined };
+  const step = spawn(command, words, { cwd: root, stdio: ['ignore', 2, 2], env });
+  // After ctrl-c, npm would first unpack all packages, and then remove them. The next install starts afresh anyway.
+  const kill = () => step.kill('SIGKILL');
+  process.on('SIGINT', kill).on('SIGTERM', kill);
+  const [code] = await once(step, 'exit');
+  process.off('SIGINT', kill).off('SIGTERM', kill);
+  if (code === 0) return;
   process.stderr.write('paxos-tui: this step did not finish; the same command takes it again\n');
-  process.exit(signal === 'SIGINT' ? 130 : (status ?? 1));
+  process.exit(code ?? 130);
 }

@@ -13,7 +13,7 @@ const { npm_command: command, npm_config_local_prefix: userFolder } = process.en
 if (command === 'exec' && isThisFolder(userFolder)) {
   if (!(isInstalled() && isBuilt())) leaveWorkToStart();
 } else {
-  if (!existsSync('node_modules/esbuild')) install();
+  if (!existsSync('node_modules/esbuild')) await install();
   if (isGlobal === 'true' && fromGit !== undefined && prefix !== undefined) replaceGlobalLink(prefix);
   await import('../build.mjs');
 }

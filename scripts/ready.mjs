@@ -1,4 +1,4 @@
 /** The first step of `npm test` and the other scripts that need the built program. */
 import { makeReady } from './make-ready.mjs';
 
-makeReady();
+await makeReady();
