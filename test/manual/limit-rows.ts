@@ -17,9 +17,10 @@ import { clientValueLengthMax, durationMaxMs } from '../../src/preset/shapes/qua
 import { nestingMax } from '../../src/preset/yaml-file.js';
 import { valuesMax } from '../../src/protocols/broadcast/preset/shape.js';
 import { singleDecreeBoundsMax } from '../../src/protocols/decrees/lab/explore/bounds.js';
-import { namedNodesMax } from '../../src/protocols/decrees/lab/scenario/cluster.js';
+import { namedNodesMax, scenarioNodesPerRoleMax } from '../../src/protocols/decrees/lab/scenario/cluster.js';
 import { valueLengthMax } from '../../src/protocols/log/core/apps/words.js';
 import { logBoundsMax } from '../../src/protocols/log/lab/explore/bounds.js';
+import { scenarioClientsMax, scenarioReplicasMax } from '../../src/protocols/log/lab/scenario/cluster.js';
 import { operationsMax } from '../../src/protocols/log/preset/shape.js';
 import { lineLengthMax } from '../../src/recording/read.js';
 import { nodeCountMax } from '../../src/schema/hosted-settings.js';
@@ -60,6 +61,7 @@ const limits = {
   'a line from a hosted program, or for `node`': `${lineMebibytesMax} MiB`,
   '**Clusters**': '',
   'nodes of one role in a preset': `${nodesPerRoleMax}; in a broadcast ${idInGroupMax}`,
+  'nodes of one role in a scenario': `${scenarioNodesPerRoleMax}; in a broadcast ${idInGroupMax}; in a log ${scenarioReplicasMax} replicas and ${count(scenarioClientsMax)} clients`,
   'what one client of a preset sends': `${count(operationsMax)} listed commands, or ${count(valuesMax)} values`,
   'a duration in a preset': `${durationMaxMs / 60_000} minutes`,
   'a delay at the `:` prompt': `${delayMaxMs / 1_000} s`,

@@ -319,6 +319,14 @@ describe('an invalid command fails with its line number', () => {
       'cluster friends=5',
       'the name "5" in "friends=" is not valid. Use up to 12 letters, digits, "-" or "_", and start with a letter',
     ],
+    ['cluster acceptors=100', '"acceptors=100" is not valid; a scenario can have at most 99 acceptors'],
+    ['cluster quorum=100', 'quorum=100 is too large: the cluster has only 3 acceptors'],
+    ['cluster replicas=1000', '"replicas=1000" is not valid; a scenario can have at most 100 replicas'],
+    ['cluster replicas=3 joiners=98', '"replicas=3 joiners=98" is not valid; a scenario can have at most 100 replicas'],
+    [
+      'cluster replicas=3 clients=999999',
+      '"replicas=3 clients=999999" is not valid; a scenario can have at most 1,000',
+    ],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in "friends="'],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3 needs 3 names, but "friends=" lists only 2'],
     [

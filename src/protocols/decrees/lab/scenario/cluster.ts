@@ -2,7 +2,7 @@
 import { parsedValue, type ParseResult } from '../../../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId } from '../../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../../paxos/layout.js';
-import { clusterUsage, invalidSetting } from '../../../../sim/scenario/cluster-usage.js';
+import { clusterUsage, invalidSetting, tooManyNodes } from '../../../../sim/scenario/cluster-usage.js';
 import type { ScenarioLayout } from '../../../../sim/scenario/protocol-scenarios.js';
 import { formatQuantity } from '../../../../views/words/words.js';
 
@@ -11,6 +11,7 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 export const namedNodesMax = 20;
+export const scenarioNodesPerRoleMax = 99;
 
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
@@ -28,9 +29,12 @@ export function parseDecreeLayout(words: readonly string[]): ParseResult<Scenari
   for (const word of words) {
     const [name = '', value = ''] = word.split('=');
     const seat = roleNames.find((each) => each === name);
-    if (seat !== undefined && /^[1-9]\d?$/.test(value)) counts[seat] = Number(value);
+    const isCount = /^[1-9]\d*$/.test(value);
+    if (seat !== undefined && isCount && Number(value) > scenarioNodesPerRoleMax)
+      return tooManyNodes(word, seat, scenarioNodesPerRoleMax);
+    if (seat !== undefined && isCount) counts[seat] = Number(value);
     else if (name === 'friends' && value !== '') names = value.split(',');
-    else if (name === 'quorum' && /^[1-9]\d?$/.test(value)) quorum = Number(value);
+    else if (name === 'quorum' && isCount) quorum = Number(value);
     else return invalidSetting(word, clusterUsage);
   }
   const seated = names === null ? parsedValue(layoutWithSeparateRoles(counts)) : layoutWithNamedNodes(names, counts);

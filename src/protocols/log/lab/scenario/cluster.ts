@@ -2,16 +2,21 @@
 import { parsedValue, type ParseResult } from '../../../../faults/grammar/fault-grammar.js';
 import { nodeId, type NodeId, type Slot } from '../../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../../paxos/layout.js';
-import { invalidSetting } from '../../../../sim/scenario/cluster-usage.js';
+import { invalidSetting, tooManyNodes } from '../../../../sim/scenario/cluster-usage.js';
 import type { ScenarioLayout } from '../../../../sim/scenario/protocol-scenarios.js';
 import { formatList } from '../../../../views/words/words.js';
 import { appNames } from '../../../../paxos/settings/app.js';
 import type { LogSettings } from '../../../../paxos/settings/log-settings.js';
+import { memberIdStride } from '../../../../paxos/members.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 
 const logClusterUsage =
   'an option has a wrong name or value. Write options such as replicas=3, clients=2 or app=kv. ' +
   `The apps are ${formatList(appNames)}. See docs/scenarios.md for more options`;
+
+/** A higher node id would be taken for the id of a member that has replaced another. */
+export const scenarioReplicasMax = memberIdStride;
+export const scenarioClientsMax = 1_000;
 
 type LogClusterOptions = {
   replicas: number;
@@ -35,6 +40,11 @@ const defaultLogOptions: LogClusterOptions = {
 export function parseLogLayout(words: readonly string[]): ParseResult<ScenarioLayout> | null {
   if (!words.some((word) => word.startsWith('replicas='))) return null;
   const options = words.filter((word) => word !== 'by-hand');
+  const countOf = (name: string): number =>
+    Number(options.findLast((word) => word.startsWith(`${name}=`))?.slice(name.length + 1) ?? 0);
+  if (countOf('replicas') + countOf('joiners') > scenarioReplicasMax)
+    return tooManyNodes(options.join(' '), 'replicas, joiners included', scenarioReplicasMax);
+  if (countOf('clients') > scenarioClientsMax) return tooManyNodes(options.join(' '), 'clients', scenarioClientsMax);
   const layout = layoutOfOptions(options);
   if (layout === null) return invalidSetting(options.join(' '), logClusterUsage);
   return parsedValue({ layout, isStandalone: options.length < words.length });
