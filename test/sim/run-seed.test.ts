@@ -79,6 +79,12 @@ describe('a seed', () => {
     expect(new Set(hashes).size).toBe(3);
   });
 
+  test('has one hash, however the path of its file is written', () => {
+    const hashOf = (name: string) =>
+      runPreset({ preset: { ...run3, name }, seed: 1, createMachine, onRecord: ignore }).hash;
+    expect(new Set(['a.yaml', './a.yaml', '/home/zoë/a.yaml', '..\\b\\a.yaml'].map(hashOf)).size).toBe(1);
+  });
+
   test('gives the same trace whether or not messages are encoded as bytes', async () => {
     for (const preset of await Promise.all(['run', 'run2', 'run3', 'duel'].map(presetNamed))) {
       for (let seed = 1; seed <= 2; seed++) {

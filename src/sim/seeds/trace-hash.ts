@@ -19,14 +19,17 @@ const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6,
  */
 export function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();
-  return { fold: (record) => hash.addValue(toReleasedRecord(withoutBuildId(record))), digest: () => hash.digest() };
+  return {
+    fold: (record) => hash.addValue(toReleasedRecord(withoutCircumstances(record))),
+    digest: () => hash.digest(),
+  };
 }
 
-/** Removes the build id (`core`), so that the trace hash of a run is the same in every build of the program. */
-function withoutBuildId(record: TraceRecord): TraceRecord {
+/** Removes the build id (`core`) and the folder of the preset's file: neither makes it another run. */
+function withoutCircumstances(record: TraceRecord): TraceRecord {
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;
-  return rest;
+  return { ...rest, preset: { ...rest.preset, name: rest.preset.name.replace(/^.*[\\/]/s, '') } };
 }
 
 class TwoLaneHash {
