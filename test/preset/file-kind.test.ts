@@ -57,7 +57,7 @@ describe('a file that is loaded as a preset', () => {
       harness,
       /^run.sh: paxos-tui cannot open this script, .* with bash\nto prepare, run "paxos-tui course-kit paxos"/,
     ],
-    ['run_1acceptor.sh', harness, /without the script, run "paxos-tui multicast-1-acceptor"$/],
+    ['run_1acceptor.sh', harness, /neither nodes nor loss from your script, run "paxos-tui multicast-1-acceptor"$/],
     ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this script starts one client, not a whole cluster/],
     [
       'driver.py',
