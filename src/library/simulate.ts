@@ -89,7 +89,7 @@ function searchOptionsOf({ seed, seeds, keepGoing }: SimulateOptions): Search | 
     if (keepGoing !== undefined) warn('"keepGoing" has no effect on simulate() without "seeds"');
     return null;
   }
-  const isCount = typeof seeds === 'number';
+  const isCount = typeof seeds === 'number' || /^\d+$/.test(String(seeds));
   const range = parseSeedRange(isCount ? `1..${seeds}` : String(seeds));
   if ('expected' in range) {
     const expected = isCount ? `expected a count from 1 to ${seedMax}` : range.expected;

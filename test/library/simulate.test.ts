@@ -67,3 +67,8 @@ test('the invariants of a protocol see only the nodes that run', () => {
   expect(counts).toContain(3);
   expect(counts.at(-1)).toBe(2);
 });
+
+test('a count of seeds may be a text, as from the environment', () => {
+  expect(simulate({ preset: 'run', seeds: '3' }).seeds).toEqual({ asked: 3, ran: 3, failed: 0 });
+  expect(() => simulate({ preset: 'run', seeds: 'many' as '3' })).toThrow(RangeError);
+});

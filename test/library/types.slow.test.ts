@@ -59,6 +59,29 @@ const programs = {
     lock.create(0, [0], undefined).request?.(0, 'take');
     const unmarked = { nodes: 1, clients: 2, model: 'crash-stop', create: () => ({ start: () => [] }) };
     simulate({ protocol: unmarked });`,
+  'own-optional-parameters': `
+    class Node implements ProtocolNode {
+      done = false;
+      request(id: number, request: unknown, isForwarded = false) { return isForwarded ? [] : [{ answer: 1, to: id }]; }
+    }
+    const enough = (nodes: readonly Node[], quorum = 2) => nodes.filter(({ done }) => done).length >= quorum;
+    const protocol: Protocol<Node> = { nodes: 3, create: () => new Node(), goal: enough, invariants: { enough } };
+    simulate({ protocol, seeds: '3' });
+    simulate({ protocol: { nodes: 1, create: () => new Node(), requests: [1], goal: enough } }).states[0]?.done;`,
+  'sees-all-nodes': `
+    class Node implements ProtocolNode { done = false; request(id: number, _: string, client: number) { return []; } }
+    const protocol: Protocol<Node, { round: number }> = { paxosTuiFormat: 2, nodes: 3, create: () => new Node(),
+      goal: (nodes) => nodes.every(({ done }) => done),
+      invariants: { saved: (nodes, all) => all.every(({ disk, node }) => node.done || disk?.round !== nodes.length) } };
+    const holds: boolean | undefined = protocol.goal?.([], []) && protocol.goal?.([]);
+    const node: ProtocolNode = new Node();
+    node.request?.(0, 'take', 1);
+    node.request?.call(node, 0, 'take', 1);
+    node.request?.bind(node)(0, 'take', 1);
+    const client: Parameters<NonNullable<ProtocolNode['request']>>[2] = 1;
+    interface Asked extends ProtocolNode { request(id: number, text: string): ProtocolEffect[] }
+    const wrapped: ProtocolNode = { ...node, request: (...given) => node.request?.(...given) };`,
+  'wrong-goal': 'const p: Protocol = { nodes: 1, create: () => ({}), goal: (nodes, quorum: number) => quorum > 1 };',
   'wrong-model': 'const p: Protocol = { nodes: 1, create: () => ({}), model: { create: () => 0, apply: () => 0 } };',
   'wrong-effect': 'simulate({ protocol: { nodes: 1, create: () => ({ start: () => [{ send: 1 }] }) } });',
   'wrong-state': `
@@ -80,6 +103,7 @@ test('only the wrong programs are refused', () => {
   const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
   expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual([
     'wrong-effect.mts',
+    'wrong-goal.mts',
     'wrong-model.mts',
     'wrong-state.mts',
   ]);
