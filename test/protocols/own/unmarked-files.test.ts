@@ -1,7 +1,10 @@
 /** A file without the mark may use our names for purposes of its own, and what any file prints goes to the log. */
+import assert from 'node:assert';
 import { expect, test, vi } from 'vitest';
 import { simulate } from '../../../src/library.js';
-import type { Protocol } from '../../../src/library/paxos-tui.js';
+import type { NodeHost, Protocol } from '../../../src/library/paxos-tui.js';
+import { noFaults, readProtocol, runOneSeed } from '../../../src/protocols/own/lab/service.js';
+import { runUserCode } from '../../../src/system/user-code.js';
 
 function run(protocol: object, seeds?: number) {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
@@ -11,6 +14,14 @@ function run(protocol: object, seeds?: number) {
   } finally {
     warn.mockRestore();
   }
+}
+
+const passes = ({ verdict, expectation }: ReturnType<typeof run>): boolean => verdict.holds && expectation.holds;
+
+/** The library gives each warning only once, so these come from the run itself. */
+function warningsOf(given: object): readonly string[] {
+  const protocol = readProtocol({ main: { nodes: 2, ...given } }, runUserCode);
+  return [...runOneSeed({ protocol, name: 'protocol', seed: 1, watchdog: runUserCode }, 'plain', noFaults).warnings];
 }
 
 const doing = (effects: readonly object[]) => () => ({ start: () => [...effects, { decide: 2 }] });
@@ -37,10 +48,34 @@ test.each<[string, object]>([
       invariants: { quiet: (nodes: { notes: string[] }[]) => nodes.every(({ notes }) => notes.length === 0) },
     },
   ],
-])("%s is the file's own, unless the file is marked", (_what, protocol) => {
-  const passes = ({ verdict, expectation }: ReturnType<typeof run>): boolean => verdict.holds && expectation.holds;
+])("%s is the file's own, with a warning, unless the file is marked", (what, protocol) => {
   expect(passes(run(protocol))).toBe(true);
+  expect(warningsOf(protocol), what).toEqual([expect.stringContaining('add "export const paxosTuiFormat = 2"')]);
   expect(passes(run({ ...protocol, paxosTuiFormat: 2 }))).toBe(false);
+});
+
+const drawing = (env: NodeHost) => deciding(env.random() < 1 ? 2 : 3);
+
+test.each<[string, string, readonly unknown[]]>([
+  ['at once', 'if (!env) throw new Error("no env"); return drawing(env)', []],
+  ['in a later step', 'return { start() { if (env === undefined) { throw 1 } return drawing(env).start() } }', []],
+  ['in another way', 'assert(typeof env === "object"); return drawing(env)', ['no host', 'got one after all']],
+])('a create() that insists on its fourth parameter %s gets the host', (_when, body, warned) => {
+  const create: unknown = new Function('drawing', 'assert', `return (id, all, disk, env) => { ${body} }`)(
+    drawing,
+    assert,
+  );
+  expect(passes(run({ create }))).toBe(true);
+  expect(warningsOf({ create })).toEqual(warned.map((text) => expect.stringContaining(String(text))));
+});
+
+test('a create() that throws with and without a host reports its own error', () => {
+  const create = (_a: 0, _b: 0, _c: 0, quorum?: number) => assert.fail('the quorum is '.concat(String(quorum ?? 2)));
+  expect(run({ create }).verdict.text).toContain('the quorum is 2');
+});
+
+test('a file without names of its own gets no warning', () => {
+  expect(warningsOf({ create: (_a: 0, _b: 0, _c: 0) => deciding(2), goal: (_nodes: 0) => true })).toEqual([]);
 });
 
 test('an invariant that returns null is violated, and the verdict says why', () => {

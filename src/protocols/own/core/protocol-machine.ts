@@ -12,6 +12,7 @@ import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import { requestListsOf } from './client-requests.js';
 import type { RequestBody } from './protocol-client.js';
 import { formatOf } from './file-format.js';
+import { isOwnDescribe, warningsOfRuns } from './format-1-guesses.js';
 import { SavedData } from './saved-data.js';
 import { EffectTranslator } from './user-effects.js';
 import { createNode, type NodeHost, type UserNode, type UserProtocol } from './user-protocol.js';
@@ -83,10 +84,10 @@ export class ProtocolMachine implements Machine {
     const { node } = this;
     if (node === null) return {};
     try {
-      // In an unmarked file, a `describe` that needs arguments is a helper of the node's own.
-      return typeof node.describe === 'function' && (node.describe.length === 0 || formatOf(this.protocol) > 1)
-        ? this.#call('describe', null, () => node.describe?.())
-        : plainFieldsOf(node);
+      if (typeof node.describe !== 'function') return plainFieldsOf(node);
+      if (!isOwnDescribe(this.protocol, node.describe)) return this.#call('describe', null, () => node.describe?.());
+      this.#warn(warningsOfRuns.describe);
+      return plainFieldsOf(node);
     } catch (error) {
       this.#warn(userErrorText('describe() function', error, null));
       return {};
@@ -161,7 +162,9 @@ export class ProtocolMachine implements Machine {
   #boot(disk: unknown): unknown {
     const { protocol, self } = this;
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
-    const node = this.#call('create', given, () => createNode(protocol, self, disk, this.#recordingHost()));
+    const node = this.#call('create', given, () =>
+      createNode(protocol, self, disk, this.#recordingHost(), (text) => this.#warn(text)),
+    );
     if (node === undefined || node === null) return missingNode;
     if (isSilencedPromise(node)) return node;
     this.node = node;

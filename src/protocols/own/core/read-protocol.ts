@@ -1,8 +1,7 @@
 /** Where a user's protocol enters: checks what was exported, and sets aside what is not meant for us. */
-import { formatOf } from './file-format.js';
+import { fieldsForOwnRequests } from './format-1-guesses.js';
 import { type RunUserCode, userCodeLimitMs } from './guarded-machine.js';
-import { createNode, hasUnusedRequests, protocolProblem, type UserProtocol } from './user-protocol.js';
-import { isSilencedPromise } from './user-values.js';
+import { createNode, protocolProblem, type UserProtocol } from './user-protocol.js';
 
 /** `main` is the protocol. The mark of the format may also stand beside it, among the `exports` of its file. */
 type Exported = { readonly main: unknown; readonly exports?: { readonly paxosTuiFormat?: unknown } };
@@ -14,28 +13,12 @@ export function readProtocol({ main, exports }: Exported, runUserCode: RunUserCo
   const protocol = paxosTuiFormat === given.paxosTuiFormat ? given : withFields(given, { paxosTuiFormat });
   const problem = protocolProblem(protocol);
   if (problem !== null) throw new Error(problem);
-  const isOwnList =
-    formatOf(protocol) === 1 && Array.isArray(protocol.requests) && !takesRequests(protocol, runUserCode);
-  return isOwnList ? withFields(protocol, { requests: undefined, [hasUnusedRequests]: true }) : protocol;
-}
-
-/** An unmarked file may have a list named `requests` for its own use. Then none of its nodes has `request()`. */
-function takesRequests(protocol: UserProtocol, runUserCode: RunUserCode): boolean {
-  let id = 0;
-  const lacksRequest = (): boolean => {
-    try {
-      const node = createNode(protocol, id, undefined, { now: () => 0, random: () => 0.5 });
-      return !isSilencedPromise(node) && typeof node.request !== 'function';
-    } catch {
-      return false; // The run reports the error.
-    }
-  };
-  runUserCode(
-    () => lacksRequest() && ++id < protocol.nodes,
-    userCodeLimitMs,
-    () => {},
+  const setAside = fieldsForOwnRequests(
+    protocol,
+    (id) => createNode(protocol, id, undefined, { now: () => 0, random: () => 0.5 }, () => {}),
+    (step) => runUserCode(step, userCodeLimitMs, () => {}),
   );
-  return id < protocol.nodes;
+  return setAside === null ? protocol : withFields(protocol, setAside);
 }
 
 /** The user's object is not changed, and `create` still has it as `this`. */

@@ -3,6 +3,7 @@ import { decreeNumber, type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { FileFormat } from './file-format.js';
 import { clientOfRequest, type RequestLists } from './client-requests.js';
+import { warningsOfRuns } from './format-1-guesses.js';
 import { answerBody } from './protocol-client.js';
 import { wholeSave } from './saved-data.js';
 import { decisionText, recordableText, toJson } from './user-values.js';
@@ -95,7 +96,7 @@ export class EffectTranslator {
   #setTimer(name: string, afterMs: unknown): readonly Effect[] {
     const ms = Math.ceil(Number(afterMs));
     if (ms > Number.MAX_SAFE_INTEGER && this.format === 1) {
-      this.warn(`the timer "${name}" never fires: its delay is ${ms}`);
+      this.warn(warningsOfRuns.endlessTimer(name, ms));
       return [];
     }
     if (!(Number(afterMs) >= 0 && Number.isSafeInteger(ms)))
@@ -119,9 +120,8 @@ export class EffectTranslator {
     if (change !== null) {
       const problem = `the saved data would not come back as it was: ${change.text}`;
       const advice = change.isLoss ? '. Save only objects, arrays, strings, numbers, booleans and null' : '';
-      // An unmarked file may save what it never reads.
       if (change.isLoss && this.format > 1) throw new Error(problem + advice);
-      this.warn(problem + advice);
+      this.warn(change.isLoss ? warningsOfRuns.lossySave(problem + advice) : problem);
     }
     return wholeSave(text);
   }
@@ -130,8 +130,7 @@ export class EffectTranslator {
     if (!isWholeNumberUpTo(slot, slotMax)) {
       const problem = `"slot" must be a whole number from 0 to ${slotMax}, not ${decisionText(slot)}`;
       if (this.format > 1) throw new Error(problem);
-      // In an unmarked file, the field may be the node's own.
-      this.warn(`${problem}, so the decision counts for slot 0`);
+      this.warn(warningsOfRuns.slot(problem));
       return this.#decide(value, 0);
     }
     if (value === undefined)

@@ -1,7 +1,7 @@
 /** What a user's protocol file exports. src/library/paxos-tui.d.ts has the same shapes with types for users. */
 import { assumptionsProblem } from './assumptions.js';
-import { takesHost } from './fourth-parameter.js';
-import { formatMark, formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
+import { createAsGuessed, guessWarnings, isOwnGoal } from './format-1-guesses.js';
+import { formatOf, formatProblem, markedExportsOf, unmarkedExportWarnings } from './file-format.js';
 import { clientsProblem } from './client-requests.js';
 import { modelProblem } from './user-model.js';
 
@@ -41,15 +41,21 @@ export type NodeHost = {
 
 const nodesMax = 64;
 
-export function createNode(protocol: UserProtocol, id: number, disk: unknown, host: NodeHost): UserNode {
+export function createNode(
+  protocol: UserProtocol,
+  id: number,
+  disk: unknown,
+  host: NodeHost,
+  warn: (text: string) => void,
+): UserNode {
   const nodes = Array.from({ length: protocol.nodes }, (_, each) => each);
-  return getsHost(protocol) ? protocol.create(id, nodes, disk, host) : protocol.create(id, nodes, disk);
+  return createAsGuessed(
+    protocol,
+    () => protocol.create(id, nodes, disk, host),
+    () => protocol.create(id, nodes, disk),
+    warn,
+  );
 }
-
-const getsHost = (protocol: UserProtocol): boolean => formatOf(protocol) > 1 || takesHost(protocol.create);
-
-/** Set by `readProtocol`, which has taken `requests` away. */
-export const hasUnusedRequests = Symbol('no node has request()');
 
 /** Returns the reason why the given value is not a protocol, or null if it is one. */
 export function protocolProblem(given: unknown): string | null {
@@ -72,11 +78,8 @@ export function protocolProblem(given: unknown): string | null {
 
 // A file may export `goal` or `requests` for a purpose of its own. So another type gets a warning, not a refusal.
 
-/** A goal takes one parameter. An unmarked file's function that needs more is a helper of its own. */
-export function goalOf(protocol: UserProtocol): NodesCheck | null {
-  const { goal } = protocol;
-  return typeof goal === 'function' && (goal.length <= 1 || formatOf(protocol) > 1) ? (goal as NodesCheck) : null;
-}
+export const goalOf = (protocol: UserProtocol): NodesCheck | null =>
+  typeof protocol.goal === 'function' && !isOwnGoal(protocol) ? (protocol.goal as NodesCheck) : null;
 
 /** Null stands for all nodes. */
 export function nodesNeededOf(protocol: UserProtocol): number | null {
@@ -88,7 +91,7 @@ const namesByMisspelling = { invariant: 'invariants', goals: 'goal', request: 'r
 
 /** Returns a sentence for each export that looks like a part of the protocol, but has no effect. */
 export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
-  ...(protocol.goal !== undefined && goalOf(protocol) === null
+  ...(protocol.goal !== undefined && typeof protocol.goal !== 'function'
     ? ['"goal" has no effect: it is not a function goal(nodes)']
     : []),
   ...(protocol.requests !== undefined && !Array.isArray(protocol.requests)
@@ -97,10 +100,7 @@ export const protocolWarnings = (protocol: UserProtocol): readonly string[] => [
   ...(markedExportsOf(protocol).nodesNeeded !== undefined && nodesNeededOf(protocol) === null
     ? [`"nodesNeeded" has no effect: it is not a whole number from 1 to ${protocol.nodes}`]
     : []),
-  ...(hasUnusedRequests in protocol ? ['"requests" has no effect: the node has no request() function'] : []),
-  ...(protocol.create.length > 3 && !getsHost(protocol)
-    ? [`create() gets no host, since its fourth parameter is optional; to get one, add "${formatMark}"`]
-    : []),
+  ...guessWarnings(protocol),
   ...unmarkedExportWarnings(protocol),
   ...['assume', 'assumes', 'assumption']
     .filter((wrong) => wrong in protocol && formatOf(protocol) === 2 && !('assumptions' in protocol))
