@@ -1,7 +1,7 @@
 /**
  * Checks that the dashboard's memory does not grow. The dashboard is fed an hour's worth of records as fast as it can
- * draw them. They come from the preset run2, which decides one decree after another, so all numbers on the screen keep
- * changing. Another thread, with its own heap, produces the records.
+ * draw them: `dashboard-hour [replicas]`. They come from run2, which decides one decree after another, or from replicas
+ * under the load of the key b. Another thread, with its own heap, produces the records.
  */
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -15,14 +15,17 @@ import { createMachine } from '../src/protocols/machines.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { RecordListener, Session } from '../src/schema/session.js';
 import type { TraceRecord } from '../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../src/sim/world/world.js';
+import { submitInput } from '../src/sim/world/nodes.js';
+import { createWorld, loopbackPace, simulatedPace } from '../src/sim/world/world.js';
 import { showDashboard } from '../src/tui/dashboard.js';
+import { defaultLoad } from '../src/tui/keys/load-commands.js';
 import { print } from './figures.js';
 
-const root = process.argv[2] ?? '.';
+const [root = '.', presetName = 'run2', place] = process.argv.slice(2);
 const hourMs = 3_600_000;
 /** While records arrive, the dashboard redraws its screen at this interval. New decrees open at the same interval. */
 const frameMs = 300;
+const loadFromMs = 50 * frameMs;
 const measurementCount = 6;
 /** The number of records between two checkpoints of a live run. Memory is always measured just after one. */
 const checkpointSpacing = 8_000;
@@ -32,13 +35,20 @@ const growthMaxMegabytes = 5;
 const drawKey = '~';
 
 if (!isMainThread) await sendRecords();
-else if (process.argv[3] === 'inside') await drawInside();
-else await measure();
+else if (place === 'inside') await drawInside();
+else if (['run2', 'replicas'].includes(presetName)) await measure();
+else {
+  print(`expected run2 or replicas, found "${presetName}"`);
+  process.exitCode = 2;
+}
 
 /** Starts the dashboard in a pseudo-terminal, and prints the measurements that it reports. */
 async function measure(): Promise<void> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
-  const child = pty.spawn(process.execPath, [process.argv[1] ?? '', root, 'inside'], { cols: 120, rows: 40 });
+  const child = pty.spawn(process.execPath, [process.argv[1] ?? '', root, presetName, 'inside'], {
+    cols: 120,
+    rows: 40,
+  });
   let output = '';
   child.onData((data) => {
     output = (output + data).slice(-10_000);
@@ -81,7 +91,7 @@ async function drawInside(): Promise<void> {
 }
 
 async function drawHour(listener: RecordListener, megabytes: number[]): Promise<void> {
-  const worker = new Worker(process.argv[1] ?? '', { argv: [root] });
+  const worker = new Worker(process.argv[1] ?? '', { argv: [root, presetName] });
   let recordCount = 0;
   for (let atMs = frameMs; megabytes.length < measurementCount; atMs += frameMs) {
     worker.postMessage(atMs);
@@ -101,20 +111,27 @@ async function drawHour(listener: RecordListener, megabytes: number[]): Promise<
 function usedHeapMegabytes(): number {
   setFlagsFromString('--expose-gc');
   runInNewContext('gc')();
-  return process.memoryUsage().heapUsed / 1_000_000;
+  // The packed records and checkpoints lie outside the heap.
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return (heapUsed + arrayBuffers) / 1_000_000;
 }
 
 /** In the other thread: runs the cluster until the requested time, and sends the new records. */
 async function sendRecords(): Promise<void> {
-  const loaded = await loadPreset('run2', { presetsFolder: join(root, 'presets'), overrides: [] });
+  const loaded = await loadPreset(presetName, { presetsFolder: join(root, 'presets'), overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);
   let records: TraceRecord[] = [];
   const { preset } = loaded;
   const onRecord = (record: TraceRecord): unknown => records.push(record);
-  const world = createWorld({ preset, seed: 1, pace: loopbackPace, createMachine, onRecord });
+  const hasLoad = presetName === 'replicas';
+  const pace = hasLoad ? simulatedPace(preset.pace) : loopbackPace;
+  const world = createWorld({ preset, seed: 1, pace, createMachine, onRecord });
   parentPort?.on('message', (atMs: number) => {
     world.runUntil(() => false, { atMs, events: Number.MAX_SAFE_INTEGER });
-    world.openDecree(decreeNumber(atMs / frameMs));
+    if (!hasLoad) world.openDecree(decreeNumber(atMs / frameMs));
+    else if (atMs === loadFromMs)
+      for (const client of preset.configuration.clients)
+        submitInput(world.nodes, client, { type: 'load', workload: defaultLoad });
     parentPort?.postMessage(records);
     records = [];
   });

@@ -2,6 +2,7 @@
  * Stores the history of a run: its records, the checker's verdicts, and checkpoints of all views. The records are kept
  * in memory, or read again from their file.
  */
+import { getOrAdd, keepNewest } from '../collections/update.js';
 import type { StoredRecords } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { Verdict } from '../checker/verdict/verdict.js';
@@ -39,18 +40,51 @@ export type PastRecords = {
  */
 const clusterStateRecordsMax = 2_000;
 
+/** Takes plain data out of the heap. Returns a function that makes a copy of it. */
+export type Pack = <Data>(data: Data) => () => Data;
+
+/** Records are packed in pages of this many. Packing or unpacking one takes a few milliseconds. */
+const memoryPageEvents = 500;
+/** This many of the newest pages are not packed, and as many older ones stay unpacked after they were read. */
+const openPagesMax = 8;
+
+type MemoryPage = {
+  /** The highest timestamp in the page. */
+  latestMs: number;
+  records: TraceRecord[] | (() => readonly TraceRecord[]);
+};
+
+/** Records in memory. With `pack`, all but the newest are packed. */
 export class MemoryRecords implements PastRecords {
-  #records: TraceRecord[] = [];
+  /** The pages by their number, in ascending order. */
+  readonly #pages = new Map<number, MemoryPage>();
+  readonly #unpacked = new Map<MemoryPage, readonly TraceRecord[]>();
+  #total = 0;
   #discarded = 0;
   /** Old records that `discardUpTo` kept because later events depend on them, by event number. */
   readonly #lasting = new Map<number, TraceRecord>();
 
+  constructor(
+    private readonly pack: Pack | null,
+    private readonly pageEvents = memoryPageEvents,
+  ) {}
+
   add(record: TraceRecord): void {
-    this.#records.push(record);
+    const number = Math.floor(this.#total++ / this.pageEvents);
+    const page = this.#pages.get(number);
+    if (Array.isArray(page?.records)) {
+      page.records.push(record);
+      page.latestMs = Math.max(page.latestMs, record.atMs);
+      return;
+    }
+    this.#pages.set(number, { latestMs: record.atMs, records: [record] });
+    const old = this.#pages.get(number - openPagesMax);
+    if (this.pack !== null && Array.isArray(old?.records)) old.records = this.pack(old.records);
   }
 
   recordAt(event: number): TraceRecord | null {
-    return this.#records[event - 1 - this.#discarded] ?? null;
+    const page = event > this.#discarded ? this.#pages.get(Math.floor((event - 1) / this.pageEvents)) : undefined;
+    return page === undefined ? null : (this.#recordsOf(page)[(event - 1) % this.pageEvents] ?? null);
   }
 
   singleRecordAt(event: number): TraceRecord | null {
@@ -58,8 +92,13 @@ export class MemoryRecords implements PastRecords {
   }
 
   firstEventAfter(atMs: number): number | null {
-    const index = this.#records.findIndex((record) => record.atMs > atMs);
-    return index === -1 ? null : this.#discarded + index + 1;
+    for (const [number, page] of this.#pages) {
+      if (page.latestMs <= atMs) continue;
+      const first = number * this.pageEvents + 1;
+      const index = this.#recordsOf(page).findIndex((each, at) => each.atMs > atMs && first + at > this.#discarded);
+      if (index !== -1) return first + index;
+    }
+    return null;
   }
 
   discardUpTo(event: number, lasting: readonly number[]): void {
@@ -69,8 +108,19 @@ export class MemoryRecords implements PastRecords {
     }
     const old = [...this.#lasting.keys()].filter((each) => each !== 1);
     for (const each of old.slice(0, Math.max(0, old.length - clusterStateRecordsMax))) this.#lasting.delete(each);
-    this.#records = this.#records.slice(event - this.#discarded);
+    for (const [number, page] of this.#pages) {
+      if ((number + 1) * this.pageEvents > event) break;
+      this.#pages.delete(number);
+      this.#unpacked.delete(page);
+    }
     this.#discarded = event;
+  }
+
+  #recordsOf(page: MemoryPage): readonly TraceRecord[] {
+    if (Array.isArray(page.records)) return page.records;
+    const records = getOrAdd(this.#unpacked, page, page.records);
+    keepNewest(this.#unpacked, openPagesMax);
+    return records;
   }
 }
 
@@ -263,14 +313,13 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint that keeps its log lines, messages and slots on disk.
+ * Creates a checkpoint whose log lines, messages and slots are packed.
  *
- * This saves memory in a long recording, where checkpoints are far apart. Each checkpoint there has thousands of lines
- * and messages that no other checkpoint shares.
+ * This saves memory where checkpoints are far apart: each has thousands of lines and messages that no other shares.
  */
-export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
+export function packedCheckpoint(event: number, folds: FoldedViews, pack: Pack): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;
-  const rows = store.append({
+  const rows = pack({
     lines: eventLog.lines,
     messages: messages.messages,
     turns: turns.savedState,

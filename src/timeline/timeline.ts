@@ -21,7 +21,8 @@ import {
   foldRecord,
   type FoldedViews,
   memoryCheckpoint,
-  storedCheckpoint,
+  type Pack,
+  packedCheckpoint,
   MemoryRecords,
   type PastRecords,
   DiskRecords,
@@ -71,6 +72,8 @@ export type TimelineOptions = {
   readonly checkpointSpacing: number;
   /** The file of the records; null if they are kept in memory. */
   readonly recordStore?: StoredRecords | null;
+  /** Packs the checkpoints, and the older records that are kept in memory. Null if all stays as it is. */
+  readonly pack?: Pack | null;
   readonly decreeIndexSpacing?: number;
   /**
    * Whether checkpoints include the event log and the message list. Set this to false to save memory if these lists are
@@ -99,7 +102,8 @@ export class Timeline {
   readonly #folds: FoldedViews;
   readonly #recordsMax: number;
   readonly #hasPastLists: boolean;
-  readonly #recordStore: StoredRecords | null;
+  readonly #checkpointsMax: number;
+  readonly #pack: Pack | null;
   readonly #milestones = new Milestones();
   readonly #records: PastRecords;
   readonly #decreeIndex: DecreeIndex;
@@ -124,7 +128,14 @@ export class Timeline {
   /** `folds` are the live views of the run, such as the event log. The caller must keep them up to date. */
   constructor(
     folds: Omit<FoldedViews, 'blockedReason'> & { readonly judge: Judge },
-    { recordsMax, checkpointSpacing, recordStore = null, decreeIndexSpacing, hasPastLists = true }: TimelineOptions,
+    {
+      recordsMax,
+      checkpointSpacing,
+      recordStore = null,
+      pack = null,
+      decreeIndexSpacing,
+      hasPastLists = true,
+    }: TimelineOptions,
   ) {
     this.#spacing = checkpointSpacing;
     this.#judge = folds.judge;
@@ -132,8 +143,9 @@ export class Timeline {
     this.#folds = { eventLog, messages, turns, slots, traffic, blockedReason: folds.judge.blockedReason };
     this.#recordsMax = recordsMax;
     this.#hasPastLists = hasPastLists;
-    this.#recordStore = recordStore;
-    this.#records = recordStore === null ? new MemoryRecords() : new DiskRecords(recordStore);
+    this.#checkpointsMax = checkpointsMax[recordStore === null ? 'held' : 'shelved'];
+    this.#pack = pack;
+    this.#records = recordStore === null ? new MemoryRecords(pack) : new DiskRecords(recordStore);
     this.#decreeIndex = new DecreeIndex(decreeIndexSpacing);
     this.#checkpoints = [memoryCheckpoint(0, this.#folds)];
     this.#verdicts.add(0, folds.judge.verdict());
@@ -458,12 +470,12 @@ export class Timeline {
   }
 
   #keepCheckpoint(): void {
-    const [event, folds, shelf] = [this.total, this.#folds, this.#recordStore];
+    const [event, folds, pack] = [this.total, this.#folds, this.#pack];
     this.#checkpoints.push(
-      shelf === null ? memoryCheckpoint(event, folds, this.#hasPastLists) : storedCheckpoint(event, folds, shelf),
+      pack === null ? memoryCheckpoint(event, folds, this.#hasPastLists) : packedCheckpoint(event, folds, pack),
     );
     if (this.total - this.discarded > this.#recordsMax) this.#discardOldest();
-    if (this.#checkpoints.length <= checkpointsMax[shelf === null ? 'held' : 'shelved']) return;
+    if (this.#checkpoints.length <= this.#checkpointsMax) return;
     this.#spacing *= 2;
     this.#checkpoints = this.#checkpoints.filter((each, index) => index === 0 || each.event % this.#spacing === 0);
   }

@@ -6,6 +6,8 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { packInMemory } from '../../src/system/packed-data.js';
+import { MemoryRecords, type Pack } from '../../src/timeline/past.js';
 import { nextLineId, type PastMoment, Timeline } from '../../src/timeline/timeline.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { TurningPointFold } from '../../src/views/trace/turning-points.js';
@@ -31,10 +33,11 @@ function timelineOf(
   records: readonly TraceRecord[],
   checkpointSpacing: number,
   recordsMax = Number.POSITIVE_INFINITY,
+  pack: Pack | null = null,
 ): Timeline {
   const all = folds();
   const { eventLog, messages, judge } = all;
-  const timeline = new Timeline(all, { recordsMax, checkpointSpacing });
+  const timeline = new Timeline(all, { recordsMax, checkpointSpacing, pack });
   for (const record of records) {
     const lineFrom = nextLineId(eventLog);
     judge.fold(record);
@@ -174,8 +177,11 @@ describe('the state after an event', () => {
 });
 
 describe('memory limits', () => {
-  test('a bounded timeline drops its oldest events, and is exact for the remaining ones', () => {
-    const timeline = timelineOf(troubled, 100, 500);
+  test.each([
+    ['plain', null],
+    ['packed', packInMemory],
+  ])('a bounded, %s timeline drops its oldest events, and is exact for the remaining ones', (_, pack) => {
+    const timeline = timelineOf(troubled, 100, 500, pack);
     expect(timeline.total).toBe(troubled.length);
     expect(timeline.first).toBeGreaterThan(troubled.length - 700);
     for (const event of [timeline.first, timeline.first + 1, timeline.first + 333, timeline.total]) {
@@ -183,6 +189,35 @@ describe('memory limits', () => {
     }
     expect(timeline.momentAt(3).event).toBe(timeline.first);
     expect(timeline.nextMilestone(0, 1)).toBeGreaterThan(timeline.first);
+  });
+
+  test('packed records answer like a plain list, wherever the oldest are dropped', () => {
+    const records = swarm(9).slice(0, 300);
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(records.length - 1), fc.nat(), (pageEvents, dropped, at) => {
+        const kept = new MemoryRecords(packInMemory, pageEvents);
+        for (const record of records) kept.add(record);
+        kept.discardUpTo(dropped, [1]);
+        const expected = records.map((record, index) => (index < dropped ? null : record));
+        expect(records.map((_, index) => kept.recordAt(index + 1))).toEqual(expected);
+        expect(kept.recordAt(records.length + 1)).toBeNull();
+        expect(kept.singleRecordAt(1)).toEqual(records[0]);
+        const atMs = records[at % records.length]?.atMs ?? 0;
+        const later = expected.findIndex((record) => record !== null && record.atMs > atMs);
+        expect(kept.firstEventAfter(atMs)).toBe(later === -1 ? null : later + 1);
+      }),
+      { numRuns: 8 },
+    );
+  });
+
+  test('only the newest records and a few that were read stay in the heap', () => {
+    const kept = new MemoryRecords(packInMemory, 10);
+    const records = troubled.slice(0, 400);
+    for (const record of records) kept.add(record);
+    const first = kept.recordAt(1);
+    expect(kept.recordAt(1)).toBe(first);
+    expect(records.filter((record, index) => kept.recordAt(index + 1) === record)).toEqual(records.slice(-80));
+    expect(kept.recordAt(1)).not.toBe(first);
   });
 
   test('the state stays correct when excess checkpoints are thinned out', () => {

@@ -1,5 +1,6 @@
 /** Reads a recording, one record at a time, and shows the progress. */
-import { keepHeapSmall, type RecordingSummary, streamRecording } from '../../recording/read.js';
+import { type RecordingSummary, streamRecording } from '../../recording/read.js';
+import { keepHeapSmall } from '../../system/heap.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { formatThousands } from '../../views/words/words.js';
 import { createProgressLine } from './progress-line.js';

@@ -13,7 +13,13 @@ export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 
 type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
 /** The default workload. It is heavy enough to show batching, yet each batch is small enough to read on the screen. */
-const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
+export const defaultLoad: LoadWorkload = {
+  type: 'load',
+  operations: null,
+  outstanding: 16,
+  bytes: 64,
+  readsPercent: 20,
+};
 
 const outstandingRequestsMax = 10_000;
 const operationBytesMax = 4_096;

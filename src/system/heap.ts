@@ -1,0 +1,17 @@
+/** Limits how far the JavaScript heap grows beyond what is in use. */
+import { setFlagsFromString } from 'node:v8';
+
+/**
+ * Tunes V8 to use less memory in a long run or file. With the default settings, the heap grows to several times the
+ * size needed and never shrinks. Returns a function that restores the defaults.
+ *
+ * Set `isTight` to save about 35 MB more, at the cost of slower reading.
+ */
+export function keepHeapSmall({ isTight = false } = {}): () => void {
+  setFlagsFromString(`--heap-growing-percent=${isTight ? 20 : 50}`);
+  setFlagsFromString(`--semi-space-growth-factor=${isTight ? 1 : 2}`);
+  return () => {
+    setFlagsFromString('--heap-growing-percent=0');
+    setFlagsFromString('--semi-space-growth-factor=2');
+  };
+}
