@@ -102,17 +102,18 @@ export function screenLayoutOf(options: {
     hasTwoPanes ? Math.min(rows - headerRows - usualRows, between - livePaneRowsMin) : between;
   const pictureAbove = (listRows: number): Arrangement | null =>
     options.picture && arrange(options.picture, columns - 2, roomAbove(usualFooterRows(rows) + listRows) - frameRows);
-  const aboveDiagram = options.wantsSmallDiagram ? pictureAbove(smallDiagramRowsMin + rowsBelowDiagram) : null;
-  const picture = aboveDiagram ?? pictureAbove(rowsBelowPicture(rows));
+  const picture = pictureAbove(rowsBelowPicture(rows));
+  // The diagram gets only what the picture leaves, so that a taller screen never has smaller cards.
+  const diagramRoom = roomAbove(usualFooterRows(rows) + smallDiagramRowsMin + rowsBelowDiagram) - frameRows;
+  const isAboveDiagram = options.wantsSmallDiagram === true && picture !== null && picture.height <= diagramRoom;
   const table = tableWithin(picture === null ? roomAbove(1 + livePaneRowsWanted(rows)) : 0, options);
   const usedRows =
     picture === null ? frameRows + 1 + table.nodeTable.rows + table.statisticsRows : frameRows + picture.height;
-  const isCrowded = aboveDiagram === null && between - usedRows < diagramRowsWanted;
+  const isCrowded = !isAboveDiagram && between - usedRows < diagramRowsWanted;
   const isHidden = isDiagramShown ? isCrowded : !hasTwoPanes && !options.areNodesFocused;
   const nodePaneRows = isHidden ? 0 : hasTwoPanes ? usedRows : between;
   const spareRows = rows - headerRows - usualFooterRows(rows) - nodePaneRows - rowsBelowDiagram;
-  const smallDiagramRows =
-    aboveDiagram === null || isDiagramShown ? 0 : Math.ceil((spareRows + smallDiagramRowsMin) / 2);
+  const smallDiagramRows = !isAboveDiagram || isDiagramShown ? 0 : Math.ceil((spareRows + smallDiagramRowsMin) / 2);
   const isBeside = columns >= besideColumnsMin;
   const hasTable = !isHidden && picture === null;
   return {

@@ -76,6 +76,8 @@ const plans: readonly Plan[] = [
   { log: 'below', poorest: 'line' },
   { log: null, poorest: 'framed' },
   { log: null, poorest: 'framed', wireWidth: 16 },
+  { log: null, poorest: 'line' },
+  { log: null, poorest: 'line', wireWidth: 14 },
   { log: null, poorest: 'cell' },
   { log: null, poorest: 'cell', wireWidth: 14 },
   { log: null, poorest: 'cell', wireWidth: 7 },
@@ -89,7 +91,8 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
     const widths = plan.wireWidth === undefined ? widthsOf(groups, plan, width) : crowdedWidths(groups, plan, width);
     if (widths === null) continue;
     const logRows = plan.log === 'below' ? (picture.log?.nodes.length ?? 0) : 0;
-    const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest });
+    const rowed = plan.log === 'beside' ? (picture.log?.nodes ?? []) : [];
+    const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest, rowed });
     if (stacking === null) continue;
     const placed = place(stacking, widths, width);
     if (plan.log === 'beside' && !hasRowsBeside(picture, placed)) continue;
@@ -113,7 +116,7 @@ export const positionWidth = 8;
 
 /** Whether each node of the log has rows of its own in the right column. */
 const hasRowsBeside = ({ log }: Picture, { cards }: Pick<Arrangement, 'cards'>): boolean =>
-  (log?.nodes ?? []).every((node) => cards.get(node)?.wire.column === 'right' && cards.get(node)?.form !== 'cell');
+  (log?.nodes ?? []).every((node) => cards.get(node)?.wire.column === 'right');
 
 type Widths = { readonly [Part in PictureColumn | `${PictureColumn}Wire` | 'margin']: number };
 
@@ -129,23 +132,23 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths 
     const least = Math.min(text, Math.floor(width * 0.36));
     return own.every(({ isMinor }) => isMinor)
       ? [least, text, text + 2, text + 12]
-      : [least, text, text + 8, text + (log === 'beside' ? 14 : 24)];
+      : [least, text, text + (log === null ? 4 : 8), text + (log === 'beside' ? 14 : 24)];
   };
   // Only answers come to a column of clients, and their labels are short.
-  const wireStages = (own: readonly CardGroup[]): Stages =>
+  const wireStages = (own: readonly CardGroup[], enough: number): Stages =>
     own.length === 0
       ? absent
       : own.every(({ isMinor }) => isMinor)
         ? [4, 13, 15, 22]
-        : [5, 17, 23, log === 'beside' ? 32 : 48];
+        : [5, enough, 23, log === 'beside' ? 32 : 48];
   const parts: readonly Stages[] = [
     cardStages(groups.left),
-    wireStages(groups.left),
-    wireStages(groups.right),
+    wireStages(groups.left, 14),
+    wireStages(groups.right, 17),
     cardStages(groups.right),
-    log === 'beside' ? [27, 27, 40, Math.max(40, width - 90)] : absent,
+    log === 'beside' ? [42, 42, 48, Math.max(48, width - 90)] : absent,
   ];
-  const room = width - 2;
+  const room = width - (log === 'beside' ? 2 : 1);
   const totalAt = (stage: number): number => parts.reduce((sum, stages) => sum + (stages[stage] ?? 0), 0);
   if (totalAt(log === 'beside' ? 1 : 0) > room) return null;
   const stage = [0, 1, 2].findLast((each) => totalAt(each) <= room) ?? 0;
@@ -156,7 +159,7 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths 
   const spare = room - left - leftWire - rightWire - right - cells;
   // What rounding has left goes to the wires that carry the most. A terminal that is wider than all parts has margins.
   return share < 1
-    ? { margin: 0, left, leftWire, rightWire: rightWire + spare + 1, right }
+    ? { margin: 0, left, leftWire, rightWire: rightWire + spare, right }
     : { margin: cells > 0 ? 0 : spare >> 1, left, leftWire, rightWire, right };
 }
 
@@ -168,10 +171,7 @@ function crowdedWidths(groups: GroupsByColumn, { wireWidth = 0, poorest }: Plan,
     groups[column].reduce((sum, group) => sum + group.cards.length * cellWidthOf(group), 0),
   );
   const [leftMin = 0, rightMin = 0] = columns.map((column) =>
-    Math.max(
-      0,
-      ...groups[column].map((group) => (poorest === 'framed' ? group.textWidth + 4 : cellWidthOf(group) + 2)),
-    ),
+    Math.max(0, ...groups[column].map((group) => (poorest === 'cell' ? cellWidthOf(group) + 2 : group.textWidth + 4))),
   );
   if (leftMin + rightMin > room) return null;
   const left = Math.max(leftMin, Math.min(room - rightMin, Math.round((room * leftNeed) / (leftNeed + rightNeed))));

@@ -16,7 +16,7 @@ import { type Card, type CardRow, type MessageLabel, type Span, span } from './m
 
 /** What a protocol says about a node. `cardOf` adds the name, and the state of the process. */
 export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> &
-  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader' | 'footnote'>>;
+  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines'>>;
 
 const presences: { readonly [State in ProcessState]: Card['presence'] } = {
   up: 'up',
@@ -61,7 +61,10 @@ export const textRow = (label: string, ...spans: readonly Span[]): CardRow => ({
 
 export const withTopic = (about: string, each: Span): Span => (each.text === '' ? each : { ...each, about });
 
-export const minor = (row: CardRow): CardRow => ({ ...row, isMinor: true });
+export const minor = (row: CardRow): CardRow => ({ ...row, rank: 4 });
+
+/** A row that no frame leaves out: it stands in an edge if the card is too short for it. */
+export const inEdge = (edge: 'upper' | 'lower', row: CardRow): CardRow => ({ ...row, edge });
 
 /** A meter of the answers in `tally`. It is empty unless the tally is about this decree and ballot. */
 export function meterRow(
@@ -76,7 +79,8 @@ export function meterRow(
     tally.decree === about.decree &&
     compareBallots(tally.ballot, about.ballot) === 0;
   const answers = quorum.voters.map((voter) => isCurrent && tally.from.includes(voter));
-  return { type: 'meter', label, answers, needed: quorum.needed, look: label === 'votes' ? 'voted' : 'accent' };
+  const look = label === 'votes' ? 'voted' : 'accent';
+  return { type: 'meter', label, rank: 3, answers, needed: quorum.needed, look };
 }
 
 /** The node's next timer as a bar; null if it waits for none. */
@@ -85,7 +89,7 @@ export function timerRow(node: NodeView, facts: RunFacts): CardRow | null {
   if (wait === undefined) return null;
   const { countdown, leftMs, maxMs } = wait;
   const leftRatio = Math.min(1, leftMs / (maxMs * paces[facts.cluster.pace].timeScale));
-  return { type: 'timer', label: countdownLabel(countdown), leftRatio, leftMs };
+  return { type: 'timer', label: countdownLabel(countdown), rank: 5, leftRatio, leftMs };
 }
 
 const phaseLooks: { readonly [Phase in MessagePhase]: LookName } = {

@@ -19,6 +19,8 @@ export type Span = {
   readonly about?: string;
   /** Whether it is part of a violation (`violation.ts`). It is red then. */
   readonly isWrong?: boolean;
+  /** Words behind a value usually go before the value is cut. These stay, such as the ballot of a vote. */
+  readonly isKept?: boolean;
 };
 
 export const span = (text: string, look: LookName = 'plain'): Span => ({ text, look });
@@ -27,8 +29,21 @@ export const valueSpan = (text: string, look: LookName = 'plain'): Span => ({ te
 
 export const decisionSpan = (text: string, decides: string): Span => ({ text, look: 'good', isValue: true, decides });
 
-/** A row of a card: a label, and a text, a quorum meter or a timer. A short card leaves out its minor rows first. */
-export type CardRow = { readonly label: string; readonly isMinor?: boolean } & (
+/**
+ * What yields when room is short: the highest number first.
+ * 1. What is decided, who is dead, who leads. 2. Ballots, values, promises and votes. 3. The answers that a node
+ * is counting. 4. What clients want, and other background. 5. Timers.
+ */
+export type Rank = 1 | 2 | 3 | 4 | 5;
+
+/** A row of a card: a label, and a text, a quorum meter or a timer. */
+export type CardRow = {
+  readonly label: string;
+  /** 2 if absent. */
+  readonly rank?: Rank;
+  /** Where the row stands if the card is too short for it. If a word has the upper edge, it takes the lower one. */
+  readonly edge?: 'upper' | 'lower';
+} & (
   | { readonly type: 'text'; readonly spans: readonly Span[] }
   /** One entry in `answers` for each acceptor. */
   | { readonly type: 'meter'; readonly answers: readonly boolean[]; readonly needed: number; readonly look: LookName }
@@ -44,7 +59,7 @@ export type Card = {
   readonly trouble: Span | null;
   /** The node's part at the moment, such as "leader" or "phase 2". */
   readonly standing: Span | null;
-  /** Stands before `standing` on a card of one row, if there is room: a proposer's ballot, say. */
+  /** Stands behind the name on the frame: a proposer's ballot. */
   readonly tag?: string;
   /** Whether the node leads, or did so when it died. */
   readonly isLeader: boolean;
@@ -53,12 +68,14 @@ export type Card = {
   readonly rows: readonly CardRow[];
   /** The one row of a card that has room for no more. */
   readonly summary: CardRow;
+  /** A meter that stands at the right end of `summary`, if that leaves room. */
+  readonly aside?: CardRow;
+  /** The facts of ranks 1 and 2 for a card without a frame, in several lengths, the longest first. Else `summary`. */
+  readonly lines?: readonly (readonly Span[])[];
   /** A word or two, for a card that has shrunk to a cell. */
   readonly brief: Span;
   /** Stands in the lower edge of a frame: a replica's store, say. */
   readonly footnote?: readonly Span[];
-  /** One of `rows`. If the card is too short for it, it stands in the lower edge. */
-  readonly edgeRow?: CardRow;
 };
 
 /** The cards of one role. Sizes depend on the cluster alone, so that nothing jumps while the run goes on. */
@@ -68,6 +85,8 @@ export type CardGroup = {
   readonly cards: readonly Card[];
   /** The most rows that a card of this group has. At 0, its cards are single lines without a frame. */
   readonly bodyRows: number;
+  /** How many of `bodyRows` say nothing new, or hold a timer. They go before any minor group shrinks. */
+  readonly spareRows?: number;
   /** The least room for the text of a row, and for a `brief`. Cards grow with the terminal. */
   readonly textWidth: number;
   readonly briefWidth: number;

@@ -28,34 +28,74 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   grid.put(x, y, `${topLeft}${level.repeat(width - 2)}${topRight}`, look);
   grid.put(x, y + height - 1, `${bottomLeft}${level.repeat(width - 2)}${bottomRight}`, look);
   const afterName = grid.put(x + 1, y, ` ${card.name} `, card.presence === 'dead' ? 'bad' : 'bold', width - 2);
-  const putWord = ({ text, look }: Span, row: number, left: number): void => {
-    const word = ` ${truncate(text, x + width - 3 - left)} `;
-    grid.put(x + width - 1 - widthOf(word), row, word, look);
-  };
-  // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
   const isUp = card.presence === 'up';
-  const standing = taggedStanding(card, height === 3 ? x + width - 3 - afterName : 0);
-  const upper = isUp ? (standing ?? (place.hasTitle || role === '' ? null : span(role, 'dim'))) : card.trouble;
-  const lower = isUp ? card.trouble : card.presence === 'dead' && card.isLeader ? span('was leader', 'dim') : null;
-  if (upper !== null) putWord(upper, y, afterName);
-  if (lower !== null) putWord(lower, y + height - 1, x + 1);
-  const footnoteRoom = width - 4 - (lower === null ? 0 : widthOf(lower.text) + 3);
+  const word = isUp ? card.standing : card.trouble;
+  // On a narrow frame, that a node is dead or leads comes before its ballot.
+  const wordWidth = word !== null && (!isUp || card.isLeader) ? widthOf(word.text) + 1 : 0;
+  const tag = afterName + widthOf(card.tag ?? '') + wordWidth < x + width - 1 ? (card.tag ?? '') : '';
+  const afterTag =
+    tag === '' ? afterName : grid.put(afterName, y, `${tag} `, staleLook(card) ?? 'plain', x + width - 1 - afterName);
+  const putInEdge = (spans: readonly Span[], row: number, side: 'left' | 'right'): void => {
+    const padded = [span(' '), ...spans, span(' ')];
+    const length = Math.min(width - 2, spansWidth(padded));
+    if (spans.length > 0) grid.putSpans(side === 'left' ? x + 1 : x + width - 1 - length, row, padded, length);
+  };
+  const stale = (spans: readonly Span[]): readonly Span[] => spans.map((each) => staleSpan(each, card));
   const rows = fittingRows(card, height - 2);
-  const footnote =
-    card.edgeRow === undefined || rows.includes(card.edgeRow)
-      ? fittingFootnote(card.footnote ?? [], footnoteRoom, values)
-      : rowSpans(card.edgeRow, 0, footnoteRoom, values);
-  if (footnote.length > 0)
-    grid.putSpans(x + 1, y + height - 1, [span(' '), ...footnote, span(' ')], footnoteRoom + 2, staleLook(card));
-  const labelWidth = rows.length === 1 ? 0 : Math.max(...rows.map(({ label }) => widthOf(label)));
+  const displaced = byRank(card.rows.filter(({ edge, label }) => edge && !rows.some((row) => row.label === label)));
+
+  // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
+  const upperWord = word ?? (place.hasTitle || role === '' ? null : span(role, 'dim'));
+  const upperRoom = x + width - 2 - afterTag;
+  const upperRow = displaced.find(
+    (row) => word === null && row.edge === 'upper' && spansWidth(wholeRowSpans(row, upperRoom, values)) <= upperRoom,
+  );
+  if (upperRow !== undefined) putInEdge(rowSpans(upperRow, 0, upperRoom, values), y, 'right');
+  else if (upperWord !== null && upperRoom > 0)
+    putInEdge([span(truncate(upperWord.text, upperRoom), upperWord.look)], y, 'right');
+
+  const lowerRows = displaced.filter((row) => row !== upperRow);
+  const lowerWord = lowerWordOf(card, lowerRows[0], width - 4);
+  const lowerRoom = width - 4 - (lowerWord === null ? 0 : widthOf(lowerWord.text) + 2);
+  const lower =
+    lowerRows.length === 0
+      ? fittingFootnote(card.footnote ?? [], lowerRoom, values)
+      : edgeSpans(lowerRows, lowerRoom, values);
+  if (lowerWord !== null) putInEdge([lowerWord], y + height - 1, 'right');
+  putInEdge(stale(lower), y + height - 1, 'left');
+
+  const labelWidth =
+    rows.length === 1 ? 0 : Math.max(...rows.map((row) => (row.type === 'timer' ? 0 : widthOf(row.label))));
   for (let index = 0; index < height - 2; index++) {
     grid.put(x, y + 1 + index, upright, look);
     grid.put(x + width - 1, y + 1 + index, upright, look);
     const row = rows[index];
     if (row === undefined) continue;
-    const spans = rowSpans(row, labelWidth, width - 4, values).map((each) => staleSpan(each, card));
-    grid.putSpans(x + 2, y + 1 + index, spans, width - 4);
+    const end = grid.putSpans(x + 2, y + 1 + index, stale(rowSpans(row, labelWidth, width - 4, values)), width - 4);
+    if (height > 3 || card.aside?.type !== 'meter') continue;
+    const room = x + width - 3 - end;
+    const dots = meterDots(card.aside, room);
+    if (spansWidth(dots) <= room) grid.putSpans(x + width - 2 - spansWidth(dots), y + 1, stale(dots), room);
   }
+}
+
+/** A running node's fault shrinks to a mark before the row beside it is cut. */
+function lowerWordOf({ presence, trouble, isLeader }: Card, row: CardRow | undefined, room: number): Span | null {
+  if (presence !== 'up') return presence === 'dead' && isLeader ? span('was leader', 'dim') : null;
+  if (trouble === null || row?.type !== 'text') return trouble && span(truncate(trouble.text, room), trouble.look);
+  const label = row.spans[0]?.decides === undefined ? widthOf(row.label) + 1 : 2;
+  return label + spansWidth(row.spans) + 2 + widthOf(trouble.text) <= room ? trouble : span('!', trouble.look);
+}
+
+/** The first of the rows, and behind it those that fit whole. A meter may do without its label. */
+function edgeSpans([first, ...others]: readonly CardRow[], room: number, values: ValuesInSight): readonly Span[] {
+  const spans = first === undefined ? [] : [...rowSpans(first, 0, room, values)];
+  for (const row of others) {
+    const rest = room - spansWidth(spans) - 1;
+    const next = row.type === 'meter' ? meterDots(row, rest) : wholeRowSpans(row, rest, values);
+    if (spansWidth(next) <= rest) spans.push(span(' '), ...next);
+  }
+  return spans;
 }
 
 /** A footnote that is too long loses its label, and then whole entries from its end. */
@@ -71,12 +111,6 @@ function fittingFootnote(spans: readonly Span[], room: number, values: ValuesInS
   return [];
 }
 
-function taggedStanding({ standing, tag = '' }: Card, room: number): Span | null {
-  if (standing === null) return null;
-  const text = `${tag} ${standing.text}`.trim();
-  return widthOf(text) <= room ? span(text, standing.look) : standing;
-}
-
 /** What a dead node knew is still shown, but in grey. */
 export const staleLook = ({ presence }: Card): LookName | null => (presence === 'dead' ? 'dim' : null);
 
@@ -84,11 +118,18 @@ export const staleLook = ({ presence }: Card): LookName | null => (presence === 
 const staleSpan = (each: Span, card: Card): Span =>
   each.look === 'bad' ? each : { ...each, look: staleLook(card) ?? each.look };
 
+const byRank = (rows: readonly CardRow[]): readonly CardRow[] =>
+  rows.toSorted((one, other) => (one.rank ?? 2) - (other.rank ?? 2));
+
+/** The rows of the best ranks, in their usual order. A row that an edge can hold makes way for all but a timer. */
 function fittingRows({ rows, summary }: Card, count: number): readonly CardRow[] {
+  if (count === 1 && rows.length > 0) return [summary];
   if (rows.length <= count) return rows;
-  if (count === 1) return [summary];
-  const minor = rows.filter(({ isMinor }) => isMinor).slice(0, rows.length - count);
-  return rows.filter((row) => !minor.includes(row)).slice(-count);
+  const turnOf = ({ rank, edge }: CardRow): number => (rank === 5 ? 2 : edge === undefined ? 0 : 1);
+  const kept = byRank(rows)
+    .toSorted((one, other) => turnOf(one) - turnOf(other))
+    .slice(0, count);
+  return rows.filter((row) => kept.includes(row));
 }
 
 /** Draws a card without a frame: its name, and as much of its state as fits. A dead node is red throughout. */
@@ -97,27 +138,41 @@ function paintLine(grid: Grid, card: Card, place: CardPlace, { isSelected, value
   const isDead = card.presence === 'dead';
   if (isSelected) grid.put(x, y, '›', isDead ? 'bad' : 'bold');
   grid.put(x + 1, y, card.name, isSelected ? (isDead ? 'badChip' : 'inverse') : isDead ? 'bad' : 'bold');
-  const room = width - nameWidth - (form === 'line' ? 3 : 2);
-  const { trouble, standing } = card;
-  const summary = wholeRowSpans(card.summary, room, values);
-  const brief = values.fit([card.brief], Number.POSITIVE_INFINITY);
+  const room = width - nameWidth - (form === 'line' && card.lines === undefined ? 3 : 2);
+  grid.putSpans(x + nameWidth + 2, y, lineSpans(card, form, room, values), room, isDead ? 'bad' : null);
+}
+
+/** The longest text that fits whole. The word for a fault shrinks to a mark before a fact is left out. */
+function lineSpans(card: Card, form: CardPlace['form'], room: number, values: ValuesInSight): readonly Span[] {
+  const { presence, trouble, standing, lines, brief } = card;
+  const isUp = presence === 'up';
   const head = trouble ?? (card.isLeader ? standing : null);
-  const short =
-    card.presence === 'up'
-      ? values.fit([...(trouble === null ? [] : [span('!', 'warn')]), card.brief], room)
-      : [span(presenceMarks[card.presence], trouble?.look)];
-  const headed =
-    head === null
-      ? [summary]
-      : [
-          [head, span(' '), ...summary],
-          [head, span(' '), ...brief],
-          ...(card.presence === 'up' && trouble !== null ? [] : [[head]]),
-        ];
-  const fitting = headed.find((spans) => spansWidth(spans) <= room);
-  const isCut = form === 'line' && head === null;
-  const spans = fitting ?? (isCut ? rowSpans(card.summary, 0, room, values) : short);
-  grid.putSpans(x + nameWidth + 2, y, spans, room, isDead ? 'bad' : null);
+  const mark = isUp ? (trouble === null ? null : span('!', 'warn')) : span(presenceMarks[presence], trouble?.look);
+  const headed = (first: Span | null, spans: readonly Span[]): readonly Span[] =>
+    first === null ? spans : [first, span(' '), ...spans];
+  const fits = (spans: readonly Span[]): boolean => spansWidth(spans) <= room;
+  const whole = (spans: readonly Span[]): readonly Span[] => values.fit(spans, Number.POSITIVE_INFINITY);
+  if (form === 'line' && lines !== undefined) {
+    const least = isUp && card.isLeader ? standing : mark;
+    const texts = [head, least].flatMap((first) => lines.map((spans) => headed(first, whole(spans))));
+    const text = texts.find(fits) ?? fitted(headed(least, lines.at(-1) ?? []), room, values);
+    const withStanding = isUp && standing !== null && !card.isLeader ? [...text, span(' '), standing] : text;
+    return fits(withStanding) ? withStanding : text;
+  }
+  const summary = wholeRowSpans(card.summary, room, values);
+  const isDecision = brief.decides !== undefined;
+  if (head === null) {
+    if (fits(summary)) return summary;
+    if (form === 'line') return rowSpans(card.summary, 0, room, values);
+    const ticked = [span('✓', 'dim'), ...whole([brief])];
+    if (isDecision && fits(ticked)) return ticked;
+  } else {
+    const marked = isDecision && mark !== null ? [headed(mark, whole([brief])), [mark, ...whole([brief])]] : [];
+    const bare = !isUp || trouble === null ? [[head]] : isDecision ? [whole([brief])] : [];
+    const fitting = [headed(head, summary), headed(head, whole([brief])), ...marked, ...bare].find(fits);
+    if (fitting !== undefined) return fitting;
+  }
+  return values.fit([...(mark === null ? [] : [mark]), ...(isUp ? [brief] : [])], room);
 }
 
 const presenceMarks = { paused: 'z', dead: '✕', absent: '?' } as const;
@@ -131,23 +186,42 @@ function rowSpans(row: CardRow, labelWidth: number, width: number, values: Value
   const tick = row.spans[0]?.decides === undefined ? [] : [span('✓ ', 'dim')];
   const bare = labelOf(widthOf(row.label));
   const label = [aligned, bare, ...tick].find((each) => spansWidth([each, ...row.spans]) <= width) ?? tick[0] ?? bare;
-  const isLabelled = width - widthOf(label.text) >= Math.min(valueWidthMin, spansWidth(row.spans));
-  return values.fit(isLabelled ? [label, ...row.spans] : row.spans, width);
+  // Several values need their room more than a label.
+  const hasSeveral = row.spans.filter(({ isValue }) => isValue).length > 1;
+  const isLabelled = width - widthOf(label.text) >= Math.min(hasSeveral ? width : valueWidthMin, spansWidth(row.spans));
+  return fitted(isLabelled ? [label, ...row.spans] : row.spans, width, values);
+}
+
+/** Words that are to be kept behind a value yield only if nothing of the value would be left. */
+function fitted(spans: readonly Span[], room: number, values: ValuesInSight): readonly Span[] {
+  const last = spans.at(-1);
+  if (last?.isKept !== true) return values.fit(spans, room);
+  const before = spans.slice(0, -1);
+  const rest = room - widthOf(last.text);
+  const words = spansWidth(before.filter(({ isValue }) => !isValue));
+  const hasRoom = rest >= Math.min(words + valueWidthMin, spansWidth(before));
+  return hasRoom ? [...values.fit(before, rest), last] : values.fit(spans, room);
 }
 
 /** A row whose text is not cut. Meters and bars adapt to `width`. */
 const wholeRowSpans = (row: CardRow, width: number, values: ValuesInSight): readonly Span[] =>
   rowSpans(row, 0, row.type === 'text' ? Number.POSITIVE_INFINITY : width, values);
 
-function meter({ answers, needed, look }: Extract<CardRow, { type: 'meter' }>, room: number): readonly Span[] {
-  const count = answers.filter(Boolean).length;
+type Meter = Extract<CardRow, { type: 'meter' }>;
+
+function meter(row: Meter, room: number): readonly Span[] {
+  const dots = meterDots(row, room);
+  const need = span(` needs ${row.needed}`, 'dim');
+  return row.answers.filter(Boolean).length < row.needed && spansWidth([...dots, need]) <= room
+    ? [...dots, need]
+    : dots;
+}
+
+function meterDots({ answers, look }: Meter, room: number): readonly Span[] {
+  if (answers.length > room)
+    return [span(`${answers.filter(Boolean).length}`, look), span(`/${answers.length}`, 'dim')];
   const gap = answers.length * 2 - 1 <= room ? ' ' : '';
-  const dots =
-    answers.length > room
-      ? [span(`${count}`, look), span(`/${answers.length}`, 'dim')]
-      : answers.map((has, index) => span(`${index === 0 ? '' : gap}${has ? '●' : '○'}`, has ? look : 'dim'));
-  const need = span(` needs ${needed}`, 'dim');
-  return count < needed && spansWidth([...dots, need]) <= room ? [...dots, need] : dots;
+  return answers.map((has, index) => span(`${index === 0 ? '' : gap}${has ? '●' : '○'}`, has ? look : 'dim'));
 }
 
 function bar({ leftRatio, leftMs }: Extract<CardRow, { type: 'timer' }>, room: number): readonly Span[] {

@@ -3,8 +3,7 @@ import { arePartitioned } from '../../faults/rules.js';
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/layout.js';
 import type { PlayMessage, PlayNode, PlayState } from '../../schema/playground.js';
-import { widthOf } from '../terminal/width.js';
-import { decreeLabel, minor, nothing, phaseStandings, sideOf, textRow } from './cards.js';
+import { type CardContent, decreeLabel, inEdge, nothing, phaseStandings, sideOf, textRow } from './cards.js';
 import {
   type Card,
   type CardGroup,
@@ -16,6 +15,7 @@ import {
   valueSpan,
 } from './model.js';
 import { faultMarksOf, type Network, type ShownMessage } from './network.js';
+import { acceptorCard, proposedSpans, proposerCard } from './paxos-cards.js';
 
 /** The keys of the network's messages are those of `PlayState.messages`, and a card's node is `PlayNode.node`. */
 export type PlayScene = {
@@ -98,7 +98,7 @@ const textWidth = 18;
 const shapes: readonly (readonly [Role, Omit<CardGroup, 'cards' | 'briefWidth'>])[] = [
   ['client', { title: 'CLIENTS', bodyRows: 0, textWidth: 11, column: 'left', isMinor: true }],
   ['proposer', { title: 'PROPOSERS', bodyRows: 3, textWidth, column: 'left', isMinor: false }],
-  ['acceptor', { title: 'ACCEPTORS', bodyRows: 3, textWidth, column: 'right', isMinor: false }],
+  ['acceptor', { title: 'ACCEPTORS', bodyRows: 2, textWidth, column: 'right', isMinor: false }],
   ['learner', { title: 'LEARNERS', bodyRows: 2, textWidth: 11, column: 'right', isMinor: true }],
 ];
 
@@ -120,24 +120,9 @@ function groupsOf(state: PlayState): readonly CardGroup[] {
 }
 
 function friendCard(friend: PlayNode, state: PlayState): Card {
-  const { node, name, processState, promisedBallot, vote, decidedProposal, isAcceptor } = friend;
-  const promised = textRow('promised', span(promisedBallot));
-  // Where room is short, a vote's ballot is left out if the row above has it. Otherwise the value is cut.
-  const voted =
-    vote === null
-      ? textRow('voted')
-      : textRow('voted', ...votedValue(vote.value, state), span(' '), {
-          ...span(vote.ballot),
-          isValue: vote.ballot !== promisedBallot,
-        });
-  const knowsRow = decidedProposal === '' ? null : textRow('knows', decided(decidedProposal));
-  const [wish, meter, knows] = [wishRow(friend, state), meterRowOf(friend, state), knowsRow].map(
-    (row) => row && minor(row),
-  );
-  const others = [wish, meter, knows].filter((row) => row != null);
-  const edgeRow = others.at(-1);
-  const promise = promisedBallot === '' ? nothing : span(promisedBallot, 'accent');
+  const { node, name, processState } = friend;
   return {
+    ...contentOf(friend, state),
     node,
     name,
     presence: processState === 'gone' ? 'dead' : processState,
@@ -145,10 +130,32 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
     standing: standingOf(friend),
     isLeader: false,
     side: sideOf(node, state.faults.groups),
+  };
+}
+
+function contentOf(friend: PlayNode, state: PlayState): CardContent {
+  const { roles, promisedBallot, vote, decidedProposal, isAcceptor, requestedValue, ballotProgress } = friend;
+  const acceptor = acceptorCard(promisedBallot, vote && { value: votedValue(vote.value, state), ballot: vote.ballot });
+  if (roles.join() === 'acceptor') return acceptor;
+  const { ballot = '', value: proposed = '' } = ballotProgress ?? {};
+  const value = proposedSpans(requestedValue, proposed === '' ? null : votedValue(proposed, state));
+  const meter = meterRowOf(friend, state) ?? undefined;
+  const decision = decidedProposal === '' ? null : decided(decidedProposal);
+  if (roles.join() === 'proposer') {
+    const meters = meter === undefined ? [] : [meter];
+    return proposerCard({ ballot, value, meters, awaited: meter, decided: decision, timer: null });
+  }
+  // A friend's promise and vote keep the body of a short card, and the rest takes turns in its lower edge.
+  const wish = value.length === 0 ? undefined : textRow(proposed === '' ? 'wants' : 'value', ...value);
+  const knows: CardRow | undefined = decision === null ? undefined : { ...textRow('knows', decision), rank: 1 };
+  const others = [wish, meter, knows].flatMap((row) => (row === undefined ? [] : [inEdge('lower', row)]));
+  const [promised = textRow(''), voted = promised] = acceptor.rows.map(({ edge, ...row }) => row);
+  return {
+    tag: ballot,
     rows: [...(isAcceptor ? [promised, voted] : []), ...others],
-    ...(edgeRow === undefined ? {} : { edgeRow }),
-    summary: knows ?? (isAcceptor ? (vote === null ? promised : voted) : (meter ?? wish ?? textRow(''))),
-    brief: knows != null ? decided(decidedProposal) : vote === null ? promise : valueSpan(`(${vote.value})`, 'voted'),
+    summary: isAcceptor ? (vote === null ? promised : voted) : (knows ?? wish ?? meter ?? textRow('')),
+    ...(knows?.type === 'text' ? { lines: [[span('knows ', 'dim'), ...knows.spans]] } : {}),
+    brief: decision ?? (isAcceptor ? acceptor.brief : nothing),
   };
 }
 
@@ -158,24 +165,18 @@ const votedValue = (value: string, { chosenValues }: PlayState): readonly Span[]
     ? [span('!', 'bad'), valueSpan(value, 'bad')]
     : [valueSpan(value, 'voted')];
 
-function wishRow({ ballotProgress, requestedValue }: PlayNode, state: PlayState): CardRow | null {
-  if (ballotProgress !== null && ballotProgress.value !== '')
-    return textRow('value', ...votedValue(ballotProgress.value, state));
-  return requestedValue === null ? null : textRow('wants', valueSpan(requestedValue));
-}
-
 /** The promises that a proposer has received in phase 1; else the votes that it, or a learner, has received. */
 function meterRowOf({ ballotProgress, receivedVotes, roles }: PlayNode, state: PlayState): CardRow | null {
   const answersOf = (names: readonly string[]): readonly boolean[] =>
     state.friends.filter(({ isAcceptor }) => isAcceptor).map(({ name }) => names.includes(name));
   if (ballotProgress?.phase === 'preparing') {
     const answers = answersOf(ballotProgress.promisedBy);
-    return { type: 'meter', label: 'promises', answers, needed: state.promiseQuorumSize, look: 'accent' };
+    return { type: 'meter', label: 'promises', rank: 3, answers, needed: state.promiseQuorumSize, look: 'accent' };
   }
   const isAsking = ballotProgress?.phase === 'accepting';
   if (!isAsking && receivedVotes.length === 0 && roles.join() !== 'learner') return null;
   const answers = answersOf(isAsking ? ballotProgress.acceptedBy : receivedVotes);
-  return { type: 'meter', label: 'votes', answers, needed: state.quorumSize, look: 'voted' };
+  return { type: 'meter', label: 'votes', rank: 3, answers, needed: state.quorumSize, look: 'voted' };
 }
 
 function troubleOf({ processState, mustAbstain }: PlayNode): Span | null {
@@ -183,10 +184,7 @@ function troubleOf({ processState, mustAbstain }: PlayNode): Span | null {
   return mustAbstain ? span('disk lost', 'warn') : null;
 }
 
-function standingOf({ name, roles, ballotProgress, isAcceptor, isProposer }: PlayNode): Span | null {
-  const standing = phaseStandings[ballotProgress?.phase ?? ''];
-  if (ballotProgress === null || standing === undefined)
-    return roles.length === 1 || isAcceptor === isProposer ? null : span(isAcceptor ? 'acceptor' : 'proposer', 'dim');
-  const text = `${ballotProgress.ballot} ${standing.text}`;
-  return widthOf(`${name}  ${text}`) <= textWidth ? span(text, standing.look) : standing;
+function standingOf({ roles, ballotProgress, isAcceptor, isProposer }: PlayNode): Span | null {
+  const role = roles.length === 1 || isAcceptor === isProposer ? null : isAcceptor ? 'acceptor' : 'proposer';
+  return phaseStandings[ballotProgress?.phase ?? ''] ?? (role === null ? null : span(role, 'dim'));
 }

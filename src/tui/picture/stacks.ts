@@ -1,7 +1,8 @@
 /**
- * Decides the height of the picture: which cards stand above which, and in what form. As room gets short, cards lose
- * rows, shrink to one line, and then to a cell.
+ * Decides the height of the picture: which cards stand above which, and in what form. As room gets short, timers go,
+ * then clients and learners shrink to lines and cells, and only then do the other cards lose rows and frames.
  */
+import type { NodeId } from '../../paxos/ballot.js';
 import { widthOf } from '../terminal/width.js';
 import type { Card, CardGroup, PictureColumn, Picture } from './model.js';
 
@@ -31,34 +32,39 @@ export type Stacking = {
 
 export const columns: readonly PictureColumn[] = ['left', 'right'];
 
-/** For major and minor groups: the most rows inside a frame, or the form without one. */
+/** The form of a group's cards, with the most rows inside a frame, or the most cells side by side. */
+type Size = { readonly form: CardForm; readonly most: number; readonly hasSpareRows?: boolean };
 type Level = { readonly major: Size; readonly minor: Size; readonly hasTitles: boolean };
-type Size = number | 'line' | 'cell';
 
+const framed = (most = Number.POSITIVE_INFINITY): Size => ({ form: 'framed', most });
+const cells = (most = Number.POSITIVE_INFINITY): Size => ({ form: 'cell', most });
+const roomy: Size = { ...framed(), hasSpareRows: true };
+const line: Size = { form: 'line', most: 1 };
 const titled = (major: Size, minor: Size): Level => ({ major, minor, hasTitles: true });
 const untitled = (major: Size, minor: Size): Level => ({ major, minor, hasTitles: false });
 
-/** The richest first. */
+/**
+ * The richest first. No card grows from one level to the next while there are frames, so a taller window never shows less. Two cells side by
+ * side still hold a decided value whole, which matters more than the second row of a frame.
+ */
 const levels: readonly Level[] = [
-  titled(9, 9),
-  titled(9, 2),
-  titled(9, 1),
-  titled(9, 'line'),
-  titled(4, 'line'),
-  titled(3, 'line'),
-  titled(2, 1),
-  titled(2, 'line'),
-  titled(1, 1),
-  titled(1, 'line'),
-  titled(2, 'cell'),
-  titled(1, 'cell'),
-  untitled(1, 'line'),
-  titled('line', 'line'),
-  titled('line', 'cell'),
-  untitled('line', 'line'),
-  untitled('line', 'cell'),
-  titled('cell', 'cell'),
-  untitled('cell', 'cell'),
+  titled(roomy, roomy),
+  titled(framed(), framed()),
+  titled(framed(), framed(1)),
+  titled(framed(), line),
+  titled(framed(), cells(2)),
+  titled(framed(4), cells(2)),
+  titled(framed(3), cells(2)),
+  titled(framed(2), cells(2)),
+  titled(framed(1), cells(2)),
+  titled(framed(1), cells(3)),
+  titled(framed(1), cells()),
+  untitled(framed(1), cells()),
+  titled(line, cells(2)),
+  titled(line, cells()),
+  untitled(line, cells()),
+  titled(cells(), cells()),
+  untitled(cells(), cells()),
 ];
 
 export type GroupsByColumn = { readonly [Name in PictureColumn]: readonly CardGroup[] };
@@ -80,13 +86,15 @@ type Room = {
   readonly heightMax: number;
   /** The poorest form that major groups may take. */
   readonly poorest: CardForm;
+  /** The nodes that need a row to themselves, for the cells of a log beside them. */
+  readonly rowed: readonly NodeId[];
 };
 
 /** The richest stacking that fits; null if there is none. */
 export function stack(groups: GroupsByColumn, room: Room): Stacking | null {
-  const allowed = levels.filter(({ major }) => formRanks[formOf(major)] <= formRanks[room.poorest]);
+  const allowed = levels.filter(({ major }) => formRanks[major.form] <= formRanks[room.poorest]);
   const fitting = (left: Level, right: Level): Stacking | null => {
-    const stacking = stackAt(groups, { left, right }, room.widths);
+    const stacking = stackAt(groups, { left, right }, room);
     return stacking.height <= room.heightMax ? stacking : null;
   };
   const common = allowed.find((level) => fitting(level, level) !== null);
@@ -97,12 +105,11 @@ export function stack(groups: GroupsByColumn, room: Room): Stacking | null {
 }
 
 const formRanks = { framed: 0, line: 1, cell: 2 };
-const formOf = (size: Size): CardForm => (typeof size === 'number' ? 'framed' : size);
 
 function stackAt(
   groups: GroupsByColumn,
   chosen: { readonly [Name in PictureColumn]: Level },
-  widths: Room['widths'],
+  { widths, rowed }: Room,
 ): Stacking {
   const sidesIn = (column: PictureColumn): readonly (number | null)[] =>
     groups[column].flatMap(({ cards }) => cards.map(({ side }) => side));
@@ -119,7 +126,9 @@ function stackAt(
       const hasTitle = chosen[column].hasTitles && group.title !== '' && lastGroups.get(column) !== group;
       lastGroups.set(column, group);
       const title = isFirstFree ? `${group.title} reach all sides` : hasTitle ? group.title : null;
-      return [stackOf(group, cards, title, chosen[column], widths[column])];
+      const size = group.isMinor ? chosen[column].minor : chosen[column].major;
+      const isRowed = size.form === 'cell' && cards.some(({ node }) => rowed.includes(node));
+      return [stackOf(group, cards, title, isRowed ? line : size, widths[column])];
     });
   const bands = sides.map(
     (side): Band => ({
@@ -133,11 +142,11 @@ function stackAt(
   return { bands, free, height: Math.max(bandsHeight, stacksHeight(free?.stacks ?? [])) };
 }
 
-function stackOf(group: CardGroup, cards: readonly Card[], title: string | null, level: Level, width: number): Stack {
-  const size = group.isMinor ? level.minor : level.major;
-  const form = formOf(size) === 'framed' && group.bodyRows === 0 ? 'line' : formOf(size);
-  const cardHeight = typeof size === 'number' && form === 'framed' ? Math.min(size, group.bodyRows) + 2 : 1;
-  const perRowMax = form === 'cell' ? Math.max(1, Math.floor(width / cellWidthOf(group))) : 1;
+function stackOf(group: CardGroup, cards: readonly Card[], title: string | null, size: Size, width: number): Stack {
+  const form = size.form === 'framed' && group.bodyRows === 0 ? 'line' : size.form;
+  const bodyRows = group.bodyRows - (size.hasSpareRows === true ? 0 : (group.spareRows ?? 0));
+  const cardHeight = form === 'framed' ? Math.min(size.most, bodyRows) + 2 : 1;
+  const perRowMax = form === 'cell' ? Math.max(1, Math.min(size.most, Math.floor(width / cellWidthOf(group)))) : 1;
   const rows = Math.ceil(cards.length / perRowMax);
   const cardsPerRow = Math.ceil(cards.length / rows);
   const height = (title === null ? 0 : 1) + rows * cardHeight;

@@ -1,5 +1,5 @@
 /** What one node has counted, proposed, voted for and learned lately. A restart leaves only what is on its disk. */
-import { type Ballot, compareBallots, type Decree, type NodeId } from '../../paxos/ballot.js';
+import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { Message } from '../../paxos/message.js';
 import type { ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
@@ -25,6 +25,8 @@ export class NodeProgress {
   votes: Tally | null = null;
   /** The value that the node last proposed. */
   offer: { readonly decree: Decree; readonly value: string } | null = null;
+  /** In the newest single decree: the first value that a client asked of the proposer, and its newest proposal. */
+  proposing: { readonly decree: Decree; readonly own: string | null; readonly proposal: Proposal | null } | null = null;
   /** When a client last began an operation. */
   invokedAtMs = 0;
   /** Number of lines that a learner has printed. */
@@ -63,6 +65,9 @@ export class NodeProgress {
 
   #count(message: Message, from: NodeId): void {
     switch (message.type) {
+      case 'request':
+        this.#propose(message.decree, message.value, null);
+        break;
       case 'promise':
         this.promises = withAnswer(this.promises, message.decree, message.ballot, from);
         break;
@@ -88,6 +93,7 @@ export class NodeProgress {
         break;
       case 'propose':
         this.offer = { decree: event.decree, value: event.proposal.value };
+        this.#propose(event.decree, null, event.proposal);
         break;
       case 'invoke':
         this.invokedAtMs = atMs;
@@ -115,6 +121,12 @@ export class NodeProgress {
         this.lineCount = event.from + event.lines.length;
         break;
     }
+  }
+
+  #propose(decree: Decree, own: string | null, proposal: Proposal | null): void {
+    if (this.proposing !== null && decree < this.proposing.decree) return;
+    const known = this.proposing?.decree === decree ? this.proposing : null;
+    this.proposing = { decree, own: known?.own ?? own, proposal: proposal ?? known?.proposal ?? null };
   }
 
   #put(entry: LogEntry): void {

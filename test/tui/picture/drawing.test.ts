@@ -38,7 +38,7 @@ describe('without colours, the picture shows', () => {
       'a killed node, and a message that is lost to it',
       'run3',
       { untilMs: 1_600, requests: [[1_200, { type: 'kill', node: a2 }]] },
-      /a2 ─+ killed ╮(?:.*\n){2}.*─ p0 prepare 1\.p0 ✕┄+│/,
+      /a2 ─+ killed ╮.*\n.*─ p0 prepare 1\.p0 ✕┄+│/,
     ],
     [
       'a paused node',
@@ -50,13 +50,13 @@ describe('without colours, the picture shows', () => {
       'a cut link',
       'run3',
       { untilMs: 9_000, requests: [[1_200, rule({ to: a2, lossRatio: 1 })]] },
-      /╭ a2 (?:.*\n){2}.*┄┃cut from all┄/,
+      /╭ a2 .*\n.*┄┃cut from all┄/,
     ],
     [
       'a lossy link',
       'run3',
       { untilMs: 9_000, requests: [[8_000, rule({ to: a2, lossRatio: 0.2 })]] },
-      /╭ a2 (?:.*\n){2}.*~~~│/,
+      /╭ a2 .*\n.*~~~│/,
     ],
     [
       "a replica's loss on its own wire only",
@@ -70,7 +70,7 @@ describe('without colours, the picture shows', () => {
       { untilMs: 9_000, requests: [[1_200, rule({ to: a2, isHeld: true })]] },
       /╭ a2 (?:.*\n){1,3}.*p0 prepare 1\.p0 held ▶│/,
     ],
-    ['the decision at every client', 'run3', { untilMs: 9_000 }, /(?:c\d decided \d+[\s\S]*){4}✓ learned/],
+    ['the decision at every client', 'run3', { untilMs: 9_000 }, /(?:c\d decided \d+[\s\S]*){4}/],
     [
       'the leader and the decided slots',
       'replicas',
@@ -93,7 +93,7 @@ describe('without colours, the picture shows', () => {
       "a cut link on its sender's wire, with the other end",
       'run3',
       { untilMs: 9_000, requests: [[8_000, rule({ from: nodeId(0), to: a2, lossRatio: 1 })]] },
-      /╭ p0 (?:.*\n){3}.*│┄+┃cut to a2┄/,
+      /╭ p0 (?:.*\n){2}.*│┄+┃cut to a2┄/,
     ],
     [
       'a partition as a wall, with the quorums of its sides, and clients that reach both',

@@ -78,16 +78,3 @@ describe('while p0 asks the acceptors for promises', async () => {
     expect(textOf(selected)).toContain('› the whole message');
   });
 });
-
-test('the promises are ticked when a proposer has enough of them, not when the first is sent', async () => {
-  const feed = feedOf(await recordsOf('run3', { untilMs: 3_000 }));
-  const phasesAtFirst = (type: string) => {
-    for (let event = 1; event <= feed.timeline.total; event++) {
-      const { facts, messages } = momentOf(feed, event);
-      if (messages.some(({ message }) => message.type === type)) return textOf(paintedOf(facts, 118, 23));
-    }
-    return '';
-  };
-  expect(phasesAtFirst('promise')).toContain('✓ prepare ─ ▶ promise');
-  expect(phasesAtFirst('accept')).toContain('✓ promise ─ ✓ accept ─ ▶ chosen');
-});

@@ -77,5 +77,5 @@ test('a delivered message travels to its card, which then changes, and the answe
 
 test('a card that is too short for its meter has it in its lower edge', () => {
   const moves = ['propose Amy value=Alien', 'deliver Amy->Ben prepare', 'deliver all promise'];
-  expect(textOf(painted(playedFreely(fiveFriends, ...moves).state()))).toContain('╰ promises ○ ● ○ ○ ○ ╯');
+  expect(textOf(painted(playedFreely(fiveFriends, ...moves).state()))).toContain('╰ wants Alien ○●○○○ ');
 });

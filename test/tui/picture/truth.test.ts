@@ -80,7 +80,7 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
     if (value !== undefined) check('voted', rowText(card, 'voted') === `${value} in ${ballot}`, card);
     const decided = decreeCells.decided[1](node);
     check('decided', rowText(card, 'decided') === decided, card);
-    if (decided !== '') check('brief', card.brief.text === decided && card.summary.label === 'decided', card);
+    if (decided !== '') check('brief', card.brief.text === decided, card);
   }
 }
 

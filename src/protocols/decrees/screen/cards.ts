@@ -1,14 +1,15 @@
-/** The picture of single decrees: clients, proposers, acceptors and learners, and the phase that the decree is in. */
+/** The picture of single decrees: clients, proposers, acceptors and learners. */
+import { compareBallots } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Role } from '../../../paxos/layout.js';
 import { ballotText } from '../../../views/cluster/node-cells.js';
-import { countDecidedNodes } from '../../../views/cluster/outcome.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import {
   type CardContent,
   cardOf,
   decreeLabel,
   meterRow,
+  inEdge,
   minor,
   nothing,
   phaseStandings,
@@ -27,6 +28,7 @@ import {
   decisionSpan,
   valueSpan,
 } from '../../../tui/picture/model.js';
+import { acceptorCard, proposedSpans, proposerCard } from '../../../tui/picture/paxos-cards.js';
 import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { requestedValueOf } from '../view/cells.js';
 
@@ -50,8 +52,9 @@ const shapes: readonly RoleShape[] = [
     role: 'proposer',
     title: 'PROPOSERS',
     content: proposerContent,
-    bodyRows: 5,
-    textWidth: 16,
+    bodyRows: 4,
+    spareRows: 1,
+    textWidth: 20,
     briefWidth: 5,
     column: 'left',
     isMinor: false,
@@ -60,8 +63,8 @@ const shapes: readonly RoleShape[] = [
     role: 'acceptor',
     title: 'ACCEPTORS',
     content: acceptorContent,
-    bodyRows: 3,
-    textWidth: 17,
+    bodyRows: 2,
+    textWidth: 18,
     briefWidth: 5,
     column: 'right',
     isMinor: false,
@@ -70,7 +73,8 @@ const shapes: readonly RoleShape[] = [
     role: 'learner',
     title: 'LEARNERS',
     content: learnerContent,
-    bodyRows: 3,
+    bodyRows: 2,
+    spareRows: 1,
     textWidth: 11,
     briefWidth: 3,
     column: 'right',
@@ -107,7 +111,7 @@ export function decreePicture(facts: RunFacts): Picture {
       phase1: quorumOf(facts, 'phase1').needed,
       phase2: quorumOf(facts, 'phase2').needed,
     },
-    captions: phaseCaptions(facts),
+    captions: [],
     cornerText: `decree ${facts.cluster.decree}`,
     labelOf: (message) => decreeLabel(message, (ballot) => ballotText(ballot, facts)),
   };
@@ -125,16 +129,17 @@ function cardWithElection(node: NodeView, facts: RunFacts, content: CardContent)
 
 function manyRolesCard(node: NodeView, facts: RunFacts): Card {
   const contents = shapes.filter(({ role }) => node.roles.includes(role)).map(({ content }) => content(node, facts));
+  const decided = decidedRow(node, facts);
   const byLabel = new Map(contents.flatMap(({ rows }) => rows).map((row) => [row.label, row]));
+  if (decided !== null) byLabel.set(decided.label, inEdge('lower', { ...decided, rank: 1 }));
   const main = (node.ballot === null ? contents.find((each) => each.brief !== nothing) : undefined) ?? contents[0];
-  const summary = decidedRow(node, facts) ?? main?.summary ?? textRow('');
-  const rows = [textRow('roles', span(node.roles.map((role) => role.slice(0, 4)).join(' '))), ...byLabel.values()];
-  const standing = contents.find((each) => each.standing != null)?.standing ?? null;
+  const roles = minor(textRow('roles', span(node.roles.map((role) => role.slice(0, 4)).join(' '))));
   return cardWithElection(node, facts, {
-    rows,
-    summary,
+    rows: [roles, ...byLabel.values()],
+    summary: decided ?? main?.summary ?? textRow(''),
     brief: decidedSpan(node, facts) ?? main?.brief ?? nothing,
-    standing,
+    tag: ballotText(node.ballot, facts),
+    standing: contents.find((each) => each.standing != null)?.standing ?? null,
   });
 }
 
@@ -156,17 +161,12 @@ function decidedRow(node: NodeView, facts: RunFacts): CardRow | null {
   return value === null ? null : textRow('decided', value);
 }
 
-/** The value that the node has proposed in the current decree; empty if there is none. */
-function offeredValue(node: NodeView, facts: RunFacts): string {
-  const { offer } = progressOf(node, facts);
-  return offer?.decree === facts.cluster.decree ? offer.value : '';
-}
-
 function clientContent(node: NodeView, facts: RunFacts): CardContent {
   const value = requestedValueOf(node, facts) ?? '';
-  const wish = value === '' ? textRow('', span('no value', 'dim')) : textRow('wants', valueSpan(value));
+  const wish = value === '' ? textRow('', span('no value', 'dim')) : minor(textRow('wants', valueSpan(value)));
   const summary = decidedRow(node, facts) ?? wish;
-  return { rows: [summary], summary, brief: decidedSpan(node, facts) ?? nothing };
+  const asked = value === '' ? nothing : valueSpan(value);
+  return { rows: [summary], summary, brief: decidedSpan(node, facts) ?? asked };
 }
 
 function quorumOf({ cluster: { preset } }: RunFacts, phase: 'phase1' | 'phase2') {
@@ -180,85 +180,42 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const about = { decree: facts.cluster.decree, ballot };
   const promises = meterRow('promises', progress.promises, about, quorumOf(facts, 'phase1'));
   const votes = meterRow('votes', progress.votes, about, quorumOf(facts, 'phase2'));
-  const value = ballotPhase === 'preparing' || ballot === null ? '' : offeredValue(node, facts);
-  const last = decidedRow(node, facts) ?? timerRow(node, facts);
-  const meter = { preparing: promises, accepting: votes }[ballotPhase];
+  const { own = null, proposal = null } =
+    ballot !== null && progress.proposing?.decree === about.decree ? progress.proposing : {};
+  const isOfBallot = proposal !== null && ballot !== null && compareBallots(proposal.ballot, ballot) === 0;
   return {
+    ...proposerCard({
+      ballot: ballotText(ballot, facts),
+      value: proposedSpans(own, isOfBallot ? [undecidedSpan(proposal.value, facts)] : null),
+      meters: [promises, votes],
+      awaited: { preparing: promises, accepting: votes }[ballotPhase],
+      decided: decidedSpan(node, facts),
+      timer: timerRow(node, facts),
+    }),
     // A proposer that stops because it has learned the decision has not failed.
     standing:
       ballotPhase === 'given up' && node.decidedProposal !== null
         ? span('done', 'dim')
         : (phaseStandings[ballotPhase] ?? null),
-    tag: ballotText(ballot, facts),
-    rows: [
-      textRow('ballot', span(ballotText(ballot, facts))),
-      minor(textRow('value', undecidedSpan(value, facts))),
-      meter === promises ? promises : minor(promises),
-      meter === votes ? votes : minor(votes),
-      ...(last === null ? [] : [last]),
-    ],
-    summary: decidedRow(node, facts) ?? meter ?? last ?? textRow('', span('idle', 'dim')),
-    brief: decidedSpan(node, facts) ?? (ballot === null ? nothing : span(ballotText(ballot, facts), 'accent')),
   };
 }
 
-function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
-  const { promisedBallot, acceptedProposal: vote } = node;
-  const promised = textRow('promised', withTopic('promise', span(ballotText(promisedBallot, facts))));
-  const voted =
-    vote === null
-      ? textRow('voted')
-      : textRow('voted', undecidedSpan(vote.value, facts), span(` in ${ballotText(vote.ballot, facts)}`));
-  const decided = decidedRow(node, facts);
-  const hasMovedOn = vote !== null && ballotText(vote.ballot, facts) !== ballotText(promisedBallot, facts);
-  const promise = promisedBallot === null ? nothing : span(ballotText(promisedBallot, facts), 'accent');
-  return {
-    standing: hasMovedOn ? span(`promised ${promise.text}`, 'accent') : null,
-    rows: [promised, voted, ...(decided === null ? [] : [decided])],
-    summary: decided ?? (vote === null ? promised : voted),
-    brief: decidedSpan(node, facts) ?? (vote === null ? promise : undecidedSpan(`(${vote.value})`, facts)),
-  };
+function acceptorContent({ promisedBallot, acceptedProposal: vote }: NodeView, facts: RunFacts): CardContent {
+  return acceptorCard(
+    ballotText(promisedBallot, facts),
+    vote && { value: [undecidedSpan(vote.value, facts)], ballot: ballotText(vote.ballot, facts) },
+  );
 }
 
 function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const tally = progressOf(node, facts).votes;
   const about = { decree: facts.cluster.decree, ballot: tally?.ballot ?? null };
   const votes = meterRow('votes', tally, about, quorumOf(facts, 'phase2'));
-  const timer = timerRow(node, facts);
+  const decided = decidedRow(node, facts);
+  const last = decided === null ? timerRow(node, facts) : inEdge('lower', decided);
   return {
-    rows: [minor(votes), decidedRow(node, facts) ?? textRow('decided'), ...(timer === null ? [] : [minor(timer)])],
-    summary: decidedRow(node, facts) ?? votes,
+    rows: last === null ? [votes] : [votes, last],
+    summary: decided ?? votes,
     brief: decidedSpan(node, facts) ?? nothing,
   };
-}
-
-/** How far the decree has come. A step is ticked only if some node has taken it: a broken Paxos may skip one. */
-function phaseCaptions(facts: RunFacts): readonly (readonly Span[])[] {
-  const nodes = nodesOf(facts);
-  const { cluster } = facts;
-  const { sentTypes = [], decidedValues = [] } = cluster.activity?.decrees.summaryOf(cluster.decree) ?? {};
-  const { decidedCount, totalCount } = countDecidedNodes(cluster);
-  const reached: readonly (readonly [name: string, isDone: boolean])[] = [
-    ['roles', sentTypes.length > 0 || nodes.some(({ hasAssignedRole }) => hasAssignedRole)],
-    ['request', sentTypes.includes('request')],
-    ['prepare', sentTypes.includes('prepare')],
-    // One promise does not end the first phase. A proposer that has enough of them asks for votes.
-    ['promise', sentTypes.includes('promise') && sentTypes.includes('accept')],
-    ['accept', sentTypes.includes('accept')],
-    ['chosen', facts.chosenProposal !== null || decidedValues.length > 0],
-    ['learned', decidedCount > 0 && decidedCount === totalCount],
-  ];
-  const next = reached.findLastIndex(([, isDone]) => isDone) + 1;
-  const steps = reached.map(([name, isDone], index) => {
-    if (index >= next) return index === next ? span(`▶ ${name}`, 'key') : span(name, 'dim');
-    return isDone ? span(`✓ ${name}`, 'good') : span(`no ${name}`, 'warn');
-  });
-  const joined = (shown: readonly Span[], gap: string): readonly Span[] =>
-    shown.flatMap((step, index) => (index === 0 ? [step] : [span(gap, 'faint'), step]));
-  const near = Math.max(0, Math.min(steps.length - 3, next - 1));
-  return [
-    [span('Phases  ', 'dim'), ...joined(steps, ' ─ ')],
-    joined(steps, '  '),
-    joined(steps.slice(near, near + 3), '  '),
-  ];
 }

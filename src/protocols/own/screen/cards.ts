@@ -4,6 +4,7 @@ import type { Message } from '../../../paxos/message.js';
 import {
   type CardContent,
   cardOf,
+  inEdge,
   minor,
   nodesWithRole,
   nothing,
@@ -68,7 +69,7 @@ function cardGroupOf({ role, title, nodes, column }: RoleGroup, facts: RunFacts,
     .map(bodyFields)
     .map((fields) => Math.max(fields.length / 2, packedRows(fields, [], textWidth).length));
   const bodyRows = Math.min(fieldRowsMax, Math.ceil(maxOf(rowCounts, 1))) + (hasCells ? 1 : 2);
-  return { title, cards, bodyRows, textWidth, briefWidth: 9, column, isMinor: false };
+  return { title, cards, bodyRows, spareRows: 1, textWidth, briefWidth: 9, column, isMinor: false };
 }
 
 const decisionCells = (nodes: readonly NodeView[], { cluster }: RunFacts): CellLog => ({
@@ -88,7 +89,7 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, isInRol
   const packed = packedRows(bodyFields(node), changedNames, textWidth);
   const rows = packed.length <= fieldRowsMax ? packed : [...packed.slice(0, fieldRowsMax - 1), moreRow];
   const value = hasCells ? undefined : decisions.at(-1)?.value;
-  const decided = value === undefined ? [] : [textRow('', span('decided ', 'dim'), decisionSpan(value, 'slot 0'))];
+  const decided = value === undefined ? [] : [inEdge('lower', textRow('decided', decisionSpan(value, 'slot 0')))];
   const timer = timerRow(node, facts);
   const counts = textRow('', span(`${formatThousands(node.receivedMessages)} messages in`, 'dim'));
   const [first = counts, ...others] = rows;
@@ -103,12 +104,7 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, isInRol
   return {
     standing,
     isLeader: node.isLeader,
-    // A short card drops its minor rows from the top, so of the fields all but the first two rows go first.
-    rows: [
-      first,
-      ...others.map((row, index) => (index === 0 && value === undefined ? row : minor(row))),
-      ...decided,
-    ].concat(timer === null ? [] : [minor(timer)]),
+    rows: [first, ...others.map(minor), ...decided, ...(timer === null ? [] : [timer])],
     summary: decided[0] ?? rows.find(hasValue) ?? counts,
     brief: brief === '' ? nothing : brief === value ? decisionSpan(brief, 'slot 0') : valueSpan(brief),
   };
