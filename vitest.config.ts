@@ -23,6 +23,7 @@ const quickProcesses = ['cli/decisions', 'terminal/run2', 'cluster/replicas', 'c
 const slow = 'test/**/*.slow.test.ts';
 /** Pure tests that sweep over many seeds or scenarios. They run with the slow ones, but before them. */
 const sweeps = [
+  'test/tui/picture/ranks.test.ts',
   'test/checker/{changed-facts,lost-tails,missing-records,quirks}.test.ts',
   'test/protocols/*/lab/{*fault-profiles,blocked-after-faults,explore/log}.test.ts',
   'test/sim/{coverage-goals,random-user,run-seed,strokes-seeds}.test.ts',

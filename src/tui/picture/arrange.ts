@@ -204,7 +204,7 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
     }
   };
 
-  /** Spare rows go between the stacks, then between lines. The rest centres the column. */
+  /** Spare rows go between the stacks, then between lines. The rest centres a single stack; several begin at the top. */
   const placeColumn = (stacks: readonly Stack[], column: PictureColumn, top: number, room: number): void => {
     let spare = room - stacksHeight(stacks);
     const gap = spare >= stacks.length - 1 ? 1 : 0;
@@ -212,7 +212,7 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
     const spreadRows = ({ form, cards }: Stack): number => (form === 'line' ? cards.length - 1 : 0);
     const spread = stacks.reduce((sum, each) => sum + spreadRows(each), 0);
     const isSpread = spare >= spread;
-    let y = top + ((isSpread ? spare - spread : spare) >> 1);
+    let y = top + (stacks.length > 1 ? 0 : (isSpread ? spare - spread : spare) >> 1);
     const hasTitle = titles.some(({ x }) => x === xs[column] + 1) || stacks.some(({ title }) => title !== null);
     for (const each of stacks) {
       placeStack(each, column, y, isSpread && each.form === 'line' ? 2 : each.cardHeight, hasTitle);

@@ -198,8 +198,9 @@ function fitted(spans: readonly Span[], room: number, values: ValuesInSight): re
   if (last?.isKept !== true) return values.fit(spans, room);
   const before = spans.slice(0, -1);
   const rest = room - widthOf(last.text);
-  const words = spansWidth(before.filter(({ isValue }) => !isValue));
-  const hasRoom = rest >= Math.min(words + valueWidthMin, spansWidth(before));
+  const valueAt = before.findLastIndex(({ isValue }) => isValue);
+  const valueWidth = Math.min(valueWidthMin, spansWidth(before.slice(valueAt, valueAt + 1)));
+  const hasRoom = rest >= spansWidth(before.slice(0, valueAt)) + valueWidth;
   return hasRoom ? [...values.fit(before, rest), last] : values.fit(spans, room);
 }
 

@@ -48,14 +48,17 @@ export function acceptorCard(promised: string, vote: Vote | null): CardContent {
   const promise = promised === '' ? nothing : withTopic('promise', span(promised, 'accent'));
   // A vote's ballot yields to its value only if the promise says the same.
   const cast =
-    vote === null ? [] : [...vote.value, { ...span(` in ${vote.ballot}`), isKept: vote.ballot !== promised }];
-  const voted = textRow('voted', ...cast);
+    vote === null ? [] : [...vote.value, span(' in'), { ...span(` ${vote.ballot}`), isKept: vote.ballot !== promised }];
+  const [promisedRow, voted] = [textRow('promised', promise), textRow('voted', ...cast)];
   const [promisedWord, votedWord] = [span('promised ', 'dim'), span(' voted ', 'dim')];
   const shortest = vote?.ballot === promised ? [votedWord, ...vote.value] : [span(' '), ...cast];
   const value = vote?.value.at(-1);
   return {
-    rows: [inEdge('upper', textRow('promised', promise)), inEdge('lower', voted)],
-    summary: voted,
+    rows: [
+      promised === '' ? promisedRow : inEdge('upper', promisedRow),
+      vote === null ? voted : inEdge('lower', voted),
+    ],
+    summary: vote === null ? textRow('', span('no vote', 'dim')) : voted,
     lines:
       vote === null
         ? [[promisedWord, promise], [promise]]

@@ -154,7 +154,7 @@ function contentOf(friend: PlayNode, state: PlayState): CardContent {
     tag: ballot,
     rows: [...(isAcceptor ? [promised, voted] : []), ...others],
     summary: isAcceptor ? (vote === null ? promised : voted) : (knows ?? wish ?? meter ?? textRow('')),
-    ...(knows?.type === 'text' ? { lines: [[span('knows ', 'dim'), ...knows.spans]] } : {}),
+    ...(decision === null ? {} : { lines: ['knows ', '✓ '].map((label) => [span(label, 'dim'), decision]) }),
     brief: decision ?? (isAcceptor ? acceptor.brief : nothing),
   };
 }

@@ -47,7 +47,7 @@ export const marks = {
   },
   wants: {
     sample: span('wants'),
-    meaning: 'the film that a proposer would like; "value" is what it does propose',
+    meaning: 'the film that a proposer would like; after → is what it must propose',
     isInSight: hasFriend(({ requestedValue, name }) => name === 'Cal' && requestedValue !== null),
   },
   report: {

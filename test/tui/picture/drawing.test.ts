@@ -122,7 +122,7 @@ describe('without colours, the picture shows', () => {
       },
       /│●─* p0→a2 a3 prepare.*[\s\S]*═ ✕ ═/,
     ],
-    ['rival ballots apart', 'run2', { untilMs: 2_300 }, /(?:p\d prepare 1\.p\d ▶.*\n.*){3}/],
+    ['rival ballots apart', 'run2', { untilMs: 2_300 }, /(?:p\d(?:→a\d)? prepare 1\.p\d ▶.*\n.*){3}/],
     ['the newest values of the learners', 'multicast', { untilMs: 30_000 }, /learned 200[\s\S]*✓ all learned/],
     [
       'rates, if the trace has no messages',
