@@ -15,7 +15,7 @@ import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../faults/grammar/fault-grammar.js';
 import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
-import { chosenProposalIn } from '../views/cluster/outcome.js';
+import { outcomeText } from '../tui/picture/headline.js';
 import { formatSeconds } from '../views/words/words.js';
 import { button, create, elementById, fill, linkTimes } from './elements.js';
 import type { RunStory } from './run-story.js';
@@ -63,18 +63,12 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
       .filter(isShort)
       .map((node) => create('li', { class: isAlive(node) ? null : 'gone' }, name(node), cell('span', shortText, node))),
   );
-  showOutcome(outcomeText(moment));
+  showOutcome(outcomeText({ ...moment, elapsedMs: cluster.lastRecordAtMs }));
 }
 
 /** The line keeps its height, so a long outcome is whole only in its tooltip. */
 export function showOutcome(text: string): void {
   fill('outcome', create('span', { title: text }, text));
-}
-
-function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | 'turns' | 'traffic'>): string {
-  const chosenProposal = chosenProposalIn(turns.turningPoints, cluster);
-  const outcomes = protocolViews[cluster.protocol].outcome({ cluster, traffic, chosenProposal }, false);
-  return outcomes.flatMap(({ text }) => (text === '' ? [] : [text])).join(' · ');
 }
 
 /** Maximum number of milestones listed for each alternative run (branch) in a comparison. */
@@ -92,7 +86,11 @@ export function showComparison(branches: readonly (readonly [title: string, stor
       const more = milestones.length - comparedMilestonesMax;
       return [
         create('h2', {}, title),
-        create('p', {}, `${verdictTexts[verdict.state]}: ${outcomeText(feed)}`),
+        create(
+          'p',
+          {},
+          `${verdictTexts[verdict.state]}: ${outcomeText({ ...feed, verdict, elapsedMs: feed.cluster.lastRecordAtMs })}`,
+        ),
         create(
           'ul',
           {},

@@ -40,6 +40,7 @@ const lookClasses: { readonly [Name in LookName]: string } = {
   leader: 'bold',
   alarm: 'bad bold chip',
   goodChip: 'good chip',
+  votedChip: 'voted chip',
   warnChip: 'warn chip',
   badChip: 'bad chip',
   accentChip: 'accent bold chip',

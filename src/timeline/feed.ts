@@ -100,9 +100,9 @@ export class RecordFeed {
     this.turns = new TurningPointFold(options.turningPointsMax ?? turningPointsMax);
     this.judge = createJudge(true, options.violationsMax ?? violationsMax);
     // Past events take their cluster from the judge.
-    const createCluster = () => createClusterView(new Activity());
-    this.cluster = createCluster();
-    this.judge.blockedReason.view = createCluster();
+    const inOrder = new Activity();
+    this.cluster = createClusterView(new Activity(inOrder.news));
+    this.judge.blockedReason.view = createClusterView(inOrder);
     this.timeline = new Timeline(this, options);
   }
 

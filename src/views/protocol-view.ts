@@ -4,8 +4,8 @@
  */
 import {
   type DecidingRun,
-  type Outcome,
-  answeredRequestsOutcome,
+  type RunOutcome,
+  answeredState,
   decreeOutcome,
   type TypedOutcome,
 } from './cluster/outcome.js';
@@ -28,8 +28,8 @@ export type ProtocolView = {
   /** Keeps the protocol's fields of the nodes and of the cluster up to date. */
   createTracker(preset: Preset): NodeTracker;
   readonly nodeTable: NodeTableContent;
-  /** What has been decided so far, for a header. `isShort` selects the shortest wording. */
-  outcome(run: DecidingRun, isShort: boolean): readonly Outcome[];
+  /** What has been decided so far, for a header. `seesAllVotes` is false if the trace has gaps, or lacks steps. */
+  outcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome;
   /** What has become of the newest typed request; null if there is none. */
   typedOutcome?(run: ShownRun): TypedOutcome | null;
   /** Whether to count the messages and the time that each request costs. */
@@ -74,10 +74,10 @@ type Explanations = {
 export const plainView: ProtocolView = {
   createTracker: () => plainTracker,
   nodeTable: plainNodeTable,
-  outcome: (run, isShort) =>
+  outcome: (run, seesAllVotes) =>
     protocolLayouts[run.cluster.protocol].unit === 'decree'
-      ? decreeOutcome(run, isShort)
-      : [answeredRequestsOutcome(run)],
+      ? decreeOutcome(run, seesAllVotes)
+      : { state: answeredState(run), notes: [] },
   clientRequests: {
     findProblem: problemOfValue,
     toInput: (typed) => typed,

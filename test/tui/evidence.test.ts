@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
-import { headerSentence } from '../../src/tui/panes/header.js';
+import { headlineOf } from '../../src/tui/picture/headline.js';
 import { Store } from '../../src/tui/store.js';
 import { momentExamplesOf } from '../../src/views/diagram/moments.js';
 import { feedOf, screenOf, stateAt } from './scene.js';
@@ -35,7 +35,7 @@ test.each(bugs)('n and N visit all violations of %s, and their count stays the s
     expect(store.state.evidence).toMatchObject({ index, steps: { length: violations.length } });
     expect(store.state.evidence?.steps[index]?.text).toContain(text);
     expect(store.facts.verdict.violationCount).toBe(violations.length);
-    expect(headerSentence(store.state, store.facts).text).toBe(text);
+    expect(headlineOf(store.facts).trouble).toBe(text);
     press('n');
   }
   press('N');

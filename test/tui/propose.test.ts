@@ -3,9 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { headerSentence } from '../../src/tui/panes/header.js';
 import { nodeNamed, nodesOf } from '../../src/tui/state/facts.js';
-import { factsOf, feedOf, footerRows, presetNamed, press, stateAt, headerRows } from './scene.js';
+import { factsOf, feedOf, footerRows, presetNamed, press, stateAt, headline } from './scene.js';
 import { createWorldSession } from './world-session.js';
 import { clientRequestCell } from '../../src/protocols/decrees/view/cells.js';
 import { typedOutcome } from '../../src/views/cluster/typed-outcome.js';
@@ -35,7 +34,7 @@ async function openRun(preset: string, atMs: number) {
       expect(commands).toHaveLength(1);
       for (const command of commands) if (command.type === 'request') await run.request(command.request);
     },
-    sentence: () => headerSentence(stateAt(80, 24), facts()).text,
+    sentence: () => headline(facts()),
     node: (label: string) => nodeNamed(facts(), label)?.node ?? nodeId(-1),
     submitted: (decree: number) =>
       records
@@ -59,7 +58,7 @@ describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
     expect(nodesOf(facts).flatMap((node) => clientRequestCell[1](node, facts) || [])).toEqual([
       'wants "99" to be chosen',
     ]);
-    expect(run.sentence()).toMatch(/^99 is decided in decree 1, by ballot 1\.p\d\.$/);
+    expect(run.sentence()).toMatch(/^DECIDED 99 .* all learners and clients know$/);
     expect(facts.verdict.state).toBe('holds');
   });
 
@@ -94,7 +93,7 @@ test.each([
   await run.enter(keys, text);
   run.wait(5_000);
   expect(run.facts().cluster.typedValue).toMatchObject({ decree: 0, outcome: { lostReason: { kind: 'late' } } });
-  expect(run.sentence()).toBe('99 lost decree 0 to 210: it was already decided, and that never changes.');
+  expect(run.sentence()).toContain('DECIDED 210  99 lost: 210 was already decided, and that never changes');
 });
 
 test('the prompt names its decree, and Tab switches between the next and the decided one', async () => {
@@ -154,7 +153,7 @@ test('in a log, an operation is followed to its slot and its answer, and a read 
   const { slots, cluster } = run.facts();
   const slot = cluster.typedCommand?.slot ?? -1;
   expect(slots.slotAt(slot)?.decision?.value).toContain('put colour red');
-  expect(run.sentence()).toBe(`"put colour red" is decided in slot ${slot}. The answer is "ok".`);
+  expect(run.sentence()).toContain(`"put colour red" is answered: "ok", in slot ${slot}`);
   await run.enter(['p'], 'get colour');
   run.wait(5_000);
   expect(run.facts().cluster.typedCommand).toMatchObject({
@@ -175,7 +174,7 @@ test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in 
   const place = printed.indexOf(Buffer.from(value).toString('latin1')) + 1;
   expect(place).toBeGreaterThan(0);
   expect(run.facts().cluster.typedCommand?.place).toBe(place);
-  expect(run.sentence()).toContain(`"${value}" is decided`);
+  expect(run.sentence()).toContain(`"${value}" is number ${place} `);
 });
 
 test.each([
@@ -196,14 +195,14 @@ test.each([
   expect(feedOf([...earlier, ...others, ...own]).cluster.typedCommand).toEqual(typedCommand);
 });
 
-test('the next request dismisses the end of a proposal, but not a proposal that is under way', async () => {
-  const run = await openRun('run', 15_000);
-  const afterKill = () => press(stateAt(80, 24, { selected: run.node('a1') }), run.facts(), 'X').state;
-  await run.enter(['p'], '99');
-  expect(afterKill().isProposalDismissed).toBe(false);
+test('the answer to a command stays until the next fault, unless that came while it was under way', async () => {
+  const run = await openRun('replicas', 15_000);
+  await run.enter(['p'], 'put k 1');
+  await run.request({ type: 'restart', node: run.node('r2'), wipe: false });
   run.wait(15_000);
-  expect(headerSentence(afterKill(), run.facts()).text).not.toContain('99');
-  expect(press(afterKill(), run.facts(), 'p', '1', 'enter').state.isProposalDismissed).toBe(false);
+  expect(run.sentence()).toContain('"put k 1" is answered');
+  await run.request({ type: 'kill', node: run.node('r2') });
+  expect(run.sentence()).toContain('r2 goes down');
 });
 
 describe('a value that cannot get through', () => {
@@ -235,23 +234,23 @@ describe('a value that cannot get through', () => {
     await isolate(run, 'c3');
     await run.enter(['p'], '99');
     run.wait(5_000);
-    expect(run.sentence()).toBe('99 is stuck: c3 reaches no running proposer.');
+    expect(run.sentence()).toBe('OPEN  99 is stuck: c3 reaches no running proposer');
     await run.enter([':'], 'mend all');
     run.wait(60_000);
-    expect(run.sentence()).toMatch(/^99 is decided/);
+    expect(run.sentence()).toMatch(/^DECIDED 99/);
   });
 
   test('is not said to be with a proposer that has not received it', async () => {
     const run = await openRun('run3', 15_000);
     await run.enter(['p'], '99');
-    expect(run.sentence()).toBe('99 is proposed for decree 1: c5 sends it to p0.');
+    expect(run.sentence()).toBe('OPEN  c5 asks p0 for 99');
   });
 
   test('is called stuck in a log whose clients are apart from the leader', async () => {
     const run = await openRun('replicas', 60_000);
     await run.enter([':'], 'partition clients | replicas');
     await run.enter(['p'], 'put a 1');
-    expect(typedOutcome(run.facts())?.text).toMatch(/^"put a 1" is stuck: c3 cannot reach the leader r\d\.$/);
+    expect(typedOutcome(run.facts())?.text).toMatch(/^"put a 1" is stuck: c3 cannot reach the leader r\d$/);
   });
 
   test('is not called undecided when only a dead learner lacks it', async () => {
@@ -259,8 +258,6 @@ describe('a value that cannot get through', () => {
     await run.request({ type: 'kill', node: run.node('l2') });
     await run.enter(['p'], '5');
     run.wait(15_000);
-    const header = headerRows(stateAt(160, 24), run.facts(), 2).join('\n');
-    expect(header).toMatch(/Not known to all: 5 is chosen.*l2 is down · decided 5, known to 1 of 2/);
-    expect(header).not.toContain('Not decided');
+    expect(run.sentence()).toMatch(/^DECIDED 5 {2}.*l2 is down/);
   });
 });

@@ -26,6 +26,7 @@ import { paintPage } from '../../src/tui/parts/page-view.js';
 import { currentListPage, type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state/state.js';
 import { Footer } from '../../src/tui/footer.js';
 import { Header } from '../../src/tui/panes/header.js';
+import { headlineText } from '../../src/tui/picture/headline.js';
 import { RunScreen } from '../../src/tui/root.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
 import { reduce } from '../../src/tui/reduce.js';
@@ -189,6 +190,9 @@ const drawn = (component: ReactNode, columns: number): readonly string[] =>
 
 export const headerRows = (state: State, facts: RunFacts, rows: number): readonly string[] =>
   drawn(<Header glyphs={unicodeGlyphs} state={state} facts={facts} rows={rows} />, state.columns);
+
+/** The second row as plain text, with room for all of it. */
+export const headline = (facts: RunFacts, width = 1_000): string => headlineText(facts, width).trim();
 
 export const footerRows = (state: State, facts: RunFacts): readonly string[] =>
   drawn(<Footer state={state} facts={facts} />, state.columns);

@@ -5,9 +5,8 @@ import { describe, expect, test } from 'vitest';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import type { State } from '../../src/tui/state/state.js';
 import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
-import { headerSentence } from '../../src/tui/panes/header.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
-import { factsOf, feedAt, pastScreenOf, presetNamed, press, screenOf, stateAt, footerRows } from './scene.js';
+import { factsOf, feedAt, pastScreenOf, press, screenOf, stateAt, footerRows } from './scene.js';
 
 const feed = await feedAt('run3', 20_000);
 const facts = factsOf(feed);
@@ -18,37 +17,23 @@ test.each([
   [80, 24, 2],
   [80, 32, 3],
   [120, 36, 2],
-])('at %ix%i the header keeps its %i rows at every event, and marks a cut', (columns, height, headerRows) => {
-  const tableAt = new Set([
-    plain(pastScreenOf(stateAt(columns, height), feed, facts)).findIndex((row) => row.includes('node role')),
-  ]);
-  for (let event = 1; event <= feed.timeline.total; event += 21) {
-    const state = stateAt(columns, height, { atEvent: event });
-    const { cluster, verdict, viewedEvent, chosenProposal } = new PastView(feed).shownState(state, false);
-    const rows = plain(pastScreenOf(state, feed, factsOf(feed, { cluster, verdict, viewedEvent, chosenProposal })));
-    expect(rows).toHaveLength(height);
-    const head = rows
-      .slice(1, headerRows)
-      .map((row) => row.trim())
-      .join(' ');
-    const text = `${viewedEvent?.nodeLabel ?? ''} ${viewedEvent?.text ?? ''}`.trim().replace(/\.$/, '');
-    expect(head).toContain(text.length < columns / 2 || !head.includes('…') ? text : text.slice(0, 12));
-    tableAt.add(rows.findIndex((row) => row.includes('node role')));
-  }
-  expect([...tableAt]).toEqual([headerRows + 1]);
-});
-
-test('a shortened preset description ends with a whole clause', async () => {
-  for (const name of ['run3', 'skip-slot', 'multicast-catch-up', 'run']) {
-    const { teaches } = await presetNamed(name);
-    const told = factsOf(await feedAt(name, 60_000));
-    const verdict = { ...told.verdict, stuck: null };
-    const row = headerSentence(stateAt(100, 24), { ...told, verdict }).text;
-    expect(row.trim().length).toBeGreaterThan(40);
-    expect(teaches.startsWith(row.trim())).toBe(true);
-    expect(teaches.slice(row.trim().length)).toMatch(/^$|^[;,.] /);
-  }
-});
+])(
+  'at %ix%i the header keeps its %i rows at every event, and the second begins with the state',
+  (columns, height, headerRows) => {
+    const tableAt = new Set([
+      plain(pastScreenOf(stateAt(columns, height), feed, facts)).findIndex((row) => row.includes('node role')),
+    ]);
+    for (let event = 1; event <= feed.timeline.total; event += 21) {
+      const state = stateAt(columns, height, { atEvent: event });
+      const { cluster, verdict, viewedEvent, chosenProposal } = new PastView(feed).shownState(state, false);
+      const rows = plain(pastScreenOf(state, feed, factsOf(feed, { cluster, verdict, viewedEvent, chosenProposal })));
+      expect(rows).toHaveLength(height);
+      expect(rows[1]).toMatch(/^ {2}(OPEN|CHOSEN \d+|DECIDED \d+)/);
+      tableAt.add(rows.findIndex((row) => row.includes('node role')));
+    }
+    expect([...tableAt]).toEqual([headerRows + 1]);
+  },
+);
 
 test('a question takes as many rows as it needs, and the panes shrink', () => {
   const text =

@@ -17,6 +17,21 @@ type ObstacleOf<Kind extends Obstacle['kind']> = Extract<Obstacle, { kind: Kind 
 export const obstacleText = (obstacle: Obstacle): string =>
   (textByKind[obstacle.kind] as (obstacle: Obstacle) => string)(obstacle);
 
+/** What keeps a chosen value from being learned; any other obstacle is its own cause. */
+export const obstacleCause = (obstacle: Obstacle): Obstacle =>
+  obstacle.kind === 'chosen-unlearned' ? obstacle.cause : obstacle;
+
+/** The gist of `obstacleText`, for a row that already says what is chosen. */
+export function shortObstacleText(obstacle: Obstacle): string {
+  if ('able' in obstacle && obstacle.unavailable.length > 0 && !isSomeSilent(obstacle.unavailable))
+    return `no quorum: ${unavailableText(obstacle.unavailable)}`;
+  if ('reach' in obstacle)
+    return `no quorum: ${becauseOf(obstacle.barrier)}, nobody reaches ${obstacle.needed} of ${obstacle.total}`;
+  if (obstacle.kind === 'no-learner') return obstacleText({ ...obstacle, chosen: null });
+  if (obstacle.kind === 'decision-undelivered') return `not all can learn it: ${unavailableText(obstacle.unavailable)}`;
+  return obstacle.kind === 'decision-lost' ? allLostText : obstacleText(obstacle);
+}
+
 const allLostText = 'all messages are lost (loss 100 %)';
 
 const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<Kind>) => string } = {

@@ -4,7 +4,7 @@ import { asHostedSettings, type HostedSettings } from '../../schema/hosted-setti
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../../tui/state/state.js';
-import { throughputSummary, throughputRows, trafficRowsWanted } from '../../tui/parts/throughput-pane.js';
+import { throughputRows, trafficRowsWanted } from '../../tui/parts/throughput-pane.js';
 import { titleRow } from '../../tui/parts/list-pane.js';
 import {
   type NodePageRows,
@@ -12,11 +12,9 @@ import {
   selectedClientText,
   selectedRunningClient,
 } from '../../tui/parts/protocol-screen.js';
-import type { Segment } from '../../tui/parts/rows.js';
 import type { RunFacts } from '../../tui/state/facts.js';
-import { dim, outcomeSegment, type Glyphs, looks, warn } from '../../tui/terminal/look.js';
+import { dim, type Glyphs, warn } from '../../tui/terminal/look.js';
 import { requestSyntax, parseRequest } from '../view/hosted-requests.js';
-import { hostedView } from '../view/hosted.js';
 import { plainScreen } from '../../tui/parts/plain-screen.js';
 
 export const noHostedDecisionsReason =
@@ -26,7 +24,6 @@ export const hostedScreen: ProtocolScreen = {
   ...plainScreen,
   nodeRows,
   wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
-  outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
   statisticsRows,
   messageColumnWidths: { label: 7, ballot: 0 },
@@ -87,14 +84,6 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 function hostedSettingsOf({ cluster }: RunFacts): HostedSettings | undefined {
   const layout = cluster.preset?.configuration.guests;
   return layout && asHostedSettings(layout);
-}
-
-function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
-  const rate = facts.endReason === null ? throughputSummary(facts, isShort) : '';
-  return [
-    ...hostedView.outcome(facts, isShort).map(outcomeSegment),
-    ...(rate === '' ? [] : [{ text: rate, look: looks.accent }]),
-  ];
 }
 
 function statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] {

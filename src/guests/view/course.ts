@@ -5,7 +5,7 @@ import { type MutableNode, type NodeView, emptyClientView } from '../../views/tr
 import { type Naming, type Sentence, forgetfulNarrator, info } from '../../views/sentences/sentence.js';
 import { type NodeCell, type ShownRun, sameForClients } from '../../views/cluster/node-cells.js';
 import { type NodeTracker, sentCopiesCount } from '../../views/cluster/node-steps.js';
-import type { Outcome } from '../../views/cluster/outcome.js';
+import { countState, type RunOutcome } from '../../views/cluster/outcome.js';
 import { type ProtocolView, plainView } from '../../views/protocol-view.js';
 import type { StepEvent } from '../../views/trace/step-events.js';
 import type { StepRecord } from '../../schema/trace.js';
@@ -100,10 +100,10 @@ function courseCellText(node: NodeView, { cluster }: ShownRun): string {
     : `${formatThousands(node.receivedMessages)} in`;
 }
 
-function courseOutcome(run: ShownRun): readonly Outcome[] {
+function courseOutcome(run: ShownRun): RunOutcome {
   const { orderedLineCount = 0, submittedCount = 0, unsubmittedCount = 0 } = run.cluster.learnedValues ?? {};
-  const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  return [{ text: `${learned} values learned`, tone: 'plain' }, courseChecksOutcome(run)];
+  const state = countState('LEARNED', orderedLineCount, submittedCount + unsubmittedCount);
+  return { state, notes: [courseChecksOutcome(run)] };
 }
 
 function studentProgramMark(event: StepEvent): Mark | null {

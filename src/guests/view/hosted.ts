@@ -3,7 +3,7 @@ import type { Mark } from '../../views/diagram/event-marks.js';
 import { type ProtocolView, plainView } from '../../views/protocol-view.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { StepEvent } from '../../views/trace/step-events.js';
-import { answeredRequestsOutcome } from '../../views/cluster/outcome.js';
+import { answeredState, rateOutcome } from '../../views/cluster/outcome.js';
 import { forgetfulNarrator } from '../../views/sentences/sentence.js';
 import { hostedSentences } from './hosted-sentences.js';
 import { shortHostedMessageWords } from '../../views/words/json-words.js';
@@ -15,13 +15,14 @@ const hasKilledNode = ({ nodes, endReason }: ClusterView): boolean =>
 export const hostedView: ProtocolView = {
   ...plainView,
   createNarrator: () => forgetfulNarrator(hostedSentences),
-  outcome: (run) => [
-    { text: run.cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
-    answeredRequestsOutcome(run),
-    ...(run.traffic.hadFaults || hasKilledNode(run.cluster)
-      ? []
-      : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
-  ],
+  outcome: (run) => ({
+    state: answeredState(run),
+    place: run.cluster.preset?.configuration.guests?.workload ?? '',
+    notes: [
+      { text: run.traffic.hadFaults || hasKilledNode(run.cluster) ? '' : 'no faults or delays so far', tone: 'warn' },
+      rateOutcome(run),
+    ],
+  }),
   measuresCost: true,
   markOf: hostedProgramMark,
 };

@@ -14,10 +14,9 @@ import {
 } from './column.js';
 import { formatThousands } from '../../views/words/words.js';
 import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
-import { looks, outcomeSegment } from '../terminal/look.js';
+import { looks } from '../terminal/look.js';
 import { pageRow } from '../state/state.js';
 import { plainFaultExample } from './fault-examples.js';
-import { protocolViews } from '../../protocols/views.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
@@ -46,8 +45,6 @@ export const plainScreen: ProtocolScreen = {
   stateText: ({ processState }) => processState,
   nodeRows: ({ roles }) => ({ roleRows: [pageRow('role', roles.join(', '))], stateRows: [] }),
   wipeWarning: () => 'The node will forget everything and start afresh.',
-  outcomeSegments: (facts, isShort) =>
-    protocolViews[facts.cluster.protocol].outcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: 0,
   statisticsRows: () => [],
   messageColumnWidths: { label: 4, ballot: 6 },

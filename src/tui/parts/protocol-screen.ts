@@ -5,7 +5,6 @@ import { typedRequestId, requestRejected } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
-import type { Segment } from './rows.js';
 import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parsedCommands } from '../state/state.js';
 import type { Column } from './column.js';
 import type { Glyphs } from '../terminal/look.js';
@@ -26,8 +25,6 @@ export type ProtocolScreen = {
   /** The warning shown in its place if a decision could be overwritten once the node forgets its data; else null. */
   unsafeWipeWarning?(node: NodeView, facts: RunFacts): string | null;
 
-  /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
-  outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
   /** Preferred height of the statistics, which appear between the node table and the panes. */
   readonly statisticsRowsWanted: number;
   statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[];

@@ -290,8 +290,6 @@ export type State = {
   readonly messages: ListSettings;
   /** Whether the dashboard receives mouse events. If false, the mouse selects text as usual in a terminal. */
   readonly isMouseEnabled: boolean;
-  /** Whether the user has turned to something else since their last proposal came to its end. */
-  readonly isProposalDismissed: boolean;
   readonly notice: Notice | null;
   readonly backgroundSearch: BackgroundSearch | null;
   /**
@@ -481,7 +479,6 @@ export function initialState(options: {
     diagram: { isShown: false, follow: true, showsAllColumns: false },
     messages: { follow: true, filter: '', search: '', wrap: true },
     isMouseEnabled: false,
-    isProposalDismissed: false,
     notice: null,
     backgroundSearch: null,
     inputHistory: [],

@@ -4,7 +4,6 @@
  *
  * palette.ts has the colours and their meanings. No information is shown by colour alone.
  */
-import type { Outcome } from '../../views/cluster/outcome.js';
 import chalk from 'chalk';
 import type { ChalkInstance } from 'chalk';
 import type { TextProps } from 'ink';
@@ -39,6 +38,7 @@ function looksOn(background: Background) {
     // A chip is inverted, so its contrast is that of its colour.
     alarm: coloured('bad', { inverse: true, bold: true }),
     goodChip: coloured('good', { inverse: true }),
+    votedChip: coloured('voted', { inverse: true }),
     warnChip: coloured('warn', { inverse: true }),
     badChip: coloured('bad', { inverse: true }),
     accentChip: coloured('accent', { inverse: true, bold: true }),
@@ -55,9 +55,6 @@ export function setBackground(background: Background): void {
   for (const [name, look] of Object.entries(looksOn(background))) Object.assign(looks[name as LookName], look);
   styles.clear();
 }
-
-/** Turns an outcome of the run into a piece of styled text. */
-export const outcomeSegment = ({ tone, ...texts }: Outcome) => ({ ...texts, look: looks[tone] });
 
 // The styles above as string functions, for text that is painted without Ink.
 

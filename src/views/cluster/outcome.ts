@@ -1,9 +1,10 @@
 /** The results of a run so far, for the header of the dashboard and of the web page. */
 import type { Proposal, NodeId } from '../../paxos/ballot.js';
 import type { TurningPoint } from '../trace/turning-points.js';
-import { ballotText, type ShownRun } from './node-cells.js';
+import type { SlotsView } from '../trace/slots.js';
+import type { ShownRun } from './node-cells.js';
 import type { ClusterView } from '../trace/node-view.js';
-import { formatThousands, quotedUnlessNumber } from '../words/words.js';
+import { formatList, formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { shortOperation } from '../words/log-words.js';
 import type { Text } from '../../paxos/encoding/value-bytes.js';
 import { nodesReachedBy } from '../../faults/grammar/client-reach.js';
@@ -23,16 +24,62 @@ export type TypedOutcome = Outcome & {
 };
 
 export type DecidingRun = ShownRun & {
-  /**
-   * The proposal that a quorum has accepted in the current decree (Paxos instance), even if no node has learned this
-   * yet.
-   */
-  readonly chosenProposal: Proposal | null;
+  readonly slots: SlotsView;
   readonly traffic: {
     readonly answeredOperations: number;
     readonly invokedOperations: number;
     readonly hadFaults: boolean;
+    currentTraffic(atMs: number): { readonly operationsPerSecond: number };
   };
+  readonly elapsedMs: number;
+};
+
+/** How far the decision has come. "Chosen" is a fact about votes; "decided" means that a node knows it. */
+export type DecisionState = {
+  readonly kind: 'open' | 'chosen' | 'decided' | 'wrong';
+  readonly word: string;
+  readonly values: readonly string[];
+};
+
+export type RunOutcome = {
+  readonly state: DecisionState;
+  /** The slot that the state is about, as in "slot 27". */
+  readonly place?: string;
+  /** The most important first. */
+  readonly notes: readonly Outcome[];
+};
+
+/** Without all votes in the trace, a value may be chosen unseen. So the state then says only what nodes know. */
+export const undecidedState = (seesAllVotes: boolean): DecisionState => ({
+  kind: 'open',
+  word: seesAllVotes ? 'OPEN' : 'NO DECISION SEEN',
+  values: [],
+});
+
+export const chosenState = (value: string): DecisionState => ({ kind: 'chosen', word: 'CHOSEN', values: [value] });
+export const decidedState = (...values: readonly string[]): DecisionState => ({
+  kind: 'decided',
+  word: 'DECIDED',
+  values,
+});
+
+export const conflictState = (values: readonly string[]): DecisionState => ({
+  kind: 'wrong',
+  word: 'TWO VALUES',
+  values: values.slice(0, 2),
+});
+
+/** As in "LEARNED 120 of 200". */
+export const countState = (word: string, count: number, total: number): DecisionState => ({
+  kind: count === 0 ? 'open' : 'decided',
+  word: `${word} ${formatThousands(count)} of ${formatThousands(total)}`,
+  values: [],
+});
+
+const nobodyKnows: Outcome = {
+  text: 'it can never change, but nobody knows yet',
+  tightText: 'final, but nobody knows yet',
+  tone: 'plain',
 };
 
 /** Returns the proposal that a quorum has accepted in the current decree (Paxos instance), or null. */
@@ -41,43 +88,31 @@ export function chosenProposalIn(turns: readonly TurningPoint[], { decree }: Clu
   return turn?.change.type === 'chosen' ? turn.change.proposal : null;
 }
 
-/** Returns the outcome of the decree as text, such as "decided 55, known to 2 of 3". */
-export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
-  const { cluster, chosenProposal: unlearned } = run;
-  const { chosenProposal } = cluster;
-  if (chosenProposal === null && unlearned !== null) {
-    const ballot = ballotText(unlearned.ballot, run);
-    const text = `${quotedUnlessNumber(unlearned.value)} chosen (ballot ${ballot}), not yet learned`;
-    return [{ text, tone: 'good' }];
-  }
-  if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
-  const nodes = [...cluster.nodes.values()];
-  const rival = nodes.find(
-    ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
-  );
-  if (rival !== undefined) {
-    // Two nodes have decided different values. Name both. A restart may have erased the first node's decision. Then its
-    // name is unknown, and the text says "a node".
-    const first =
-      nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
-    const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
-    return [{ text, tone: 'bad' }];
-  }
-  const { decidedCount, totalCount } = countDecidedNodes(cluster);
-  const share = `${decidedCount} of ${totalCount}`;
-  const known = isShort
-    ? `known to ${share}`
-    : `known to ${decidedCount === totalCount ? 'all' : share} learners and clients`;
-  return [
-    {
-      text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,
-      tone: 'good',
-    },
-  ];
+/** The state of the current decree, and who knows it. */
+export function decreeOutcome({ cluster }: ShownRun, seesAllVotes: boolean): RunOutcome {
+  const { chosenValues = [], decidedValues = [] } = cluster.activity?.decrees.summaryOf(cluster.decree) ?? {};
+  const decided = cluster.chosenProposal?.value;
+  const values = [...new Set([...chosenValues, ...decidedValues, ...(decided === undefined ? [] : [decided])])];
+  const [value] = values;
+  if (value === undefined) return { state: undecidedState(seesAllVotes), notes: [] };
+  if (values.length > 1) return { state: conflictState(values), notes: [] };
+  if (decided === undefined) return { state: chosenState(value), notes: [nobodyKnows] };
+  return { state: decidedState(value), notes: [{ ...whoKnows(cluster), tone: 'plain' }] };
+}
+
+/** Names those who know while they are few. */
+function whoKnows({ nodes }: ClusterView): Omit<Outcome, 'tone'> {
+  const all = [...nodes.values()];
+  const knowing = all.filter(({ decidedProposal }) => decidedProposal !== null).map(({ label }) => label);
+  if (knowing.length === 0) return { text: 'all who knew have forgotten' };
+  if (knowing.length <= 2) return { text: `only ${formatList(knowing)} ${knowing.length === 1 ? 'knows' : 'know'}` };
+  const { decidedCount, totalCount } = countDecidedNodes({ nodes });
+  const share = decidedCount === totalCount ? 'all' : `${decidedCount} of ${totalCount}`;
+  return { text: `${share} learners and clients know`, tightText: `${share} know` };
 }
 
 /** Counts the learners and clients, dead ones too, and how many of them know the decision. */
-export function countDecidedNodes(cluster: ClusterView): {
+export function countDecidedNodes(cluster: Pick<ClusterView, 'nodes'>): {
   readonly decidedCount: number;
   readonly totalCount: number;
 } {
@@ -90,11 +125,13 @@ export function countDecidedNodes(cluster: ClusterView): {
   };
 }
 
-export function answeredRequestsOutcome({ traffic: { answeredOperations, invokedOperations } }: DecidingRun): Outcome {
-  return {
-    text: `${formatThousands(answeredOperations)} of ${formatThousands(invokedOperations)} requests done`,
-    tone: 'plain',
-  };
+export const answeredState = ({ traffic }: DecidingRun): DecisionState =>
+  countState('ANSWERED', traffic.answeredOperations, traffic.invokedOperations);
+
+/** The rate of answers; an empty text if there is none. */
+export function rateOutcome({ traffic, cluster, elapsedMs }: DecidingRun): Outcome {
+  const rate = cluster.endReason === null ? Math.round(traffic.currentTraffic(elapsedMs).operationsPerSecond) : 0;
+  return { text: rate < 2 ? '' : `${formatThousands(rate)} answers a second`, tone: 'dim' };
 }
 
 export const quotedValue = (text: Text): string => quotedUnlessNumber(shortOperation(text));

@@ -1,14 +1,13 @@
 /** What the dashboard's picture needs beyond the node table: messages on their way, quorums, recent slots and rates. */
-import { paces } from '../../faults/pace.js';
-import type { PaceName } from '../../faults/pace.js';
-import type { FaultSettings } from '../../faults/settings.js';
+import { type PaceName, paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
-import type { Protocol } from '../../protocols/layouts.js';
+import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { DecreeHistory } from './decree-history.js';
 import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';
+import { News, type NewsCluster, type Voter } from './news.js';
 import { NodeProgress } from './node-progress.js';
 
 /** Numbers of messages of one node, including heartbeats. */
@@ -18,11 +17,10 @@ type MessageCounts = {
   readonly lostMessages: number;
 };
 
-type Cluster = {
+type Cluster = Omit<NewsCluster, 'nodes'> & {
   readonly pace: PaceName;
-  readonly protocol: Protocol;
-  readonly faultSettings: FaultSettings | null;
-  readonly nodes: ReadonlyMap<NodeId, MessageCounts>;
+  readonly preset: Preset | null;
+  readonly nodes: ReadonlyMap<NodeId, MessageCounts & Voter>;
 };
 
 type Sample = { readonly atMs: number; readonly counts: ReadonlyMap<NodeId, MessageCounts> };
@@ -32,20 +30,31 @@ const noProgress = new NodeProgress();
 
 export class Activity {
   readonly decrees = new DecreeHistory();
+  readonly news: News;
+  private readonly foldsNews: boolean;
   private readonly wire = new FlightsFold();
   private readonly progress = new Map<NodeId, NodeProgress>();
   /** The counters of all nodes at the two latest sampling times. */
   private older: Sample | null = null;
   private newer: Sample | null = null;
 
+  /** Steps are found in the order of time. So a view that gets records as they arrive borrows the news of one that does not. */
+  constructor(borrowedNews: News | null = null) {
+    this.news = borrowedNews ?? new News();
+    this.foldsNews = borrowedNews === null;
+  }
+
   fork(): Activity {
     return forkInto(new Activity(), this);
   }
 
   /** Takes a record with its running time, and the cluster before the record. */
-  fold(record: TraceRecord, { pace, nodes, protocol, faultSettings }: Cluster): void {
+  fold(record: TraceRecord, cluster: Cluster): void {
+    const { pace, nodes, protocol, faultSettings, preset } = cluster;
+    if (this.foldsNews) this.news.fold(record, cluster);
     this.wire.fold(record, paces[pace], faultSettings?.groups ?? []);
-    if (record.kind === 'step' && protocol === 'decrees') this.decrees.fold(record);
+    if (record.kind === 'step' && protocol === 'decrees' && preset !== null)
+      this.decrees.fold(record, preset.configuration);
     if (record.kind === 'step' || record.kind === 'facts')
       getOrAdd(this.progress, record.node, () => new NodeProgress()).fold(record);
     if (this.newer !== null && record.atMs < this.newer.atMs + sampleSpacingMs) return;

@@ -1,6 +1,8 @@
-/** What was sent and decided in the latest single decrees. Unlike a node's own state, it outlasts restarts. */
+/** What was voted for, chosen and decided in the latest single decrees. Unlike a node's own state, it outlasts restarts. */
 import { keepNewest } from '../../collections/update.js';
-import type { Decree } from '../../paxos/ballot.js';
+import { compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
+import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
@@ -8,13 +10,18 @@ import { readEffect } from './step-events.js';
 
 type DecreeSummary = {
   readonly sentTypes: readonly Message['type'][];
-  /** More than one only if Paxos was broken. */
+  /** The votes of the latest ballots. */
+  readonly votes: readonly { readonly proposal: Proposal; readonly voters: readonly NodeId[] }[];
+  /** These two have more than one value only if Paxos was broken. */
+  readonly chosenValues: readonly string[];
   readonly decidedValues: readonly string[];
 };
 
 /** More than the widest screen shows. */
 const decreesMax = 32;
-const untouched: DecreeSummary = { sentTypes: [], decidedValues: [] };
+const untouched: DecreeSummary = { sentTypes: [], votes: [], chosenValues: [], decidedValues: [] };
+/** A duel may go on for ever. A vote for a ballot that is so many ballots behind is not counted. */
+const ballotsMax = 64;
 
 export class DecreeHistory {
   private readonly decrees = new Map<Decree, DecreeSummary>();
@@ -23,9 +30,12 @@ export class DecreeHistory {
     return forkInto(new DecreeHistory(), this);
   }
 
-  fold({ effects }: StepRecord): void {
+  fold({ node, effects }: StepRecord, layout: ClusterLayout): void {
     for (const effect of effects) {
       const event = readEffect(effect);
+      // A vote counts once it is stored. A broken acceptor may only send it.
+      const vote = event.type === 'send' ? event.message : event;
+      if (vote.type === 'accepted' && 'proposal' in vote) this.#vote(node, vote, singleDecreeQuorums(layout).phase2);
       if (event.type === 'send' && 'decree' in event.message) {
         const { decree, type } = event.message;
         const known = this.summaryOf(decree);
@@ -37,6 +47,19 @@ export class DecreeHistory {
           this.#keep(event.decree, { ...known, decidedValues: [...known.decidedValues, value] });
       }
     }
+  }
+
+  #vote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, quorum: number): void {
+    const known = this.summaryOf(decree);
+    const { ballot, value } = proposal;
+    const same = known.votes.find(
+      (each) => compareBallots(each.proposal.ballot, ballot) === 0 && each.proposal.value === value,
+    );
+    if (same?.voters.includes(node) === true) return;
+    const voters = [...(same?.voters ?? []), node];
+    const votes = [...known.votes.filter((each) => each !== same), { proposal, voters }].slice(-ballotsMax);
+    const isNew = voters.length >= quorum && !known.chosenValues.includes(value);
+    this.#keep(decree, { ...known, votes, chosenValues: isNew ? [...known.chosenValues, value] : known.chosenValues });
   }
 
   summaryOf(decree: Decree): DecreeSummary {

@@ -19,6 +19,12 @@ export const batchWords = (batch: string, textOf: TextOf): Text =>
 export const wholeBatchWords = (batch: string, textOf: TextOf): Text =>
   formatBatch(batch, textOf, ({ operation }) => wholeOperation(operation));
 
+/** The one operation of a batch, or else how many it has, as in "12 commands". */
+export function briefBatchWords(batch: string, textOf: TextOf, noun: string): Text {
+  const count = batch === noOp ? 0 : (commandsOf(batch)?.length ?? 0);
+  return count > 1 ? formatQuantity(count, noun) : wholeBatchWords(batch, textOf);
+}
+
 /** Like `batchWords`, but in quotes, so that a command does not blend into the sentence around it. */
 export const quotedBatchWords = (batch: string, textOf: TextOf): string =>
   batch === noOp ? 'no-op' : `"${batchWords(batch, textOf)}"`;

@@ -1,14 +1,12 @@
 /** Two kinds of guided walkthrough: a lecture, and the evidence for a violation. Only the q key ends a lecture. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { sortAgreementFirst } from '../../../src/checker/verdict/verdict.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
-import { headerSentence } from '../../../src/tui/panes/header.js';
+import { headlineText } from '../../../src/tui/picture/headline.js';
 import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js';
 import { reduce } from '../../../src/tui/reduce.js';
-import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';
 import { stepGuide } from '../../../src/tui/state/guide.js';
 import { factsOf, feedAt, feedOf, stateAt } from '../scene.js';
@@ -64,18 +62,6 @@ test('E moves the text to the last step, except in a lecture', () => {
   expect(press(opened, 'E')).toMatchObject({ atEvent: null, guide: { index: 0 } });
 });
 
-test('the header labels a violation, so that it does not read as the current step', () => {
-  const replay = replayScenario(readFileSync('gallery/forgets-promise.txt', 'utf8'), createMachine);
-  if (!replay.ok) expect.fail(replay.reason);
-  const sentenceAt = (event: number): string => {
-    const verdict = sortAgreementFirst(factsOf(feedOf(replay.trace.slice(0, event))).verdict);
-    const viewedEvent = { nodeLabel: 'a3', text: 'restarts', isPast: true } as RunFacts['viewedEvent'];
-    return headerSentence(opened, { ...facts, verdict, viewedEvent }).text;
-  };
-  expect(sentenceAt(45)).toMatch(/^First violation: a2 promises ballot 1\.p0/);
-  expect(sentenceAt(replay.trace.length)).toMatch(/^Worst violation: two different values, x and y, are decided/);
-});
-
 test('Esc returns to the picture of a lecture, and then says how to leave', () => {
   expect(press(opened, '5', 'esc', 'esc')).toMatchObject({
     focus: 'nodes',
@@ -93,8 +79,8 @@ test('the header gives no advice that a lecture would refuse', () => {
       stuck: 'no client has a value to submit: press p to propose one',
     },
   };
-  expect(headerSentence({ ...opened, guide: null }, stuck).text).toContain('propose one');
-  expect(headerSentence(opened, stuck).text).not.toContain('propose one');
+  expect(headlineText({ ...stuck, mayControl: true }, 200)).toContain('propose one');
+  expect(headlineText({ ...stuck, mayControl: false }, 200)).not.toContain('propose one');
 });
 
 test.each([']', '['])('%s opens another step of the tour while the certificate is shown', (name) => {

@@ -1,5 +1,3 @@
-/** The screen of a replicated log: its node table and pages, its part of the header, and the prompt for operations. */
-import { minOf } from '../../../collections/long-lists.js';
 import { formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
 import { formatDigest, workloadWords } from '../../../views/words/log-words.js';
 import {
@@ -11,10 +9,9 @@ import {
   currentConfiguration,
 } from '../../../views/trace/node-view.js';
 import { plainMembershipProblem, plainResult, failureReason } from '../../../views/words/recorded-words.js';
-import { formatWaitTime } from '../../../views/cluster/waits.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
-import { outcomeSegment, looks } from '../../../tui/terminal/look.js';
+import { looks } from '../../../tui/terminal/look.js';
 import {
   textColumn,
   leaderLook,
@@ -39,8 +36,7 @@ import {
 } from '../../../tui/parts/protocol-screen.js';
 import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
 import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../../../tui/state/state.js';
-import type { Segment } from '../../../tui/parts/rows.js';
-import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../../../tui/parts/throughput-pane.js';
+import { trafficRows, trafficRowsWanted } from '../../../tui/parts/throughput-pane.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { operationLengthMax, commandsOf } from '../../../paxos/encoding/command.js';
@@ -52,10 +48,9 @@ import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '
 import { didYouMean } from '../../../views/words/nearest.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { slotOutcome, membershipOutcome } from '../../slots/view/outcome.js';
 import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js';
 import { storeRows } from './store-rows.js';
-import { electionWaits, slotStateText } from '../../slots/screen/state-text.js';
+import { slotStateText } from '../../slots/screen/state-text.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
 import { results } from '../../../paxos/recorded/results.js';
 import { isCatchingUp, isCutOff } from '../../slots/view/standing.js';
@@ -111,7 +106,6 @@ export const logScreen: ProtocolScreen = {
       ? 'The replica will forget its promises, so it must stop voting. To let it vote again, type ' +
         `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
-  outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
   statisticsRows: trafficRows,
   routineMessagesText: 'heartbeats',
@@ -221,38 +215,6 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
     ...(invokedOperations === 0 ? [] : [pageRow('last request', lastOperation)]),
     ...(answeredOperations === 0 ? [] : [pageRow('last answer', plainResult(lastResult))]),
   ];
-}
-
-/** Segments with the leader, the number of decided slots, and the throughput. */
-function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
-  return [
-    ...slotOutcome(facts, isShort).map(outcomeSegment),
-    electionSegment(facts),
-    { text: throughputText(facts, isShort), look: looks.plain },
-    ...membershipOutcome(facts).map(outcomeSegment),
-  ];
-}
-
-/** Shows that an election runs, or how soon the next one will begin. The text is empty while there is a leader. */
-function electionSegment(facts: RunFacts): Segment {
-  const nodes = [...facts.cluster.nodes.values()].filter((node) => electionWaits(node, facts).length > 0);
-  const waits = nodes.flatMap((node) => electionWaits(node, facts));
-  if (
-    waits.some(({ countdown }) => countdown.kind === 'pre-vote') ||
-    nodes.some(({ replica }) => replica?.state === 'scouting')
-  )
-    return { text: 'an election is under way', look: looks.warn };
-  const leftMs = minOf(waits.map((wait) => wait.leftMs));
-  return { text: waits.length === 0 ? '' : `election starts within ${formatWaitTime(leftMs)}`, look: looks.warn };
-}
-
-/** The throughput: operations a second if clients report them, else slots a second. */
-function throughputText(facts: RunFacts, isShort: boolean): string {
-  if (facts.endReason !== null || electionSegment(facts).text !== '') return '';
-  const { slotsPerSecond } = facts.traffic.currentTraffic(facts.elapsedMs);
-  const text = throughputSummary(facts, isShort);
-  if (text !== '') return text;
-  return slotsPerSecond === 0 ? '' : `${rateText(slotsPerSecond)} slots/s`;
 }
 
 // The functions below parse the operations that the user types, so that errors show before anything is sent.

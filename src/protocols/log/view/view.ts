@@ -7,7 +7,8 @@ import { createSlotNarrator } from '../../slots/view/narrator.js';
 import { createSlotTracker } from '../../slots/view/node-tracker.js';
 import { logNodeTable } from './cells.js';
 import { logTimerWaits } from '../core/timing.js';
-import { membershipOutcome, slotOutcome, unansweredOutcome } from '../../slots/view/outcome.js';
+import { logOutcome } from './outcome.js';
+import { unansweredOutcome } from '../../slots/view/outcome.js';
 import { plainDiagramWords } from '../../../views/diagram/diagram-words.js';
 import { plainResult, withMemberNames } from '../../../views/words/recorded-words.js';
 import { problemOfOperation } from '../../slots/view/typed-command.js';
@@ -19,7 +20,7 @@ export const replicatedLogView: ProtocolView = {
   createNarrator: (preset) => createSlotNarrator(preset, replicaSentences),
   createTracker: createSlotTracker,
   nodeTable: logNodeTable,
-  outcome: (run, isShort) => [...slotOutcome(run, isShort), ...membershipOutcome(run)],
+  outcome: logOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
   clientRequests: { findProblem: problemOfOperation, toInput: (typed) => typed, workloadProblem: null },
   silence: slotSilence(logTimerWaits.heartbeat.maxMs),
@@ -31,7 +32,7 @@ function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {
   const { slot, isDecided, isRead, answer } = typed;
   const operation = quotedValue(typed.operation);
   if (answer === null) return unansweredOutcome(operation, typed, run);
-  const result = `The answer is ${quotedValue(withMemberNames(plainResult(answer)))}.`;
-  if (isDecided) return { text: `${operation} is decided in slot ${slot}. ${result}`, tone: 'good' };
-  return { text: `${operation} ${isRead ? 'is a read, and takes no slot' : 'is done'}. ${result}`, tone: 'good' };
+  const result = `${operation} is answered: ${quotedValue(withMemberNames(plainResult(answer)))}`;
+  const where = isDecided ? `, in slot ${slot}` : isRead ? '. A read takes no slot' : '';
+  return { text: `${result}${where}`, tone: 'good' };
 }

@@ -3,9 +3,14 @@ import { maxOf } from '../../../collections/long-lists.js';
 import { jsonBytesMax } from '../../../schema/wire/datagram.js';
 import { answeredShareText, type NodeCell, type ShownRun } from '../../../views/cluster/node-cells.js';
 import {
+  answeredState,
+  conflictState,
   type DecidingRun,
+  decidedState,
   labelIn,
   type Outcome,
+  type RunOutcome,
+  undecidedState,
   quotedValue,
   type TypedOutcome,
   reachOf,
@@ -84,36 +89,41 @@ export const decidesSlots = (cluster: ClusterView): boolean =>
       (client.answeredOperations === 0 || decidedEnd(cluster) > 0),
   );
 
-function outcome({ cluster, traffic }: DecidingRun, isShort: boolean): readonly Outcome[] {
+/** We know none of the protocol's votes, only the decisions and answers that it reports. */
+function outcome(run: DecidingRun): RunOutcome {
+  const { cluster, traffic } = run;
   const nodes = [...cluster.nodes.values()].filter(({ client }) => client === null);
-  const { answeredOperations: answered, invokedOperations: asked } = traffic;
-  const [done, all] = [answered, asked].map(formatThousands);
-  const requests: readonly Outcome[] =
-    asked === 0 ? [] : [{ text: `${done} of ${all} ${isShort ? '' : 'requests '}answered`, tone: 'plain' }];
-  const values = nodes.flatMap(({ userNode }) => userNode?.decisions.map(({ value }) => value) ?? []);
-  const [value] = values;
-  if (value === undefined) return requests;
-  if (decidesSlots(cluster))
-    return [{ text: `decided up to slot ${decidedEnd(cluster) - 1}`, tone: 'good' }, ...requests];
-  if (values.some((each) => each !== value)) return [{ text: 'the decisions differ', tone: 'bad' }, ...requests];
-  const who = `${values.length} of ${formatCount(nodes.length, 'node')}`;
-  return [{ text: `${quotedValue(value)} is decided${isShort ? '' : ` by ${who}`}`, tone: 'good' }, ...requests];
+  const [answered, asked] = [traffic.answeredOperations, traffic.invokedOperations].map(formatThousands);
+  const hasRequests = traffic.invokedOperations > 0;
+  const slot = decidedEnd(cluster) - 1;
+  const values = nodes.flatMap(({ userNode }) => userNode?.decisions.find((each) => each.slot === slot)?.value ?? []);
+  const different = [...new Set(values)];
+  if (values.length === 0) return { state: hasRequests ? answeredState(run) : undecidedState(false), notes: [] };
+  const notes: readonly Outcome[] = [
+    {
+      text: `${values.length} of ${formatCount(nodes.length, 'node')} ${values.length === 1 ? 'knows' : 'know'}`,
+      tone: 'plain',
+    },
+    { text: hasRequests ? `${answered} of ${asked} requests answered` : '', tone: 'plain' },
+  ];
+  const state = different.length > 1 ? conflictState(different) : decidedState(...different);
+  return { state, place: decidesSlots(cluster) ? `slot ${formatThousands(slot)}` : '', notes };
 }
 
 function typedOutcome(run: ShownRun): TypedOutcome | null {
   const typed = run.cluster.typedCommand;
   if (typed === null) return null;
   const [request, client] = [quotedValue(typed.operation), labelIn(run, typed.client)];
-  if (typed.answer !== null) return { text: `${request} is answered: ${quotedValue(typed.answer)}.`, tone: 'good' };
+  if (typed.answer !== null) return { text: `${request} is answered: ${quotedValue(typed.answer)}`, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (typed.isForgotten || node === undefined || !isAlive(node))
-    return { text: `${client} went down before ${request} was answered. It may still take effect.`, tone: 'warn' };
+    return { text: `${client} went down before ${request} was answered. It may still take effect`, tone: 'warn' };
   if (reachOf(run, typed.client)?.size === 0)
-    return stuckOutcome(`${request} is stuck: ${client} reaches no running node.`);
+    return stuckOutcome(`${request} is stuck: ${client} reaches no running node`);
   const text =
     typed.id === null
-      ? `${request} waits until ${client} has the answer to ${quotedValue(node.client?.lastOperation ?? '')}.`
-      : `${client} asks one node after the other for ${request}, until one answers.`;
+      ? `${request} waits until ${client} has the answer to ${quotedValue(node.client?.lastOperation ?? '')}`
+      : `${client} asks one node after the other for ${request}, until one answers`;
   return { text, tone: 'warn', isUnderWay: true };
 }
 

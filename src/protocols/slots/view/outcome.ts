@@ -1,34 +1,18 @@
 /** What a log or a broadcast has decided, who leads it, and how far a typed command has come. */
-import {
-  type DecidingRun,
-  type Outcome,
-  labelIn,
-  type TypedOutcome,
-  reachOf,
-  stuckOutcome,
-} from '../../../views/cluster/outcome.js';
-import { type ShownRun, ballotText, logViewOf } from '../../../views/cluster/node-cells.js';
+import { type Outcome, labelIn, type TypedOutcome, reachOf, stuckOutcome } from '../../../views/cluster/outcome.js';
+import { type ShownRun, logViewOf } from '../../../views/cluster/node-cells.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { plainIgnoredReason } from '../../../views/words/recorded-words.js';
-import { formatThousands, formatList } from '../../../views/words/words.js';
+import { formatList } from '../../../views/words/words.js';
 import { isAlive, pendingConfigurations } from '../../../views/trace/node-view.js';
 import { isCutOff, isOldLeader } from './standing.js';
 
-/** Returns the leader, and the number of decided slots. */
-export function slotOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
-  const { lastDecidedSlot } = logViewOf(run);
-  const slots =
-    lastDecidedSlot === null
-      ? run.chosenProposal === null
-        ? 'no slot decided yet'
-        : 'slot 0 chosen, not yet learned'
-      : `${formatThousands(lastDecidedSlot + 1)} ${lastDecidedSlot === 0 ? 'slot' : 'slots'} decided`;
-  return [
-    leaderOutcome(run, isShort),
-    { text: slots, tone: lastDecidedSlot === null ? 'dim' : 'good' },
-    ...cutOffOutcome(run),
-  ];
-}
+/** Who leads, who is cut off, and whether the members change. */
+export const leadershipOutcomes = (run: ShownRun): readonly Outcome[] => [
+  leaderOutcome(run),
+  ...cutOffOutcome(run),
+  ...membershipOutcome(run),
+];
 
 /** Names the nodes that are cut off. One that leads or has led is what the user needs to know first. */
 function cutOffOutcome(run: ShownRun): readonly Outcome[] {
@@ -38,26 +22,19 @@ function cutOffOutcome(run: ShownRun): readonly Outcome[] {
   const labels = named === undefined ? nodes.map(({ label }) => label) : [named.label];
   if (labels.length === 0) return [];
   const fact = `${formatList(labels)} ${labels.length === 1 ? 'is' : 'are'} cut off`;
-  const text = believer ? `${fact}, and still believes that it leads` : named ? `the old leader ${fact}` : fact;
-  return [
-    {
-      text,
-      tightText: named === undefined || named.isLeader ? fact : `old leader ${named.label} cut off`,
-      tone: 'warn',
-    },
-  ];
+  const text = believer ? `${fact}, and believes that it leads` : named ? `the old leader ${fact}` : fact;
+  return [{ text, tone: 'warn' }];
 }
 
-function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
+function leaderOutcome(run: ShownRun): Outcome {
   const { cluster } = run;
   const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
   if (leader === undefined || !isAlive(leader)) return { text: 'no leader', tone: 'warn' };
-  const ballot = ballotText(leader.ballot, run);
-  const text = `${leader.label} leads ${isShort ? `(${ballot})` : `with ballot ${ballot}`}`;
+  const text = `${leader.label} leads`;
   return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'plain' };
 }
 
-export function membershipOutcome(run: ShownRun): readonly Outcome[] {
+function membershipOutcome(run: ShownRun): readonly Outcome[] {
   const [next] = pendingConfigurations(logViewOf(run));
   return next === undefined ? [] : [{ text: `membership changes at slot ${next.from}`, tone: 'warn' }];
 }
@@ -65,23 +42,22 @@ export function membershipOutcome(run: ShownRun): readonly Outcome[] {
 export function unansweredOutcome(what: string, typed: TypedCommand, run: ShownRun): TypedOutcome {
   const { slot, isDecided, refusal, isForgotten } = typed;
   const client = labelIn(run, typed.client);
-  if (refusal !== null)
-    return { text: `${client} did not send ${what}: ${plainIgnoredReason(refusal)}.`, tone: 'warn' };
-  if (isDecided) return { text: `${what} is decided in slot ${slot}.`, tone: 'good' };
+  if (refusal !== null) return { text: `${client} did not send ${what}: ${plainIgnoredReason(refusal)}`, tone: 'warn' };
+  if (isDecided) return { text: `${what} is decided in slot ${slot}`, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (isForgotten || node === undefined || !isAlive(node))
-    return { text: `${client} went down before ${what} was answered. It may still be decided.`, tone: 'warn' };
+    return { text: `${client} went down before ${what} was answered. It may still be decided`, tone: 'warn' };
   const { leader } = run.cluster;
   const reach = reachOf(run, typed.client);
   if (reach !== null && (reach.size === 0 || (leader !== null && !reach.has(leader)))) {
     const whom = leader === null ? 'any node that could lead' : `the leader ${labelIn(run, leader)}`;
     const why = `${client} cannot reach ${whom}`;
     return stuckOutcome(
-      slot === null ? `${what} is stuck: ${why}.` : `${what} was proposed for slot ${slot}, but ${why}.`,
+      slot === null ? `${what} is stuck: ${why}` : `${what} was proposed for slot ${slot}, but ${why}`,
     );
   }
   return {
-    text: slot === null ? `${client} submits ${what}.` : `${what} is proposed for slot ${slot}.`,
+    text: slot === null ? `${client} submits ${what}` : `${what} is proposed for slot ${slot}`,
     tone: 'warn',
     isUnderWay: true,
   };

@@ -2,10 +2,9 @@
 import type { BranchOutcome, RunFacts } from '../../state/facts.js';
 import type { Page, State } from '../../state/state.js';
 import { branchMilestones } from '../../../timeline/branch.js';
-import { chosenProposalIn } from '../../../views/cluster/outcome.js';
+import { outcomeText } from '../../picture/headline.js';
 import { formatSeconds } from '../../../views/words/words.js';
 import { printable } from '../../../views/words/printable.js';
-import { protocolScreenOf } from '../../../protocols/screens.js';
 import { sideBySide } from '../../terminal/width.js';
 
 /** Maximum number of important events listed for each branch of a simulation. Nobody would read more. */
@@ -22,8 +21,8 @@ export function branchesPage({ columns }: State, facts: RunFacts, offset: number
     };
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
-    ['This branch', ...branchLines(thisBranch, event, facts)],
-    ['Other branch (press V to switch)', ...branchLines(otherBranch, event, facts)],
+    ['This branch', ...branchLines(thisBranch, event)],
+    ['Other branch (press V to switch)', ...branchLines(otherBranch, event)],
   ];
   return {
     title: `Two branches of the run, which split at event ${event} (${formatSeconds(atMs)} s)`,
@@ -33,13 +32,13 @@ export function branchesPage({ columns }: State, facts: RunFacts, offset: number
   };
 }
 
-function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readonly string[] {
+function branchLines(way: BranchOutcome, since: number): readonly string[] {
   // The leading space makes the wrapping code indent the continuation rows.
   const moments = branchMilestones(way, since).map((text) => ` ${text}`);
   const shown = moments.slice(0, branchMilestonesMax);
   const more = moments.length - shown.length;
   return [
-    branchOutcomeText(way, facts),
+    branchOutcomeText(way),
     '',
     ...(shown.length === 0 ? [`No leader change, decision or fault since event ${since}.`] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
@@ -47,23 +46,11 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
 }
 
 /** Describes the outcome of one branch of a simulation, in the same words as the dashboard's header. */
-function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
-  const { cluster, slots, traffic, timeline, judge, turns } = way;
+function branchOutcomeText(way: BranchOutcome): string {
+  const { cluster, slots, traffic, timeline, judge } = way;
   const verdict = judge.verdict();
   const [violation] = verdict.violations;
-  const ofWay = {
-    ...facts,
-    cluster,
-    slots,
-    traffic,
-    verdict,
-    chosenProposal: chosenProposalIn(turns.turningPoints, cluster),
-    viewedEvent: null,
-  };
-  const outcome = protocolScreenOf(facts)
-    .outcomeSegments(ofWay, true)
-    .map(({ text }) => text.trim())
-    .filter((text) => text !== '');
+  const outcome = outcomeText({ cluster, slots, traffic, verdict, elapsedMs: cluster.lastRecordAtMs });
   const safety = violation === undefined ? 'safe' : `VIOLATED ${violation.property}`;
-  return [`${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}`, ...outcome].join(', ');
+  return `${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}, ${outcome}`;
 }

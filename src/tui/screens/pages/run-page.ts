@@ -1,13 +1,13 @@
 /** The page about the run itself: its seed, its faults, and the address for a second dashboard. */
-import { type Page, type State, pageRow } from '../../state/state.js';
+import { type Page, pageRow, type State } from '../../state/state.js';
 import type { RunFacts } from '../../state/facts.js';
 import { faultRows } from './node-page.js';
 import { faultsInForce } from '../../state/faults-in-force.js';
 import { formatThousands } from '../../../views/words/words.js';
-import { headerSentence } from '../../panes/header.js';
+import { headlineOf } from '../../picture/headline.js';
 import { paces } from '../../../faults/pace.js';
 
-export function runPage(state: State, facts: RunFacts): Page {
+export function runPage(_state: State, facts: RunFacts): Page {
   const { cluster, mayControl, kind } = facts;
   const { preset, url } = cluster;
   const rights = accessRightsText(kind, mayControl);
@@ -28,11 +28,11 @@ export function runPage(state: State, facts: RunFacts): Page {
   if (preset === null) return { title: 'This run', rows: [pageRow('your access', rights), ...attach] };
   const { expect } = preset;
   const { assumptions, leftAssumptions } = facts.verdict;
-  const { text: now, isUrgent } = headerSentence(state, facts);
+  const { trouble } = headlineOf(facts);
   return {
     title: `This run: ${preset.name}`,
     rows: [
-      ...(isUrgent ? [pageRow('now', now)] : []),
+      ...(trouble === null ? [] : [pageRow('now', trouble)]),
       pageRow('title', preset.title),
       pageRow('teaches', preset.teaches),
       pageRow('your access', rights),

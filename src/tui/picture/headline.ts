@@ -1,0 +1,241 @@
+/**
+ * The second row: the state of the decision, and then one sentence. It says why nothing moves, or else why the newest
+ * step happened. The row is a function of the trace and a moment, and the same on the screen and on a page.
+ */
+import { obstacleCause, shortObstacleText } from '../../checker/blocked/obstacle-text.js';
+import { isObstacle } from '../../checker/verdict/obstacle.js';
+import { unclaimedFaults, type Verdict, verdictDelayMaxMs } from '../../checker/verdict/verdict.js';
+import { protocolViews } from '../../protocols/views.js';
+import type { DecisionState, Outcome, RunOutcome } from '../../views/cluster/outcome.js';
+import { typedOutcome } from '../../views/cluster/typed-outcome.js';
+import { newestStepOf, newsPhrase } from '../../views/sentences/news-phrases.js';
+import { hasFaults, type NewsItem } from '../../views/trace/news.js';
+import type { Phrase } from '../../views/words/phrase.js';
+import { printable } from '../../views/words/printable.js';
+import type { RunFacts } from '../state/facts.js';
+import type { LookName } from '../terminal/look.js';
+import { shorten, truncate, widthOf } from '../terminal/width.js';
+import { spansWidth } from './grid.js';
+import { type Span, span, valueSpan } from './model.js';
+import { ValuesInSight } from './values.js';
+
+export type HeadlineFacts = Pick<RunFacts, 'cluster' | 'verdict' | 'slots' | 'traffic' | 'elapsedMs'> &
+  Partial<Pick<RunFacts, 'endReason' | 'viewedEvent' | 'openViolation' | 'mayControl' | 'kind' | 'readShare'>>;
+
+export type Headline = {
+  readonly state: DecisionState;
+  /** Where in a log the state belongs, such as "slot 27"; empty in other runs. */
+  readonly place: string;
+  readonly sentence: readonly Span[];
+  /** The reason at full length, if the sentence tells of trouble. */
+  readonly trouble: string | null;
+  /** More on the state, the most important first. They are shown as far as there is room. */
+  readonly notes: readonly Outcome[];
+};
+
+type Sentence = Pick<Headline, 'sentence' | 'trouble'>;
+
+export function headlineOf(facts: HeadlineFacts): Headline {
+  const { verdict } = facts;
+  const { state, place = '', notes } = outcomeOf(facts);
+  const step = newestStepOf(facts);
+  const violated = violationHeadline(facts, state, step);
+  if (violated !== null) return violated;
+  const sentence =
+    endSentence(facts) ?? obstacleSentence(facts, step) ?? doubtSentence(facts) ?? stepSentence(facts, step);
+  const unwatched: Outcome = { text: verdict.isOnlyUnwatched ? 'earlier events are unknown (i)' : '', tone: 'dim' };
+  return { state, place, ...sentence, notes: [...notes, unwatched] };
+}
+
+function outcomeOf(facts: HeadlineFacts): RunOutcome {
+  const { verdict, cluster } = facts;
+  // Before anything is checked, a verdict is unknown without a gap.
+  const hasGaps = verdict.unknown.length > 0 && verdict.checked.length > 0;
+  const seesAllVotes = !hasGaps && (cluster.preset?.trace ?? 'steps') === 'steps';
+  return protocolViews[cluster.protocol].outcome(facts, seesAllVotes);
+}
+
+/** The state and its notes without a sentence, to compare two runs. */
+export function outcomeText(facts: HeadlineFacts): string {
+  const { state, place = '', notes } = outcomeOf(facts);
+  const texts = [[state.word, ...state.values].join(' '), place, ...notes.map(({ text }) => text)];
+  return texts.filter((text) => text !== '').join(', ');
+}
+
+/** Who goes through the past reads the violation at the step that commits it, and at later steps what they did. */
+function violationHeadline(facts: HeadlineFacts, state: DecisionState, step: readonly NewsItem[]): Headline | null {
+  const { verdict, openViolation, viewedEvent } = facts;
+  const violation = openViolation ?? verdict.violations[0];
+  if (violation === undefined || openViolation === null) return null;
+  const isOlder =
+    openViolation === undefined &&
+    viewedEvent?.isPast === true &&
+    step.length > 0 &&
+    !violation.evidence.some(({ node, sequence }) =>
+      step.some((item) => item.node === node && item.sequence === sequence),
+    );
+  const [cause] = openViolation === undefined ? unclaimedFaults(verdict) : [];
+  return {
+    state: state.kind === 'wrong' ? state : { kind: 'wrong', word: 'VIOLATED', values: [] },
+    place: '',
+    ...troubleSentence(cause ?? violation.text, 'bad'),
+    ...(isOlder ? { sentence: phraseSpans(newsPhrase(step, facts)) } : {}),
+    notes: [],
+  };
+}
+
+const troubleSentence = (text: string, look: LookName = 'warn', trouble = text): Sentence => ({
+  sentence: [span(text, look)],
+  trouble,
+});
+
+/** That a recording has an end is no news. */
+function endSentence({ endReason = null, kind, readShare }: HeadlineFacts): Sentence | null {
+  const isWholeRecording = kind === 'recorded' && (readShare?.() ?? 1) >= 1;
+  return endReason === null || isWholeRecording ? null : troubleSentence(`stopped: ${endReason}`);
+}
+
+function obstacleSentence(facts: HeadlineFacts, step: readonly NewsItem[]): Sentence | null {
+  const { obstacle, stuck } = facts.verdict;
+  // An election is told by its steps, and an adoption is what the user has waited for.
+  if (obstacle === null || isObstacle(obstacle, 'no-leader', 'no-winner') || isStartingUp(facts)) return null;
+  if (step[0]?.change.type === 'adopts') return null;
+  // "Press p" is no advice for one who cannot, or whose value is stuck.
+  if (isObstacle(obstacle, 'no-value') && (facts.mayControl !== true || typedOutcome(facts)?.isStuck === true))
+    return null;
+  return troubleSentence(shortObstacleText(obstacleCause(obstacle)), 'warn', stuck ?? '');
+}
+
+/** Before the first leader, healthy nodes wait for each other, and that is no obstacle. */
+function isStartingUp({ cluster, verdict }: HeadlineFacts): boolean {
+  return (
+    cluster.leader === null &&
+    !hasFaults(cluster.faultSettings) &&
+    !isObstacle(verdict.obstacle, 'stall', 'duel') &&
+    cluster.logView?.ballot == null &&
+    [...cluster.nodes.values()].every(
+      ({ processState, mustAbstain }) => (processState === 'up' || processState === 'starting') && !mustAbstain,
+    )
+  );
+}
+
+/** Whether a node's records are so overdue that the user should know. Until they arrive, later events are not checked. */
+export const isVerdictLate = ({ pendingSinceMs }: Verdict, elapsedMs: number): boolean =>
+  pendingSinceMs !== null && elapsedMs - pendingSinceMs > verdictDelayMaxMs;
+
+/** Why the verdict says less than "safe". */
+function doubtSentence({ verdict, elapsedMs }: HeadlineFacts): Sentence | null {
+  const [unknown] = verdict.checked.length > 0 && !verdict.isOnlyUnwatched ? verdict.unknown : [];
+  if (unknown !== undefined) return troubleSentence(`unknown: ${unknown}`);
+  if (verdict.state !== 'holds' || !isVerdictLate(verdict, elapsedMs)) return null;
+  return troubleSentence(`${verdict.pending} events are not checked yet: some nodes have not reported what they did`);
+}
+
+/** What became of a typed request stays until the next fault. Under load, single commands pass too fast to be read. */
+function stepSentence(facts: HeadlineFacts, step: readonly NewsItem[]): Sentence {
+  const { cluster, verdict, viewedEvent = null } = facts;
+  const isRunning = viewedEvent === null && !cluster.isPaused && cluster.endReason === null;
+  const isBlurred = isRunning && isUnderLoad(facts) && step.every(isOfOneCommand);
+  const typed = cluster.activity?.news.isTypedRequestOld === true ? null : typedOutcome(facts);
+  if (typed !== null && (typed.isUnderWay !== true || typed.isStuck === true || isBlurred))
+    return { sentence: [span(typed.text, typed.tone)], trouble: typed.text };
+  if (verdict.leftAssumptions !== undefined) return troubleSentence(verdict.leftAssumptions);
+  return { sentence: isBlurred ? [] : phraseSpans(newsPhrase(step, facts)), trouble: null };
+}
+
+const isUnderLoad = ({ cluster }: HeadlineFacts): boolean =>
+  [...cluster.nodes.values()].some(({ client }) => client?.workload != null && client.workload.type !== 'lanes');
+
+const isOfOneCommand = ({ change }: NewsItem): boolean =>
+  ['receives', 'asks', 'proposes', 'votes', 'counts', 'is-told', 'is-answered', 'serves-read'].includes(change.type);
+
+const phraseSpans = (words: Phrase): readonly Span[] =>
+  words.flatMap((each) =>
+    each === '' ? [] : [typeof each === 'string' ? span(each) : valueSpan(each.value, 'voted')],
+  );
+
+// The row at a width.
+
+const chipLooks: { readonly [Kind in DecisionState['kind']]: LookName } = {
+  open: 'warnChip',
+  chosen: 'votedChip',
+  decided: 'goodChip',
+  wrong: 'alarm',
+};
+
+const gap = span(' · ', 'dim');
+/** A value is cut to no less, even if words must go for it. */
+const valueWidthMin = 10;
+const more = '(i)';
+
+/** The row in at most `width` columns. Notes go first, then values are cut, then the sentence. The state stays. */
+export const headlineSpans = (facts: HeadlineFacts, width: number): readonly Span[] =>
+  fitHeadline(headlineOf(facts), width);
+
+export const headlineText = (facts: HeadlineFacts, width: number): string =>
+  headlineSpans(facts, width)
+    .map(({ text }) => text)
+    .join('');
+
+/** The state alone, as a chip. */
+export function stateChip({ kind, word, values }: DecisionState, width: number): Span {
+  const sight = new ValuesInSight(values.map((value) => valueSpan(value)));
+  const room = Math.max(valueWidthMin, Math.floor(width / 4));
+  const text = [word, ...values.map((value) => sight.cut(value, room))].join(' ');
+  return span(truncate(` ${text} `, width), chipLooks[kind]);
+}
+
+/** With two rows, the notes get the second one, unless the sentence is too long for the first and takes it. */
+export function headlineRows(headline: Headline, width: number, rows: number): readonly (readonly Span[])[] {
+  const whole = fitHeadline(headline, Number.MAX_SAFE_INTEGER);
+  if (rows < 2 || spansWidth(whole) <= width) return [fitHeadline(headline, width)];
+  const first = fitHeadline({ ...headline, notes: [] }, Number.MAX_SAFE_INTEGER);
+  const { sentence, notes, trouble } = headline;
+  if (spansWidth(first) > width)
+    return [fitHeadline({ ...headline, sentence: [] }, width), fitSentence(sentence, width, trouble !== null)];
+  return [first, withNotes([], notes, width)];
+}
+
+function fitHeadline({ state, place, sentence, trouble, notes }: Headline, width: number): readonly Span[] {
+  const chip = stateChip(state, width);
+  const room = width - widthOf(chip.text) - 1;
+  const placed = withNotes([], [{ text: place, tone: 'plain' }], room);
+  const said = fitSentence(sentence, room - (placed.length === 0 ? 0 : spansWidth([...placed, gap])), trouble !== null);
+  const rest = withNotes([...placed, ...(placed.length > 0 && said.length > 0 ? [gap] : []), ...said], notes, room);
+  return rest.length === 0 ? [chip] : [chip, span(' '), ...rest];
+}
+
+/** Appends each note that fits whole. */
+function withNotes(spans: readonly Span[], notes: readonly Outcome[], room: number): readonly Span[] {
+  const row = [...spans];
+  for (const { text, tightText = text, tone } of notes) {
+    const before = row.length === 0 ? [] : [gap];
+    const left = room - spansWidth([...row, ...before]);
+    const shown = [text, tightText].map(printable).find((each) => widthOf(each) <= left) ?? '';
+    if (shown !== '') row.push(...before, span(shown, tone));
+  }
+  return row;
+}
+
+/** Trouble that is cut names the key of the page that has all of it. */
+function fitSentence(sentence: readonly Span[], room: number, isTrouble: boolean): readonly Span[] {
+  const whole = sentence.map((each) => ({ ...each, text: printable(each.text) }));
+  if (spansWidth(whole) <= room) return whole;
+  const sight = new ValuesInSight(whole);
+  const valueCount = whole.filter(({ isValue }) => isValue).length;
+  const valueRoom = Math.floor((room - spansWidth(whole.filter(({ isValue }) => !isValue))) / Math.max(1, valueCount));
+  const spans = whole.map((each) =>
+    each.isValue ? { ...each, text: sight.cut(each.text, Math.max(valueWidthMin, valueRoom)) } : each,
+  );
+  if (spansWidth(spans) <= room) return spans;
+  const fitting: Span[] = [];
+  for (const each of spans) {
+    const left = room - spansWidth(fitting) - (isTrouble ? more.length + 1 : 0);
+    if (widthOf(each.text) < left) fitting.push(each);
+    else {
+      const text = each.isValue ? truncate('…', left) : shorten(`${each.text} …`, left, 0);
+      return left <= 0 ? fitting : [...fitting, span(isTrouble ? `${text} ${more}` : text, each.look)];
+    }
+  }
+  return fitting;
+}
