@@ -42,6 +42,14 @@ test('a burst of signals draws the screen once', () => {
   expect(calls.slice(2)).toEqual(['invalidate', 'draw']);
 });
 
+test('the size is read again before a continued program draws', () => {
+  // Node.js reads the size of stdout in such a listener.
+  process.once('SIGWINCH', () => calls.push('read size'));
+  process.emit('SIGCONT');
+  vi.runAllTimers();
+  expect(calls).toEqual(['read size', 'resume', 'draw']);
+});
+
 test('a suspended program continues by itself if no shell stopped it', () => {
   process.emit('SIGTSTP');
   expect(calls).toEqual(['suspend', 'kill SIGTSTP']);
