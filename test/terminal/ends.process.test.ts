@@ -71,6 +71,14 @@ describe('the terminal is restored', () => {
     expectRestored(terminal);
   });
 
+  test('with DEV=true, which Ink would take as a wish for its development tools', async () => {
+    const terminal = kept(openInShell('DEV=true PAXOS_TUI run3 --sim; echo code $?; read _', size));
+    await terminal.until(/SAFE +run3/);
+    terminal.press('q');
+    await terminal.until(/^code 0$/m);
+    expectRestored(terminal);
+  });
+
   test('after SIGKILL on the home screen, before any run', async () => {
     const script = `
       before=$(stty -g)
