@@ -1,5 +1,5 @@
 /** Opens the session of a dashboard for the cluster that a configuration file describes. */
-import { attachSession, attachWithKey } from '../cluster/attached-session.js';
+import { attachAsOwner, attachWithKey } from '../cluster/attached-session.js';
 import { createRemoteAccess, readKeyFile, type RemoteAccess } from './hosts/hosts.js';
 import { type StandaloneSession, startStandaloneSession } from './standalone-session.js';
 import { broadcastClusterId } from './standalone-broadcast-node.js';
@@ -57,7 +57,7 @@ export async function openSession(
   if (started.ok) return { ...started, standaloneSession: started.session };
   if ('reason' in started) return started;
   const { url, pid } = started.otherDashboard;
-  const attachment = await attachSession(url);
+  const attachment = await attachAsOwner(url);
   if (attachment.ok) {
     note(`another dashboard (process ${pid}) already watches this cluster; yours will show the same data`);
     return { ...attachment, standaloneSession: null };

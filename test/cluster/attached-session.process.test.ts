@@ -27,7 +27,7 @@ async function attach(url: string): Promise<Session> {
 describe('an attached session', () => {
   test('receives all records from the first to the last, as the first dashboard does', async () => {
     const { cluster, seen: own } = await startReady('obedient');
-    const attached = await attach(cluster.url);
+    const attached = await attach(new URL(cluster.url).origin);
     const [first, second] = [observe(attached), observe(attached)];
     await attached.request({ type: 'kill', node: nodeId(1) });
     await Promise.all([own, first, second].map((seen) => seen.until(processEvent(1, 'exited'))));
@@ -38,7 +38,14 @@ describe('an attached session', () => {
     expect(second.records).toEqual(own.records);
   });
 
-  test('controls a cluster of the same user, even if the address holds no token', async () => {
+  test('only watches through the address with the view token, even for the same user', async () => {
+    const { cluster } = await startReady('obedient');
+    const attached = await attach(cluster.url);
+    expect(attached.mayControl).toBe(false);
+    expect(await attached.request({ type: 'kill', node: nodeId(1) })).toMatchObject({ ok: false });
+  });
+
+  test('controls a cluster of the same user if the address holds no token', async () => {
     const { cluster } = await startReady('obedient');
     const { origin } = new URL(cluster.url.replace('ws:', 'http:'));
     const attached = await attach(origin.replace('http:', 'ws:'));

@@ -55,7 +55,7 @@ test('a pause is no running time', async () => {
 
 test('an attached dashboard with control pauses at a message, steps and resumes', async () => {
   const own = await open(await presetNamed('replicas', 'pace=full'), true);
-  const attached = await attachSession(own.session.url);
+  const attached = await attachSession(new URL(own.session.url).origin);
   const session = attached.ok ? attached.session : expect.fail(attached.reason);
   sessions.push(session);
   const user = userOf({ ...own, session });

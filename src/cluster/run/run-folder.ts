@@ -140,11 +140,13 @@ export async function findControlFile(port: number): Promise<ControlFile | null>
 export async function findRunningClusters(): Promise<readonly FoundCluster[]> {
   const found: FoundCluster[] = [];
   for await (const { control, path } of findLiveRuns(() => true)) {
-    found.push({ url: control.url, tracePath: join(path, traceFileName), workingFolder: control.workingFolder ?? '.' });
+    const url = new URL(control.url).origin;
+    found.push({ url, tracePath: join(path, traceFileName), workingFolder: control.workingFolder ?? '.' });
   }
   return found;
 }
 
+/** `url` lacks the view token, and so gives control to this user. */
 type FoundCluster = { readonly url: string; readonly tracePath: string; readonly workingFolder: string };
 
 async function* findLiveRuns(
