@@ -2,6 +2,19 @@
 
 type CopyProgram = { readonly command: readonly [string, ...string[]]; readonly encoding?: 'utf16le' };
 
+const setClipboardScript =
+  '$reader = New-Object IO.StreamReader([Console]::OpenStandardInput(), [Text.Encoding]::UTF8); ' +
+  'Set-Clipboard -Value $reader.ReadToEnd() -ErrorAction Stop';
+
+/**
+ * PowerShell is told the encoding. clip.exe comes second: without a byte-order mark it guesses the encoding, and with
+ * one it copies the mark too, which spoils a pasted command.
+ */
+const windowsPrograms: readonly CopyProgram[] = [
+  { command: ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', setClipboardScript] },
+  { command: ['clip.exe'], encoding: 'utf16le' },
+];
+
 /** Resolves to false if the system has no clipboard that we can reach. */
 export const copyToSystemClipboard = (text: string): Promise<boolean> => copyWithFirst(clipboardPrograms(), text);
 
@@ -13,7 +26,7 @@ export function clipboardPrograms(
   // The user sits at another machine, whose clipboard only the terminal can reach.
   if (SSH_CONNECTION) return [];
   if (platform === 'darwin') return [{ command: ['pbcopy'] }];
-  if (platform === 'win32' || WSL_DISTRO_NAME) return [{ command: ['clip.exe'], encoding: 'utf16le' }];
+  if (platform === 'win32' || WSL_DISTRO_NAME) return windowsPrograms;
   const x11: readonly CopyProgram[] = [
     { command: ['xclip', '-selection', 'clipboard'] },
     { command: ['xsel', '--clipboard', '--input'] },
