@@ -1,5 +1,6 @@
 /** The common parts of all pages: keys, clicks on buttons, light and dark colours, and help. */
 import { glossary } from '../views/words/glossary.js';
+import { createAddressBar } from './address-bar.js';
 import { button, create, elementById, replaceContent } from './elements.js';
 
 /**
@@ -47,6 +48,8 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
   // to the slide until the user clicks the page.
   if (window.top === window) elementById('diagram').focus();
 }
+
+export const showAddress = createAddressBar((address) => history.replaceState(null, '', address));
 
 /** Scrolls to an element, which may lie below the window. */
 export const bringIntoSight = (id: string): void => elementById(id).scrollIntoView({ block: 'nearest' });

@@ -9,7 +9,7 @@ import { formatQuantity } from '../views/words/words.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showOutcome, showVerdict } from './moment-pane.js';
-import { startPage } from './page-shell.js';
+import { showAddress, startPage } from './page-shell.js';
 import { type PageScene, type PictureHit, PicturePane } from './picture-pane.js';
 import { type RunStory, runStoryOf } from './run-story.js';
 
@@ -218,7 +218,7 @@ export class PlayPage {
     this.#showMessages();
     this.#showFriends();
     const isOnScript = scenarioProgress !== null;
-    if (isOnScript) history.replaceState(null, '', `#step-${scenarioProgress.playedCount}`);
+    if (isOnScript) showAddress(`#step-${scenarioProgress.playedCount}`);
   }
 
   #showPicture(): void {

@@ -23,7 +23,7 @@ import {
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showComparison, showNodes, showVerdict } from './moment-pane.js';
-import { bringIntoSight, type PageKey, startPage } from './page-shell.js';
+import { bringIntoSight, type PageKey, showAddress, startPage } from './page-shell.js';
 import { type PictureHit, PicturePane } from './picture-pane.js';
 import { type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
 import { type RunStory, runStoryOf } from './run-story.js';
@@ -180,7 +180,7 @@ export class RunPage {
     this.#row = Math.max(0, Math.min(this.#story.rows.length - 1, row));
     this.#diagram.select(this.#row);
     this.#describeMoment();
-    history.replaceState(null, '', formatAddress(this.#address(), this.#configuration));
+    showAddress(formatAddress(this.#address(), this.#configuration));
   }
 
   /** Goes to the next row, and lets the messages travel there. */

@@ -51,7 +51,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.press('G');
     expect(await browser.evaluate(textOf('verdict'))).toBe('✓ Safety holds');
     expect(await browser.evaluate(textOf('outcome'))).toContain('decided 57');
-    expect(await browser.evaluate('location.hash')).toMatch(/^#event-187,kill-p2,event-\d+$/);
+    await browser.until('/^#event-187,kill-p2,event-[0-9]+$/.test(location.hash)');
     await browser.press('y');
     await browser.until(
       `/57 was chosen in decree 0 .*? had accepted it in ballot 1[.]p2/.test(${textOf('certificate')})`,
@@ -83,6 +83,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await openRun2('#event-187');
     for (const key of 'fx') await browser.press(key);
     await browser.until(`${drawn('✕')} && ${textOf('branches')}.includes("With p2's message to a3 lost")`);
+    await browser.until("location.hash.includes('drop')");
     const address = String(await browser.evaluate('location.hash'));
     expect(address).toMatch(/^#event-187,drop-a3-[\d.]+$/);
     await browser.open(file('picture.html'), address);
