@@ -1,5 +1,5 @@
 /**
- * Prints a simulated run: a line for each message when it arrives or is lost, and a line for each effect of a step.
+ * Prints a simulated run: a line for each message when it arrives, is lost or finds its receiver down, and a line for each effect of a step.
  * Times are integers, so the same seed prints the same bytes on every machine.
  */
 import { formatBallot, type NodeId } from '../../paxos/ballot.js';
@@ -26,7 +26,8 @@ import {
   isHeartbeat,
   messageWords,
 } from '../../views/words/message-words.js';
-import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
+import { SentMessages } from '../../views/trace/sent-messages.js';
+import { messageKeyText, type SentCopy, sentCopiesOf } from '../../views/trace/step.js';
 import { storedAsText } from '../../paxos/encoding/value-bytes.js';
 import { wordingOf } from '../../paxos/configuration.js';
 
@@ -58,8 +59,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #names: ClusterNotation = { notation: null, label: (node) => `n${node}`, ballotText: formatBallot };
   #textOf = storedAsText;
   #lab: Lab | null = null;
-  /** The text of each sent message, by its key. */
-  readonly #sent = new Map<string, string>();
+  readonly #sent = new SentMessages<SentCopy>();
   /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
 
@@ -72,7 +72,11 @@ class TextTrafficFormatter implements TrafficFormatter {
       this.#textOf = wordingOf(configuration).textOf;
       this.#lab = labOf(configuration);
     }
-    if (record.node === null) return isPrinted(record) ? this.#supervisorLines(record) : [];
+    const changes = this.#sent.fold(record);
+    if (record.node === null) {
+      const stranded = changes.flatMap(({ copy }) => this.#noReceiverLines(record, copy));
+      return isPrinted(record) ? [...this.#supervisorLines(record), ...stranded] : [];
+    }
     switch (record.kind) {
       case 'step':
         return this.#stepLines(record);
@@ -94,7 +98,6 @@ class TextTrafficFormatter implements TrafficFormatter {
 
   #stepLines(record: StepRecord): readonly string[] {
     const { node, input, cause, effects } = record;
-    for (const { key, message } of sentCopiesOf(record)) this.#sent.set(messageKeyText(key), this.#describe(message));
     const own = this.ownWords?.(record);
     const lines = effects.flatMap((effect, place) =>
       unprintedEffects.includes(effect.type)
@@ -102,11 +105,20 @@ class TextTrafficFormatter implements TrafficFormatter {
         : this.#line(record, this.#names.label(node), own?.effects[place] ?? this.#effectText(node, effect)),
     );
     if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
+    for (const copy of sentCopiesOf(record))
+      if (this.#sent.add(copy).end === 'no receiver') lines.push(...this.#noReceiverLines(record, copy));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';
     this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [this.#line(record, this.#route(cause, node), `${this.#describe(input.message)}${note}`), ...lines];
+  }
+
+  #noReceiverLines(record: TraceRecord, { key, to, message }: SentCopy): readonly string[] {
+    if (isHeartbeat(message) || key.from === to) return [];
+    return [
+      this.#line(record, this.#route(key, to), `${this.#describe(message)}, but ${this.#names.label(to)} is down`),
+    ];
   }
 
   /** The notation of scenarios has reasons and results as they were recorded. Here they are put in plain words. */
@@ -140,7 +152,8 @@ class TextTrafficFormatter implements TrafficFormatter {
   }
 
   #messageText(key: MessageKey): string {
-    return this.#sent.get(messageKeyText(key)) ?? 'a message';
+    const sent = this.#sent.find(key);
+    return sent === undefined ? 'a message' : this.#describe(sent.message);
   }
 
   #route({ from }: MessageKey, to: NodeId): string {

@@ -12,7 +12,8 @@ import type { NodeRecord, ProcessRecord, RunStartRecord, StepRecord, TraceRecord
 import { lifelineOrder } from '../../views/diagram/drawing.js';
 import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';
 import { isHeartbeat } from '../../views/words/message-words.js';
-import { hasEffect, messageKeyText, type SentCopy, sentCopiesOf, withoutCause } from '../../views/trace/step.js';
+import { hasEffect, type SentCopy, sentCopiesOf, withoutCause } from '../../views/trace/step.js';
+import { type FateChange, SentMessages } from '../../views/trace/sent-messages.js';
 import { TurningPointFold } from '../../views/trace/turning-points.js';
 import { markOfProcess, marksOfStep } from './marks.js';
 import { CausalOrder } from '../../checker/verdict/causal.js';
@@ -38,7 +39,7 @@ export type Moment = {
   readonly clusterNotes: readonly string[];
 };
 
-type ArrowOutcome = 'delivered' | 'lost' | 'refused' | 'unseen';
+type ArrowOutcome = 'delivered' | 'lost' | 'refused' | 'no receiver' | 'unseen';
 
 export type Arrow = {
   readonly from: NodeId;
@@ -48,7 +49,7 @@ export type Arrow = {
   readonly sentMomentIndex: number | null;
   /**
    * Index in `moments` of the point where the message arrived or was lost. Null if this happened outside the time
-   * window, or if the receiver is unknown.
+   * window, or if the receiver was down.
    */
   readonly endMomentIndex: number | null;
   /** The fate of the message. 'unseen' means that it had not arrived by the end of the time window. */
@@ -92,7 +93,8 @@ export function diagramOf(run: RunStartRecord, records: readonly TraceRecord[], 
       fresh.flatMap(({ change }) => (change.type === 'presence' ? [] : turningPointWords(change, diagramNames))),
     );
   }
-  const busy = drawing.activeNodes();
+  const { moments, arrows } = drawing.momentsAndArrows();
+  const busy = new Set([...moments.map(({ node }) => node), ...arrows.flatMap(({ from, to }) => [from, to])]);
   // The configuration does not list clients that were started by hand, so we also include every node that appears in
   // the events.
   const lifelines = [...new Set([...lifelineOrder(configuration), ...busy])]
@@ -109,20 +111,15 @@ export function diagramOf(run: RunStartRecord, records: readonly TraceRecord[], 
     toMs: selection.toMs,
     lifelines,
     wording,
-    ...drawing.momentsAndArrows(),
+    moments,
+    arrows,
   };
 }
 
 class DiagramBuilder {
   readonly #moments: Moment[] = [];
   readonly #arrows: Arrow[] = [];
-  /**
-   * Messages in flight, by message key. `sent` is the index in `#moments` where the message was sent, or null if it was
-   * sent before the time window.
-   */
-  readonly #inFlight = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
-  /** Messages that arrived or were lost. They are kept in case a duplicate arrives later. */
-  readonly #ended = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
+  readonly #sent = new SentMessages<DrawnCopy>();
 
   constructor(
     private readonly selection: DiagramSelection,
@@ -130,20 +127,14 @@ class DiagramBuilder {
     private readonly wording: Wording,
   ) {}
 
-  activeNodes(): ReadonlySet<NodeId> {
-    const ends = this.#arrows.flatMap(({ from, to }) => [from, to]);
-    return new Set([...this.#moments.map(({ node }) => node), ...ends]);
-  }
-
   momentsAndArrows(): { readonly moments: readonly Moment[]; readonly arrows: readonly Arrow[] } {
-    for (const { from, to, message, sent: sentMomentIndex, hasManyReceivers } of this.#inFlight.values()) {
-      // Skip heartbeats, and messages that were sent outside the diagram's time range.
-      if (sentMomentIndex === null || isHeartbeat(message)) continue;
-      const end = { endMomentIndex: null, deliveryOutcome: 'unseen' } as const;
-      this.#arrows.push({ from, to, message, sentMomentIndex, ...end, hasManyReceivers, isDuplicate: false });
-    }
-    this.#inFlight.clear();
-    return withoutEmptyMoments(this.#moments, this.#arrows);
+    // No record of the receiver tells the end of these messages.
+    const unfinished = [...this.#sent.all()].flatMap(({ copy, fate: { end } }) =>
+      (end === null || end === 'no receiver') && copy.sentMomentIndex !== null && !isHeartbeat(copy.message)
+        ? arrowOf(copy, null, end ?? 'unseen')
+        : [],
+    );
+    return withoutEmptyMoments(this.#moments, [...this.#arrows, ...unfinished]);
   }
 
   /**
@@ -159,15 +150,20 @@ class DiagramBuilder {
       if (mark !== null && isInWindow(this.selection, atMs))
         this.#moments.push({ node, atMs, marks: [mark], clusterNotes: [] });
     }
-    if (record.kind === 'step') this.#addStep(happening, record, rules);
-    if (record.kind === 'fate' && record.fate === 'lost')
-      this.#addLoss(happening, record.message, 'lost', this.#moments.length);
-    if (record.kind === 'refused' && record.message !== null) {
-      this.#addLoss(happening, record.message, 'refused', this.#moments.length);
+    const [change] = this.#sent.fold(record);
+    if (record.kind === 'step') this.#addStep(happening, record, rules, change);
+    else if ((change?.event === 'lost' || change?.event === 'refused') && isInWindow(this.selection, atMs)) {
+      this.#arrows.push(arrowOf(change.copy, this.#moments.length, change.event));
+      this.#moments.push({ node, atMs, marks: [], clusterNotes: [] });
     }
   }
 
-  #addStep({ node, atMs }: NodeEvent, record: StepRecord, clusterNotes: readonly string[]): void {
+  #addStep(
+    { node, atMs }: NodeEvent,
+    record: StepRecord,
+    clusterNotes: readonly string[],
+    arrival: FateChange<DrawnCopy> | undefined,
+  ): void {
     const { input, cause } = record;
     const marks = marksOfStep(record, this.protocol, this.wording);
     // The diagram has no arrows for messages that a node sends to itself.
@@ -179,43 +175,32 @@ class DiagramBuilder {
     if (moment !== null) this.#moments.push({ node, atMs, marks, clusterNotes });
     // Draw the arrow of a heartbeat only if the receiver did something visible, such as learn a decision.
     const isNews = isArrivalShown && (marks.length > 0 || !isHeartbeat(input.message));
-    if (isArrivalShown) this.#addArrival(node, cause, input.message, isNews ? moment : null);
-    for (const copy of sends) this.#inFlight.set(messageKeyText(copy.key), { ...copy, from: node, sent: moment });
-  }
-
-  #addArrival(node: NodeId, cause: MessageKey, message: Message, moment: number | null): void {
-    const key = messageKeyText(cause);
-    const open = this.#inFlight.get(key);
-    const known = open ?? this.#ended.get(key);
-    if (open !== undefined) this.#ended.set(key, open);
-    this.#inFlight.delete(key);
-    // No arrow is drawn for an arrival outside the time window, or for a heartbeat that changed nothing.
-    if (moment === null) return;
-    this.#arrows.push({
-      from: cause.from,
-      to: node,
-      message,
-      sentMomentIndex: known?.sent ?? null,
-      endMomentIndex: moment,
-      deliveryOutcome: 'delivered',
-      hasManyReceivers: known?.hasManyReceivers ?? true,
-      isDuplicate: open === undefined && known !== undefined,
-    });
-  }
-
-  /** Adds the arrow of a message that was lost, or that the receiver refused. */
-  #addLoss({ node, atMs }: NodeEvent, key: MessageKey, deliveryOutcome: 'lost' | 'refused', moment: number): void {
-    const open = this.#inFlight.get(messageKeyText(key));
-    if (open === undefined) return; // The sender is not in the diagram, or its record is missing.
-    this.#inFlight.delete(messageKeyText(key));
-    this.#ended.set(messageKeyText(key), open); // Remember the message, in case a duplicate arrives.
-    if (!isInWindow(this.selection, atMs)) return;
-    this.#moments.push({ node, atMs, marks: [], clusterNotes: [] });
-    const { from, message, sent: sentMomentIndex, hasManyReceivers } = open;
-    const end = { endMomentIndex: moment, deliveryOutcome };
-    this.#arrows.push({ from, to: node, message, sentMomentIndex, ...end, hasManyReceivers, isDuplicate: false });
+    if (isNews && moment !== null) {
+      // The record of the sender may be missing.
+      const unknown = { key: cause, to: node, message: input.message, hasManyReceivers: true, sentMomentIndex: null };
+      const isDuplicate = arrival?.before.end === 'arrived';
+      this.#arrows.push({ ...arrowOf(arrival?.copy ?? unknown, moment, 'delivered'), isDuplicate });
+    }
+    for (const copy of sends) this.#sent.add({ ...copy, sentMomentIndex: moment });
   }
 }
+
+type DrawnCopy = SentCopy & Pick<Arrow, 'sentMomentIndex'>;
+
+const arrowOf = (
+  { key, to, message, sentMomentIndex, hasManyReceivers }: DrawnCopy,
+  endMomentIndex: number | null,
+  deliveryOutcome: ArrowOutcome,
+): Arrow => ({
+  from: key.from,
+  to,
+  message,
+  sentMomentIndex,
+  endMomentIndex,
+  deliveryOutcome,
+  hasManyReceivers,
+  isDuplicate: false,
+});
 
 /** Removes the moments that have nothing to draw: no text and no arrow. */
 function withoutEmptyMoments(

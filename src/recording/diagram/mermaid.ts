@@ -42,11 +42,12 @@ function arrowLine(
   label: (node: number) => string,
   wording: Wording,
 ): string {
-  const shape = { delivered: '->>', lost: '-x', refused: '-x', unseen: '--)' }[deliveryOutcome];
+  const shape = { delivered: '->>', lost: '-x', refused: '-x', 'no receiver': '-x', unseen: '--)' }[deliveryOutcome];
   const note = {
     delivered: isDuplicate ? ' (again)' : '',
     lost: ' (lost)',
     refused: ' (refused)',
+    'no receiver': ' (no receiver)',
     unseen: ' (arrival not recorded)',
   };
   return (

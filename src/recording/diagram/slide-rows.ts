@@ -24,7 +24,9 @@ export type SlideRow = {
   readonly note?: string;
 };
 
-type SlideArrow = Pick<Arrow, 'from' | 'to' | 'deliveryOutcome'> & {
+type SlideArrow = Pick<Arrow, 'from' | 'to'> & {
+  /** In a scenario, a message to a node that is down stays in flight. */
+  readonly deliveryOutcome: Exclude<Arrow['deliveryOutcome'], 'no receiver'>;
   readonly label: string;
   readonly phase: MessagePhase;
   readonly sentEvent: number;
@@ -56,7 +58,11 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   const shown = new Set<string>();
   const rows: SlideRow[] = [];
 
-  const addArrow = (copy: Sent, deliveryOutcome: Arrow['deliveryOutcome'], hasEffect: boolean): SlideRow | null => {
+  const addArrow = (
+    copy: Sent,
+    deliveryOutcome: SlideArrow['deliveryOutcome'],
+    hasEffect: boolean,
+  ): SlideRow | null => {
     const { from, to, message, sender, event } = copy;
     const [words, phase] = [labelOf(message, wording), messagePhase(message.type)];
     const key = `${deliveryOutcome === 'lost'} ${from} ${to} ${words}`;

@@ -165,7 +165,7 @@ const labelCharactersMax = 34;
 /** Arrows arrive this many pixels above the middle of a box, and leave this many pixels below the middle. */
 const arrowEndOffset = 3;
 /** An arrow that does not arrive ends this far before its receiver: nearer to it than to any other node. */
-const unfinishedArrowGaps = { delivered: 0, unseen: 84, lost: 44, refused: 44 } as const;
+const unfinishedArrowGaps = { delivered: 0, unseen: 84, lost: 44, refused: 44, 'no receiver': 44 } as const;
 
 /** Draws all arrows. Lines and labels are separate, so that the labels can be drawn on top. */
 function arrowElements(diagram: Diagram, layout: SvgLayout): { lines: readonly string[]; labels: readonly string[] } {
@@ -205,13 +205,15 @@ function halfBoxWidth({ moments }: Diagram, moment: number | null): number {
 
 function arrowLineElement(arrow: Arrow, { start, end }: Line, wording: Wording): string {
   const { message, deliveryOutcome: outcome, sentMomentIndex, isDuplicate } = arrow;
-  const colour = outcome === 'lost' || outcome === 'refused' ? colours.lost : arrowColour(message.type);
+  const colour = isUndelivered(outcome) ? colours.lost : arrowColour(message.type);
   const isWhole = outcome === 'delivered' && sentMomentIndex !== null;
   const dashes = isWhole && !isDuplicate ? {} : { 'stroke-dasharray': isDuplicate ? '2 3' : '6 4' };
   const line = { x1: start.x, y1: start.y, x2: end.x, y2: end.y, stroke: colour, 'stroke-width': 1.5, ...dashes };
   const title = element('title', {}, escapeXml(limitTextLength(tooltipOf(arrow, wording), lineCharactersMax)));
   return element('g', {}, title + element('line', line) + arrowTip(outcome, start, end, colour));
 }
+
+const isUndelivered = (outcome: Arrow['deliveryOutcome']): boolean => outcome !== 'delivered' && outcome !== 'unseen';
 
 export function arrowTip(outcome: Arrow['deliveryOutcome'], start: Point, end: Point, colour: string): string {
   if (outcome === 'unseen') return element('circle', { cx: end.x, cy: end.y, r: 3, fill: 'white', stroke: colour });
@@ -242,7 +244,7 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, wording: Wording)
   const isAnchoredLeft = isRightward !== isAtEnd;
   const offset = isAtEnd ? 12 : 7;
   const note = { delivered: isDuplicate ? ' again' : '', lost: ' lost', refused: ' refused', unseen: '' }[outcome];
-  const colour = outcome === 'lost' || outcome === 'refused' ? colours.lost : arrowColour(message.type);
+  const colour = isUndelivered(outcome) ? colours.lost : arrowColour(message.type);
   return textElement(
     {
       class: 'label',
@@ -275,6 +277,7 @@ function tooltipOf({ message, deliveryOutcome, isDuplicate }: Arrow, wording: Wo
     delivered: isDuplicate ? 'delivered again' : 'delivered',
     lost: 'lost',
     refused: 'refused',
+    'no receiver': 'no receiver',
     unseen: 'arrival not shown',
   };
   return `${messageWords(message, wording)}: ${outcome[deliveryOutcome]}`;

@@ -1,12 +1,14 @@
 /** Golden files for each diagram format, from a small simulated run. `vitest -u` rewrites them. */
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { describe, expect, test } from 'vitest';
+import { shutdownIndex } from '../../../src/checker/blocked/blocked-reason.js';
 import { textDiagramOf } from '../../../src/cli/output/export-text.js';
 import { type Diagram, diagramOf, type DiagramSelection } from '../../../src/recording/diagram/diagram.js';
 import { escapeMermaid, mermaidOf } from '../../../src/recording/diagram/mermaid.js';
 import { shivizOf } from '../../../src/recording/diagram/shiviz.js';
 import { svgOf } from '../../../src/recording/diagram/svg.js';
 import { escapeXml } from '../../../src/recording/diagram/svg-element.js';
+import { createMessagesView } from '../../../src/views/trace/messages.js';
 import { simulated } from './small-run.js';
 
 const all: DiagramSelection = { fromMs: 0, toMs: 10_000, nodes: null };
@@ -59,6 +61,28 @@ describe('a diagram shows', () => {
     expect(arrows.filter(({ deliveryOutcome }) => deliveryOutcome === 'lost')).toHaveLength(losses.length);
     const marks = moments.flatMap(({ node, marks }) => marks.map(({ text }) => `${node} ${text}`));
     expect(marks).toEqual(expect.arrayContaining(['3 killed', '3 restarted']));
+  });
+
+  test('the fate that the list of messages gives to those for a dead node', () => {
+    const list = createMessagesView(Number.POSITIVE_INFINITY);
+    for (const record of troubled.records) list.fold(record);
+    const listed = list.messages.filter(({ state }) => state === 'no receiver').map(({ message }) => message);
+    const { arrows } = diagramOf(troubled.run, troubled.records, all);
+    const drawn = arrows.filter(({ deliveryOutcome }) => deliveryOutcome === 'no receiver');
+    expect(listed).not.toEqual([]);
+    expect(drawn.map(({ message }) => message)).toEqual(listed);
+  });
+
+  test('the lifeline of a node that has died before the window, if a message goes to it', () => {
+    const mermaid = mermaidOf(diagramOf(troubled.run, troubled.records, { ...all, fromMs: 831, toMs: 1_100 }));
+    expect(mermaid).toContain('participant a3');
+    expect(mermaid).toMatch(/-xa3: .* \(no receiver\)/);
+  });
+
+  test('what follows the last kill of a simulation, which is no shutdown', () => {
+    const end = { kind: 'end', node: null, incarnation: 1, sequence: 0, atMs: 1_800, reason: 'over' } as const;
+    const records = [...troubled.records.filter(({ atMs }) => atMs < 1_100), end];
+    expect(shutdownIndex(records)).toBe(records.length);
   });
 
   test('the same cluster-wide notes as the text diagram, such as a chosen value, across all lifelines', () => {
