@@ -93,9 +93,11 @@ export const alwaysAllowed: Permission = () => null;
 
 export const requiresOpenRun: Permission = (_state, facts) => (facts.kind === null ? 'No run is open.' : null);
 
+const stillStartingText = 'The run is still starting. Try again in a moment.';
+
 /** Checks whether this dashboard can change the run now. */
 export const mayControl: Permission = (state, facts) => {
-  if (state.screen === 'opening') return 'The run is still starting. Try again in a moment.';
+  if (state.screen === 'opening') return stillStartingText;
   if (facts.kind === null) return 'No run is open.';
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {
@@ -106,6 +108,8 @@ export const mayControl: Permission = (state, facts) => {
     );
   }
   if (facts.endReason !== null) return 'The run is over.';
+  // Until the first record, not even the protocol is known.
+  if (facts.cluster.preset === null) return stillStartingText;
   return facts.mayControl
     ? null
     : 'You can watch this run but not change it, because you connected to it with read-only access.';

@@ -1,10 +1,11 @@
 /** Keys for the whole run: proposals, load, pace, and leaving the run. */
 import { type PaceName, paceNames } from '../../faults/pace.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
-import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { isAlive, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
 import { isHostedRun, nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
 import type { Direction } from '../state/list-window.js';
+import { loadClientLabels } from '../parts/throughput-pane.js';
 import { toggleLoad } from './load-commands.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { killNode } from './node-keys.js';
@@ -30,9 +31,14 @@ const mayPropose: Permission = (state, facts) => {
       ? 'Only a client can submit a value, and no client has started yet. Start a client in another terminal.'
       : 'Only a client can submit a value, and this cluster has no client.';
   }
-  return clients.some((node) => node.processState === 'up')
-    ? null
-    : 'Only a client can submit a value, and no client is running. Select a client, and press r to restart it.';
+  const hasClientIn = (wanted: ProcessState): boolean => clients.some((node) => node.processState === wanted);
+  if (hasClientIn('up')) return null;
+  if (hasClientIn('starting')) return 'Only a client can submit a value, and one is starting. Try again in a moment.';
+  if (hasClientIn('paused'))
+    return 'Only a client can submit a value, and no client is running. Select a paused client, and press z to resume it.';
+  if (clients.every((node) => node.processState === 'later'))
+    return 'Only a client can submit a value, and none has started yet. Wait, or select one and press r to start it.';
+  return 'Only a client can submit a value, and no client is running. Select a client, and press r to restart it.';
 };
 
 const mayToggleLoad: Permission = (state, facts) => {
@@ -89,6 +95,7 @@ const controlKeys: KeySection = {
     {
       keys: 'b',
       hint: 'add load',
+      currentHint: (_state, facts) => (loadClientLabels(facts).length > 0 ? 'stop load' : null),
       label: 'generate load in a replicated log: all clients keep sending operations until you press this key again',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
