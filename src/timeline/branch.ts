@@ -3,7 +3,7 @@
  * events and their times.
  */
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
-import { formatSeconds } from '../views/words/words.js';
+import { formatExactClock } from '../views/words/words.js';
 import type { RecordFeed } from './feed.js';
 
 export function branchMilestones(
@@ -20,12 +20,12 @@ export function branchMilestones(
     .filter(({ event, level }) => matter.has(event) && level !== 'debug')
     .map(({ event, atMs, label, text }) => ({
       event,
-      text: `${formatSeconds(atMs)} ${`${label} ${text}`.trimStart()}`,
+      text: `${formatExactClock(atMs)} ${`${label} ${text}`.trimStart()}`,
     }));
   const turned = turns.turningPoints.flatMap(({ event, atMs, change }) =>
     event <= since || change.type === 'presence' || diagramNames === null
       ? []
-      : [{ event, text: `${formatSeconds(atMs)} ${turningPointWords(change, diagramNames)}` }],
+      : [{ event, text: `${formatExactClock(atMs)} ${turningPointWords(change, diagramNames)}` }],
   );
   return [...told, ...turned].sort((a, b) => a.event - b.event).map(({ text }) => text);
 }

@@ -47,7 +47,7 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
   }
   const lines = shownItems(panes.eventLog.page(panePageRows(layout, 'eventLog')));
   return {
-    text: lines.map(plainLogLineText).join('\n'),
+    text: lines.map((line) => plainLogLineText(line, facts)).join('\n'),
     description: `${formatQuantity(lines.length, 'line')} of the log`,
   };
 }

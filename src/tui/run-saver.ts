@@ -106,7 +106,9 @@ export async function saveEventLog(
   let count = 0;
   const write = (lines: readonly EventLogLine[]): boolean => {
     count += lines.length;
-    return lines.length === 0 || file.append(lines.map((line) => `${printable(plainLogLineText(line))}\n`).join(''));
+    return (
+      lines.length === 0 || file.append(lines.map((line) => `${printable(plainLogLineText(line, facts))}\n`).join(''))
+    );
   };
   let isWanted = true;
   if (panes.eventLogFold.dropped > 0 && timeline !== undefined) {

@@ -19,7 +19,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   await terminal.until(/\? help/);
   terminal.press('5');
   await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[5 Diagram\][\s\S]* is CHOSEN: /);
-  expect(terminal.screen().filter((row) => /^│ +\d+\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(2);
+  expect(terminal.screen().filter((row) => /^│\d:\d\d\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(2);
   terminal.press('/CHOSEN\rn');
   await terminal.until(/ Event \d+ [\s\S]*y why/);
   terminal.press('\r');
@@ -47,7 +47,7 @@ test('the diagram of a recording matches the output of export', async () => {
   const drawn = (): readonly string[] =>
     terminal
       .screen()
-      .map((row) => row.slice(1, -1).trimEnd())
+      .map((row) => row.slice(1, -1).trimEnd().replace(/^0:0/, '   '))
       .filter((row) => /^(?: {9}| +\d+\.\d{3} )[│●◄◁✕░┊═─]/.test(row));
   const isPrinted = (): boolean => drawn().length > 20 && stdout.includes(drawn().join('\n'));
   await terminal.until(/\[5 Diagram\][\s\S]*the simulation is over/, isPrinted);

@@ -180,7 +180,7 @@ describe('held messages', () => {
   test('are listed in order of arrival, with sender, receiver and the time they were held', () => {
     const { run } = heldRun();
     expect(textOf(run.press('h'))).toMatch(
-      /2 messages waiting[\s\S]* › p0 +→ a2 +prepare 1\.p0 +since 0\.\d+ s[\s\S]* p0 +→ a3 +prepare 1\.p0/,
+      /2 messages waiting[\s\S]* › p0 +→ a2 +prepare 1\.p0 +since 0:00\.\d+[\s\S]* p0 +→ a3 +prepare 1\.p0/,
     );
     expect(textOf(run, 40, 10)).toMatch(/p0 +→ a2 +prepare 1\.p0/);
     expect(textOf(run.press('B'), 120)).toContain('prepare messages from p0 to a2 and a3 are held (2 waiting)');

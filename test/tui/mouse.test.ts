@@ -3,16 +3,19 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { handleMouse } from '../../src/tui/keys/mouse.js';
+import { pageFrameOf } from '../../src/tui/panes/layout.js';
 import { withOverlay } from '../../src/tui/parts/overlay.js';
 import { reduce } from '../../src/tui/reduce.js';
-import { type State, type Transition, transitionTo } from '../../src/tui/state/state.js';
-import { factsOf, feedAt, framedScreenOf, press, stateAt } from './scene.js';
+import { currentListPage, type State, type Transition, transitionTo } from '../../src/tui/state/state.js';
+import { factsOf, feedAt, framedScreenOf, listRows, press, stateAt } from './scene.js';
 
 const feed = await feedAt('run3', 20_000, [{ atMs: 12_000, request: { type: 'kill', node: nodeId(3) } }]);
 const facts = factsOf(feed);
 
 function click(state: State, text: string | RegExp): Transition {
-  const screen = [...Array<string>(state.tourRows).fill(''), ...framedScreenOf(state, feed, facts)];
+  const isListAlone = currentListPage(state) !== null && pageFrameOf(state) === null;
+  const shown = isListAlone ? listRows(state, facts) : framedScreenOf(state, feed, facts);
+  const screen = [...Array<string>(state.tourRows).fill(''), ...shown];
   const columns = screen.map((row) => stripVTControlCharacters(row).search(text));
   const row = columns.findIndex((column) => column >= 0);
   const mouse = {
@@ -58,6 +61,31 @@ describe.each([0, 4])('below %i rows of a tour', (tourRows) => {
     const help = press(state, facts, '?').state;
     expect(click(help, 'SAFE').state.overlay).toBeNull();
     expect(click(help, 'type to search').state.overlay?.type).toBe('help');
+  });
+});
+
+describe.each([
+  [80, 24],
+  [120, 36],
+])('the list of faults at %ix%i', (columns, rows) => {
+  const list = press(stateAt(columns, rows, { isMouseEnabled: true, selected: nodeId(1) }), facts, 'B').state;
+
+  test('a click selects a row', () => {
+    expect(click(list, 'duplication').state.overlay).toMatchObject({ type: 'faults', key: 'duplication' });
+  });
+
+  test('a second click opens it', () => {
+    const { overlay } = click(click(list, 'duplication').state, 'duplication').state;
+    expect(overlay).toMatchObject({ type: 'input', text: expect.stringMatching(/^duplicate /) });
+  });
+
+  test('a click on a heading does nothing', () => {
+    expect(click(list, 'Faults to add')).toEqual(transitionTo(list));
+  });
+
+  test('a list that is scrolled selects the row that is seen', () => {
+    const short = press({ ...list, rows: 12 }, facts, 'end').state;
+    expect(click(short, 'wiped disk').state.overlay).toMatchObject({ key: 'wiped disk' });
   });
 });
 

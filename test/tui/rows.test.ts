@@ -152,7 +152,7 @@ describe('pages', () => {
     const text = page === null ? '' : pageRows(page, 80, 23).join('\n');
     expect(text).toContain('l6 decided 55');
     expect(text).toContain('l7 decided 56');
-    expect(text).toContain('reported by l6 at 1.500 s');
+    expect(text).toContain('reported by l6 at 0:01.500');
   });
 
   test('the help fits and scrolls at 40x10', () => {

@@ -240,7 +240,9 @@ test('the log is saved whole, up to the event on the screen', async () => {
     expect(isSaved).toBe(true);
     const [, count = '', path = ''] = /^Saved ([\d,]+) lines to (.*)\.$/.exec(text) ?? [];
     const expected = allLines().filter(({ level, event }) => level !== 'debug' && event <= (atEvent ?? records.length));
-    expect(readFileSync(path, 'utf8').trimEnd().split('\n')).toEqual(expected.map(plainLogLineText));
+    expect(readFileSync(path, 'utf8').trimEnd().split('\n')).toEqual(
+      expected.map((line) => plainLogLineText(line, store.facts)),
+    );
     expect(Number(count.replaceAll(',', ''))).toBe(expected.length);
   }
 });
@@ -260,7 +262,7 @@ test('Esc stops saving the log, and the notice says how many lines were written'
   expect(
     allLines()
       .filter(({ level }) => level !== 'debug')
-      .map(plainLogLineText)
+      .map((line) => plainLogLineText(line, store.facts))
       .slice(0, written.length),
   ).toEqual(written);
 });

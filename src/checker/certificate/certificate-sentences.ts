@@ -18,9 +18,12 @@ type CertificateNames = {
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
   readonly operation: (operation: string) => string;
+  readonly time: TimeFormatter;
 };
 
-function certificateNamesOf(configuration: ClusterLayout): CertificateNames {
+type TimeFormatter = (atMs: number) => string;
+
+function certificateNamesOf(configuration: ClusterLayout, time: TimeFormatter = secondsText): CertificateNames {
   const clientLabel = (node: NodeId): string => labelOf(configuration, node);
   const { certificates } = protocolChecksOf(configuration);
   return {
@@ -29,14 +32,19 @@ function certificateNamesOf(configuration: ClusterLayout): CertificateNames {
     ballotText: ballotFormatterOf(configuration),
     value: certificates?.valueText ?? compactValue,
     operation: certificates?.operationText ?? compactValue,
+    time,
   };
 }
 
 /** A part of the certificate: its sentences under a heading. The first part has no heading. */
 export type CertificatePart = { readonly heading: string; readonly sentences: readonly string[] };
 
-export function certificateParts(certificate: Certificate, configuration: ClusterLayout): readonly CertificatePart[] {
-  const certificateNames = certificateNamesOf(configuration);
+export function certificateParts(
+  certificate: Certificate,
+  configuration: ClusterLayout,
+  time?: TimeFormatter,
+): readonly CertificatePart[] {
+  const certificateNames = certificateNamesOf(configuration, time);
   return [
     { heading: '', sentences: [chosenSentence(certificate, certificateNames)] },
     {
@@ -52,8 +60,12 @@ export function certificateParts(certificate: Certificate, configuration: Cluste
 }
 
 /** Returns the certificate as lines, with the sentences indented under their headings. */
-export function certificateLines(certificate: Certificate, configuration: ClusterLayout): readonly string[] {
-  return certificateParts(certificate, configuration).flatMap(({ heading, sentences }) =>
+export function certificateLines(
+  certificate: Certificate,
+  configuration: ClusterLayout,
+  time?: TimeFormatter,
+): readonly string[] {
+  return certificateParts(certificate, configuration, time).flatMap(({ heading, sentences }) =>
     heading === '' ? sentences : ['', heading, ...sentences.map((sentence) => `  ${sentence}`)],
   );
 }
@@ -89,7 +101,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   }
   // `isRecovered` means that we first saw the vote on the acceptor's disk, at a restart. The vote itself is older than
   // `atMs`, so we say "before".
-  const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
+  const time =
+    last.isRecovered === true ? `before ${certificateNames.time(last.atMs)}` : `at ${certificateNames.time(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [chosen, them] =
     (certificate.commands?.length ?? 1) > 1 ? ['were chosen together', 'them'] : ['was chosen', 'it'];
@@ -108,9 +121,9 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
       const proof = `The exact time was not recorded: ${who} found this vote on its disk after a restart`;
-      return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
+      return `${who} accepted ${chosen} at some time before ${certificateNames.time(vote.atMs)}. ${proof}.`;
     }
-    const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
+    const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${certificateNames.time(vote.atMs)}${late}`;
     return `${what}. ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
@@ -161,24 +174,23 @@ function callSentence(
   const what = certificateNames.operation(operation);
   return call === null
     ? `The recording does not show which client submitted ${what}.`
-    : `${certificateNames.clientLabel(call.client)} submitted ${what} at ${secondsText(call.atMs)}.`;
+    : `${certificateNames.clientLabel(call.client)} submitted ${what} at ${certificateNames.time(call.atMs)}.`;
 }
 
 function submissionSentence(
   value: string,
   submission: ClientSubmission | null,
   request: ClientSubmission | null,
-  { nodeLabel }: CertificateNames,
+  { nodeLabel, time }: CertificateNames,
 ): string {
   const client = submission?.client ?? request?.client;
   if (client === undefined) return `The recording does not show which client submitted ${value}.`;
-  const time =
-    submission === null ? 'at a time that the recording does not show' : `at ${secondsText(submission.atMs)}`;
-  const submitted = `${nodeLabel(client)} submitted ${value} ${time}.`;
+  const when = submission === null ? 'at a time that the recording does not show' : `at ${time(submission.atMs)}`;
+  const submitted = `${nodeLabel(client)} submitted ${value} ${when}.`;
   if (request === null) return `${submitted} The recording does not show when it reached the proposer.`;
   if (request.proposer === client) return submitted;
   const whose = request.client === client ? 'This request' : `The request of ${nodeLabel(request.client)}`;
-  return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${secondsText(request.atMs)}.`;
+  return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${time(request.atMs)}.`;
 }
 
 function proposalSentence(
@@ -192,7 +204,7 @@ function proposalSentence(
   if (atMs === null) return `${opening} the recording does not show what was proposed in this ballot.`;
   const proposer = certificateNames.nodeLabel(ballot.node);
   const proposed = `${proposer} proposed ${value}`;
-  const who = `${proposed} at ${secondsText(atMs)}`;
+  const who = `${proposed} at ${certificateNames.time(atMs)}`;
   const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
   const heard = formatList(promises.map(({ acceptor }) => certificateNames.nodeLabel(acceptor)));
   if (adoptedFrom === null) {
@@ -201,7 +213,7 @@ function proposalSentence(
     if (promises.length === 0) {
       return commands === undefined
         ? `${opening} ${who} without having received any promise.`
-        : `${opening} at ${secondsText(atMs)}, ${proposed}; ` +
+        : `${opening} at ${certificateNames.time(atMs)}, ${proposed}; ` +
             `the recording does not show which promises ${proposer} had received.`;
     }
     const freedom = isShort
@@ -256,7 +268,7 @@ function learnedDecisionSentences(
     if (first === undefined) return [];
     const names = formatList(those.map(({ node }) => certificateNames.nodeLabel(node)));
     const who = those.length === 1 ? '' : `. ${certificateNames.nodeLabel(first.node)} was the first,`;
-    return [`${names} ${how[way]}${who} at ${secondsText(first.atMs)}.`];
+    return [`${names} ${how[way]}${who} at ${certificateNames.time(first.atMs)}.`];
   });
 }
 

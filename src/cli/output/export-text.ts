@@ -10,6 +10,7 @@ import { inTimeOrder } from '../../timeline/feed.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import { createMessagesView } from '../../views/trace/messages.js';
+import { formatSeconds } from '../../views/words/words.js';
 
 /** Draws the nodes and the time range in `selection`. Returns '' if there is nothing to draw. */
 export function textDiagramOf(
@@ -41,7 +42,7 @@ export function textDiagramOf(
     showsAllColumns: false,
     diagramNames: diagramNamesOf(configuration),
     width,
-    showTimes: true,
+    timeText: formatSeconds,
     wrap: true,
     showRoutineMessages,
   });

@@ -243,7 +243,13 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, wording: Wording)
   const place = isAtEnd ? end : start;
   const isAnchoredLeft = isRightward !== isAtEnd;
   const offset = isAtEnd ? 12 : 7;
-  const note = { delivered: isDuplicate ? ' again' : '', lost: ' lost', refused: ' refused', unseen: '' }[outcome];
+  const note = {
+    delivered: isDuplicate ? ' again' : '',
+    lost: ' lost',
+    refused: ' refused',
+    'no receiver': ' no receiver',
+    unseen: '',
+  }[outcome];
   const colour = isUndelivered(outcome) ? colours.lost : arrowColour(message.type);
   return textElement(
     {

@@ -19,6 +19,7 @@ import {
   type DiagramView,
   waitingLines,
 } from './diagram-view.js';
+import { clockCell, runningMsBetween } from '../state/clock.js';
 import { decisionUnitIn, isHostedRun, nodesOf, type RunFacts } from '../state/facts.js';
 import { accent, bad, bold, dim, good, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import {
@@ -141,7 +142,7 @@ export function plainDiagramText(state: State, facts: RunFacts, view: DiagramVie
 /** Returns the layout for these nodes and settings. The layout is cached until a node or setting changes. */
 function cachedDiagramLayout(
   state: State,
-  { cluster }: RunFacts,
+  { cluster, events }: RunFacts,
   view: DiagramView,
   configuration: ClusterLayout,
   width: number,
@@ -168,7 +169,8 @@ function cachedDiagramLayout(
     showsAllColumns: diagram.showsAllColumns || screen === 'play' || ofEvidence !== undefined,
     diagramNames: view.diagramNamesFor(configuration),
     width,
-    showTimes: eventLog.showTimes && screen !== 'play', // The playground has no running clock.
+    // The playground has no running clock.
+    timeText: eventLog.showTimes && screen !== 'play' ? (atMs) => clockCell({ events }, atMs) : null,
     wrap: eventLog.wrap,
     showRoutineMessages: eventLog.level === 'debug',
   });
@@ -241,32 +243,32 @@ function rowDetails(row: DiagramRow, options: DiagramPaneOptions, diagramNames: 
   const lesson = facts.selectedRow?.explanation ?? [];
   const isTaught = lesson.length > 0 && row.lines.filter(({ level }) => level !== 'debug').length < 2;
   const own = isTaught ? [] : [`${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trimStart()];
-  const sent = sentMessagesText(row.messages, diagramNames);
+  const sent = sentMessagesText(row.messages, diagramNames, facts);
   const text = wrapText([...own, ...lesson].join(' '), width - 2).slice(0, room - (sent === '' ? 1 : 2));
   const lines = text.map((line) => alignLeft(` ${line}`, width));
   return [title, ...lines, ...(sent === '' ? [] : [accent(alignLeft(` ${sent}`, width))])];
 }
 
 /** Lists messages and their receivers, such as "prepare 1.p2 to a3, a4 (lost), a5 after 3.0 ms". */
-function sentMessagesText(messages: readonly MessageView[], diagramNames: DiagramNames): string {
+function sentMessagesText(messages: readonly MessageView[], diagramNames: DiagramNames, facts: RunFacts): string {
   const byWords = new Map<string, string[]>();
   for (const message of messages) {
     const words = messageWords(message.message, diagramNames);
     const receivers = byWords.get(words) ?? [];
     byWords.set(words, receivers);
-    receivers.push(`${diagramNames.label(message.to)}${deliveryText(message)}`);
+    receivers.push(`${diagramNames.label(message.to)}${deliveryText(message, facts)}`);
   }
   return [...byWords].map(([words, receivers]) => `${words} to ${formatList(receivers)}`).join('; ');
 }
 
-function deliveryText(message: MessageView): string {
-  return ` ${deliveryDelayText(message) ?? `(${messageStateText(message)})`}`;
+function deliveryText(message: MessageView, facts: RunFacts): string {
+  return ` ${deliveryDelayText(message, facts) ?? `(${messageStateText(message)})`}`;
 }
 
 /** Returns a text such as "after 3.0 ms", or null if the message was not delivered in time. */
-export function deliveryDelayText({ state, endedAtMs, sentAtMs }: MessageView): string | null {
+export function deliveryDelayText({ state, endedAtMs, sentAtMs }: MessageView, facts: RunFacts): string | null {
   if (endedAtMs === null || (state !== 'delivered' && state !== 'duplicated')) return null;
-  return `after ${(endedAtMs - sentAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
+  return `after ${runningMsBetween(facts, sentAtMs, endedAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
 }
 
 export const messageStateText = ({ state, stateDetail }: MessageView): string =>

@@ -23,7 +23,6 @@ import type { State } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/cluster/waits.js';
-import { formatSeconds } from '../../views/words/words.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import {
   createDiagramColumns,
@@ -201,7 +200,8 @@ export class DiagramView {
 export type DiagramLayout = DiagramColumns & {
   readonly diagramNames: DiagramNames;
   readonly width: number;
-  readonly showTimes: boolean;
+  /** Writes a time of the trace; null hides the times. */
+  readonly timeText: ((atMs: number) => string) | null;
   /** Whether long sentences are wrapped beside the lifelines. Otherwise they are cut. */
   readonly wrap: boolean;
   /** Whether acknowledgements and heartbeats are drawn. */
@@ -241,7 +241,7 @@ export function diagramLayoutOf(
   },
 ): DiagramLayout {
   const { configuration, otherNodes: unconfiguredNodes, shownNodes, showsAllColumns: isUnfolded, ...layout } = options;
-  const left = layout.width - (layout.showTimes ? timeColumnWidth : 0);
+  const left = layout.width - (layout.timeText === null ? 0 : timeColumnWidth);
   const widthMax = Math.floor(left * (isUnfolded ? lifelinesWidthRatioMax.open : lifelinesWidthRatioMax.folded));
   const preferredWidth = Math.floor(left * lifelinesWidthRatioWanted);
   return {
@@ -250,14 +250,14 @@ export function diagramLayoutOf(
   };
 }
 
-export function columnNamesLine({ columns, columnWidth, showTimes }: DiagramLayout): string {
+export function columnNamesLine({ columns, columnWidth, timeText }: DiagramLayout): string {
   const names = columns.map(({ label }) => alignLeft(truncate(label, columnWidth - 1), columnWidth)).join('');
-  return `${showTimes ? alignLeft('    time', timeColumnWidth) : ''}${names}`;
+  return `${timeText === null ? '' : alignLeft('    time', timeColumnWidth)}${names}`;
 }
 
 export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonly DiagramLine[] {
-  const { diagramNames, width, showTimes, wrap } = layout;
-  const time = showTimes ? `${alignRight(formatSeconds(row.atMs), timeColumnWidth - 1)} ` : '';
+  const { diagramNames, width, timeText, wrap } = layout;
+  const time = timeText === null ? '' : `${alignRight(timeText(row.atMs), timeColumnWidth - 1)} `;
   const blank = ' '.repeat(time.length);
   const sentence = shortRowSentence(row, diagramNames);
   if (row.nodes.length === 0) return separatorLines(sentence, row.turningPoint !== null, time, width, wrap);
@@ -290,7 +290,7 @@ export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidenc
   // messages to uninvolved nodes.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
-  const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
+  const time = layout.timeText === null ? '' : ' '.repeat(timeColumnWidth);
   const room = Math.max(1, layout.width - time.length - lifelines.length - 3);
   const marks = evidence.texts
     .filter((_, index) => coversEvent(row, evidence.proof[index] ?? 0))
@@ -315,7 +315,7 @@ export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: R
     ([wait, { nodes, isPredicate }]) =>
       `${actingNodeNames({ ...newest, nodes }, layout.diagramNames, isPredicate)} ${wait}`,
   );
-  const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
+  const time = layout.timeText === null ? '' : ' '.repeat(timeColumnWidth);
   const room = layout.width - time.length - lifelines.length - 1;
   const [first = '', ...rest] = layout.wrap ? wrapText(texts.join('; '), room) : [truncate(texts.join('; '), room)];
   const line = { time, actorText: '', isSeparator: false };

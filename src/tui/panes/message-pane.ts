@@ -8,7 +8,8 @@ import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/trace/messages.js';
-import { formatSeconds, formatThousands } from '../../views/words/words.js';
+import { formatThousands } from '../../views/words/words.js';
+import { clockCell } from '../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { type Glyphs, bold, dim, inverse, messagePaint, warn } from '../terminal/look.js';
 import {
@@ -131,7 +132,7 @@ function paintMessage(
   const shown = messageCellsOf(message.message, wordingIn(facts));
   const withTime = showTimes && width >= 60;
   const { label: labelColumns, ballot: ballotColumns } = protocolScreenOf(facts).messageColumnWidths;
-  const time = withTime ? `${dim(alignRight(formatSeconds(message.sentAtMs), 8))} ` : '';
+  const time = withTime ? `${dim(clockCell(facts, message.sentAtMs))} ` : '';
   // Messages of some hosted programs have no type.
   const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth;
   const fixed = (withTime ? 9 : 0) + 2 * labelColumns + 2 + ownTypeColumns + ballotColumns;

@@ -7,6 +7,7 @@ import { type Fault, canonicalJson } from '../../faults/grammar/fault.js';
 import { faultSentence, countMessagesHeldBy, faultsInForce, type FaultExample } from '../state/faults-in-force.js';
 import { nodeFaultPanelLines } from '../../faults/grammar/node-fault-kinds.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
+import { clockText, runningMsBetween } from '../state/clock.js';
 import { isHostedRun, nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
@@ -14,7 +15,7 @@ import { currentListPage, type ListPage, type State, type ScreenCommand } from '
 import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { formatQuantity, formatSeconds } from '../../views/words/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import type { SessionRequest } from '../../schema/session.js';
 import { messageWords } from '../../views/words/message-words.js';
@@ -33,28 +34,52 @@ export function paintList(page: ListPage, options: PaneOptions, isFramed: boolea
   return paint(page, { ...options, tabs: isFramed ? [{ key: '', name, isShown: true }] : undefined });
 }
 
+/** The index of the item in a row of the open list, whose title is row 0. Null for a heading or an empty row. */
+export function listItemAt(page: ListPage, facts: RunFacts, size: ListSize, row: number): number | null {
+  if (row < 1 || row >= size.rows) return null;
+  if (page.type === 'faults') return visibleFaultLines(page, facts, size, ' ')[row - 1]?.index ?? null;
+  const index = firstVisibleHeldMessage(page, facts, size.rows) + row - heldHeadRows;
+  return row >= heldHeadRows && index < facts.heldMessages.length ? index : null;
+}
+
+type ListSize = Pick<PaneOptions, 'width' | 'rows'>;
+/** `index` is that of the line's item; null for a heading. */
+type FaultLine = { readonly text: string; readonly index: number | null };
+
 function paintFaults(page: ListPage, { facts, width, rows, glyphs, tabs }: PaneOptions): readonly string[] {
+  const lines = visibleFaultLines(page, facts, { width, rows }, glyphs.pointer).map(({ text }) => text);
+  return listPaneRows({ name: 'Faults', tabs, isFocused: true, lines, width, rows, glyphs });
+}
+
+function visibleFaultLines(
+  page: ListPage,
+  facts: RunFacts,
+  { width, rows }: ListSize,
+  pointerGlyph: string,
+): readonly FaultLine[] {
   const items = faultItems(facts);
   const chosen = chosenItemIndex(items, page);
   const itemRows = items.map((item, index) => {
-    const pointer = index === chosen ? glyphs.pointer : null;
-    return item.type === 'in-force'
-      ? faultInForceRows(item.fault, facts, width, pointer)
-      : faultKindRows(item.kind, width, pointer);
+    const pointer = index === chosen ? pointerGlyph : null;
+    const texts =
+      item.type === 'in-force'
+        ? faultInForceRows(item.fault, facts, width, pointer)
+        : faultKindRows(item.kind, width, pointer);
+    return texts.map((text): FaultLine => ({ text, index }));
   });
   const inForce = items.filter((item) => item.type === 'in-force').length;
   const gap = rows >= itemRows.flat().length + 5 ? [''] : [];
-  const blocks = [
-    [headingRow(faultsInForceHeading(inForce, facts))],
-    ...itemRows.slice(0, inForce),
-    [...gap, headingRow('Faults to add')],
-    ...itemRows.slice(inForce),
+  const headings = (...texts: readonly string[]): FaultLine[] => texts.map((text) => ({ text, index: null }));
+  const lines = [
+    ...headings(headingRow(faultsInForceHeading(inForce, facts))),
+    ...itemRows.slice(0, inForce).flat(),
+    ...headings(...gap, headingRow('Faults to add')),
+    ...itemRows.slice(inForce).flat(),
   ];
-  const chosenRows = itemRows[chosen] ?? [];
-  const from = blocks.slice(0, blocks.indexOf(chosenRows)).flat().length;
-  const lines = blocks.flat();
-  const first = firstVisibleLine(lines.length, rows - 1, from, from + chosenRows.length - 1);
-  return listPaneRows({ name: 'Faults', tabs, isFocused: true, lines: lines.slice(first), width, rows, glyphs });
+  const isChosen = ({ index }: FaultLine): boolean => index === chosen;
+  return lines.slice(
+    firstVisibleLine(lines.length, rows - 1, lines.findIndex(isChosen), lines.findLastIndex(isChosen)),
+  );
 }
 
 function faultsInForceHeading(count: number, { viewedEvent }: RunFacts): string {
@@ -209,12 +234,18 @@ const sinceColumnsMin = 60;
 
 export const heldItems = ({ heldMessages }: RunFacts) => heldMessages.map((copy) => ({ key: String(copy.id), copy }));
 
+/** The title and the heading take a row each. */
+const heldHeadRows = 2;
+
+const firstVisibleHeldMessage = (page: ListPage, facts: RunFacts, rows: number): number =>
+  firstVisibleLine(facts.heldMessages.length, rows - heldHeadRows, chosenItemIndex(heldItems(facts), page));
+
 function paintHeldMessages(page: ListPage, options: PaneOptions): readonly string[] {
   const { state, facts, width, rows, glyphs } = options;
   const items = heldItems(facts);
   const chosen = chosenItemIndex(items, page);
-  const room = rows - 2; // The title and the heading take a row each.
-  const first = firstVisibleLine(items.length, room, chosen);
+  const room = rows - heldHeadRows;
+  const first = firstVisibleHeldMessage(page, facts, rows);
   return listPaneRows({
     name: 'Held messages',
     tabs: options.tabs,
@@ -243,14 +274,14 @@ function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string
   return viewedEvent?.isPast === true ? what : 'Oldest first';
 }
 
-/** The line of a held message, such as "a3 → p0 promise 1.p0 since 34.318 s, for 2 s". */
+/** The line of a held message, such as "a3 → p0 promise 1.p0 since 0:34.318, for 2 s". */
 function heldMessageLine(copy: HeldMessageCopy, { facts, width, glyphs }: PaneOptions): string {
   const [from, to] = [nodeLabelIn(facts, copy.key.from), nodeLabelIn(facts, copy.node)];
   const message = `${alignLeft(from, 4)}${glyphs.arrow} ${alignLeft(to, 5)}${heldMessageText(copy, facts)}`;
-  const age = `${Math.max(0, Math.round((facts.elapsedMs - copy.heldSinceMs) / 1_000))} s`;
+  const age = `${Math.max(0, Math.round(runningMsBetween(facts, copy.heldSinceMs, facts.elapsedMs) / 1_000))} s`;
   const since =
     width >= sinceColumnsMin
-      ? alignLeft(` since ${formatSeconds(copy.heldSinceMs)} s, for ${age}`, 29)
+      ? alignLeft(` since ${clockText(facts, copy.heldSinceMs)}, for ${age}`, 29)
       : alignLeft(` ${age}`, 9);
   return alignLeft(message, itemColumns(width) - since.length) + since;
 }

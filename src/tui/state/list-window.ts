@@ -206,7 +206,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    * Returns the lines of a page, the newest one at the bottom. Also stores which item each row shows, since a mouse
    * click only gives the row.
    */
-  paint(page: WindowPage<Item>, rows: number, linesOf: (item: Item) => readonly string[]): readonly string[] {
+  paint(page: WindowPage<Item>, rows: number, linesOf: LinesOf<Item>): readonly string[] {
     const seen = visibleLines(page, rows, this.chosen, linesOf);
     this.paintedItems = seen.map(({ item }) => item);
     return seen.map(({ line }) => line);
@@ -271,6 +271,9 @@ export class ListWindow<Item extends { readonly id: number }> {
 
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
+/** Paints an item. The topmost one has only `rowsMax` rows left, and loses its first lines if it takes more. */
+type LinesOf<Item> = (item: Item, rowsMax: number) => readonly string[];
+
 /**
  * Returns the lines that fit on a page of `room` rows. One item can take several lines. The page normally ends with the
  * last of `items`, but scrolls up to keep the selected item (`chosen`) visible. Any spare rows show the items that come
@@ -280,7 +283,7 @@ export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,
   room: number,
   chosen: Item | null,
-  linesOf: (item: Item) => readonly string[],
+  linesOf: LinesOf<Item>,
 ): readonly VisibleLine<Item>[] {
   let end = items.length;
   const at = chosen === null ? -1 : items.indexOf(chosen);
@@ -288,7 +291,7 @@ export function visibleLines<Item>(
     let used = 0;
     for (end = at; end < items.length; end++) {
       const item = items[end];
-      used += item === undefined ? 0 : linesOf(item).length;
+      used += item === undefined ? 0 : linesOf(item, room).length;
       if (used > room && end > at) break;
     }
   }
@@ -297,12 +300,12 @@ export function visibleLines<Item>(
     const item = items[index];
     if (item === undefined) continue;
     // An item that is taller than the page keeps its start, which says what it is.
-    const lines = shown.length === 0 ? linesOf(item).slice(0, room) : linesOf(item);
+    const lines = shown.length === 0 ? linesOf(item, room).slice(0, room) : linesOf(item, room - shown.length);
     shown = [...lines.map((line) => ({ item, line })), ...shown];
   }
   const seen = shown.slice(-room);
   for (const item of itemsBelow) {
-    const lines = linesOf(item).map((line) => ({ item, line }));
+    const lines = linesOf(item, room).map((line) => ({ item, line }));
     if (end < items.length || seen.length + lines.length > room) break;
     pushAll(seen, lines);
   }

@@ -6,8 +6,10 @@ import { firstPlace } from '../../collections/binary-search.js';
 import { type RunningClock, runningMsAt } from '../../faults/running-clock.js';
 import type { TraceRecord } from '../../schema/trace.js';
 
-/** Records arrive a little out of order, so some earlier changes are needed. Times are converted when they are fresh. */
-const changesMax = 1_000;
+/** Each step of a paused cluster is a change, and the screen converts the times of old lines too. */
+const changesMax = 20_000;
+
+const timestampResolutionMs = 0.001;
 
 export class RunningTime {
   /** The changes of the clock, the oldest first. The list is replaced and never changed, so that forks share it. */
@@ -36,5 +38,14 @@ export class RunningTime {
     if (oldest === undefined) return atMs;
     const clock = changes[firstPlace(changes, ({ sinceMs }) => sinceMs > atMs) - 1];
     return clock === undefined ? Math.min(atMs, oldest.runningMs) : runningMsAt(clock, atMs);
+  }
+
+  /** The inverse of `msAt`: the last moment of the trace at which the running time is at most `runningMs`. */
+  lastMomentAt(runningMs: number): number {
+    const place = firstPlace(this.#changes, (change) => change.runningMs > runningMs);
+    const [clock, next] = [this.#changes[place - 1], this.#changes[place]];
+    if (clock === undefined) return runningMs;
+    if (!clock.isPaused) return clock.sinceMs + runningMs - clock.runningMs;
+    return next === undefined ? Number.POSITIVE_INFINITY : next.sinceMs - timestampResolutionMs;
   }
 }

@@ -56,6 +56,12 @@ export function formatClock(elapsedMs: number): string {
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
 }
 
+/** The same clock to the millisecond, as in "1:07.250". */
+export function formatExactClock(ms: number): string {
+  const whole = Math.max(0, Math.round(ms));
+  return `${formatClock(whole)}.${String(whole % 1_000).padStart(3, '0')}`;
+}
+
 /** Formats a quantity with its noun, as in "1 record" or "3 records". */
 export const formatQuantity = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 

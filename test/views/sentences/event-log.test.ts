@@ -308,15 +308,6 @@ describe('users, faults and refusals', () => {
   });
 });
 
-test.each([
-  [7_600, 'the cluster goes on at 0:07; log times include 63 s of pauses'],
-  [null, 'the cluster goes on'],
-])('the end of a pause says how the times of the log differ from the running time %s', (runningMs, text) => {
-  const header = new TraceScript().records[0] ?? expect.fail('no record');
-  const pause = { kind: 'pause', node: null, change: 'resumed', atMs: 70_700, runningMs, messageType: null } as const;
-  expect(logOf([{ ...header, ...pause }])).toEqual([text]);
-});
-
 test('the oldest lines are dropped and counted, and ids keep rising', () => {
   const script = new TraceScript();
   for (let round = 1; round < 1000; round++)

@@ -1,4 +1,5 @@
 /** The page that explains why a value was decided. If two values were decided, the explanations stand side by side. */
+import { clockText } from '../../state/clock.js';
 import { decisionUnitIn, type RunFacts } from '../../state/facts.js';
 import type { State } from '../../state/state.js';
 import { certificateLines, decidedText } from '../../../checker/certificate/certificate-sentences.js';
@@ -45,7 +46,9 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
   const verb = certificates.length === 1 ? 'was' : 'were both';
   const isOfWholeRun = overlay?.type === 'certificate' && overlay.isOfWholeRun === true;
   const then = viewedEvent === null || isOfWholeRun ? '' : `, as of event ${viewedEvent.event}`;
-  const blocks = certificates.map((certificate) => certificateLines(certificate, preset.configuration));
+  const blocks = certificates.map((certificate) =>
+    certificateLines(certificate, preset.configuration, (atMs) => clockText(facts, atMs)),
+  );
   const gap =
     decisionReasons.missingRecordsReason === null
       ? []

@@ -1,10 +1,10 @@
 /** The page about a log line or a message: its full text, its node and time, its fate, and an explanation. */
 import type { MessageView } from '../../../views/trace/messages.js';
 import { type Page, type PageRow, pageRow } from '../../state/state.js';
+import { clockText } from '../../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
 import { deliveryDelayText, messageStateText } from '../../panes/diagram-pane.js';
 import { wordingIn } from '../../../views/cluster/node-cells.js';
-import { formatSeconds } from '../../../views/words/words.js';
 import { messageWords } from '../../../views/words/message-words.js';
 import { releasedMessageType } from '../../../schema/released-names.js';
 
@@ -12,7 +12,7 @@ export function expandedLinePage(facts: RunFacts): Page {
   const { expandedLine: shown } = facts;
   if (shown === null) return { title: 'No line is selected', rows: [pageRow(null, 'This pane has no lines yet.')] };
   const { event, explanation } = shown;
-  const rows = shown.type === 'eventLog' ? logLineRows(shown.line) : messageRows(shown.message, facts);
+  const rows = shown.type === 'eventLog' ? logLineRows(shown.line, facts) : messageRows(shown.message, facts);
   return {
     title: shown.type === 'eventLog' ? `Event ${event}` : `Message sent at event ${event}`,
     rows: [
@@ -27,8 +27,11 @@ export function expandedLinePage(facts: RunFacts): Page {
 
 type ShownLine = NonNullable<RunFacts['expandedLine']>;
 
-const logLineRows = ({ label, atMs, text }: Extract<ShownLine, { type: 'eventLog' }>['line']): readonly PageRow[] => [
-  pageRow('when', `${formatSeconds(atMs)} s`),
+const logLineRows = (
+  { label, atMs, text }: Extract<ShownLine, { type: 'eventLog' }>['line'],
+  facts: RunFacts,
+): readonly PageRow[] => [
+  pageRow('when', clockText(facts, atMs)),
   ...(label === '' ? [] : [pageRow('who', label)]),
   pageRow('what', text),
 ];
@@ -39,15 +42,15 @@ function messageRows(message: Extract<ShownLine, { type: 'message' }>['message']
   const recorded = releasedMessageType(type);
   const words = messageWords(message.message, wordingIn(facts));
   return [
-    pageRow('sent', `${formatSeconds(sentAtMs)} s`),
+    pageRow('sent', clockText(facts, sentAtMs)),
     pageRow('from, to', `${nodeLabelIn(facts, key.from)} to ${nodeLabelIn(facts, to)}`),
     pageRow('message', recorded === type ? words : `${words}; "${recorded}" in recordings`),
-    pageRow('outcome', deliveryOutcomeText(message)),
+    pageRow('outcome', deliveryOutcomeText(message, facts)),
   ];
 }
 
 /** The fate of a message, such as "delivered after 3.0 ms" or "lost". */
-function deliveryOutcomeText(message: MessageView): string {
-  const delay = deliveryDelayText(message);
+function deliveryOutcomeText(message: MessageView, facts: RunFacts): string {
+  const delay = deliveryDelayText(message, facts);
   return delay === null ? messageStateText(message) : `delivered ${delay}`;
 }

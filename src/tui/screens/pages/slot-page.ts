@@ -1,5 +1,6 @@
 /** The page about one slot: its ballots, the votes in each ballot, and its commands. */
 import type { NodeId, Slot } from '../../../paxos/ballot.js';
+import { clockText, runningMsBetween } from '../../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
 import { type SlotProposal, type SlotView, currentProposal, leaderOfBallot } from '../../../views/trace/slots.js';
 import type { State } from '../../state/state.js';
@@ -7,7 +8,7 @@ import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
 import { configurationAtSlot, memberLabels, nodeLabels, slotState } from '../../panes/slot-pane.js';
 import { formatBallotIn, wordingIn } from '../../../views/cluster/node-cells.js';
 import { formatDigest } from '../../../views/words/log-words.js';
-import { formatList, formatSeconds } from '../../../views/words/words.js';
+import { formatList } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 import { wrapText } from '../../terminal/width.js';
 
@@ -99,9 +100,9 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
     return 'decided before this dashboard connected. A snapshot has replaced the slot, so its details are unknown';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
-  const took = (decision.atMs - firstSeenAtMs).toFixed(1);
-  const at = formatSeconds(decision.atMs);
-  return `decided${ballot} at time ${at} s (${took} ms after this slot was first seen)`;
+  const took = runningMsBetween(facts, firstSeenAtMs, decision.atMs).toFixed(1);
+  const at = clockText(facts, decision.atMs);
+  return `decided${ballot} at ${at} (${took} ms after this slot was first seen)`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {

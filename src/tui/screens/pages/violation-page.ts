@@ -1,8 +1,9 @@
 /** The page about a violated property, with its evidence. */
 import { type Evidence, unclaimedFaults } from '../../../checker/verdict/verdict.js';
 import { type Page, pageRow } from '../../state/state.js';
+import { clockText } from '../../state/clock.js';
 import { type RunFacts, decreeOfViolation, nodeLabelIn } from '../../state/facts.js';
-import { formatOrdinal, formatSeconds, formatThousands } from '../../../views/words/words.js';
+import { formatOrdinal, formatThousands } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 
 export function violationPage(facts: RunFacts, index: number): Page {
@@ -35,7 +36,6 @@ export function violationPage(facts: RunFacts, index: number): Page {
 
 function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
-  const seconds = formatSeconds(evidence.atMs);
   const restart = evidence.incarnation > 1 ? `, after its ${formatOrdinal(evidence.incarnation - 1)} restart` : '';
-  return `reported by ${who} at ${seconds} s${restart}`;
+  return `reported by ${who} at ${clockText(facts, evidence.atMs)}${restart}`;
 }

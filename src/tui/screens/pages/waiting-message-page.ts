@@ -1,7 +1,7 @@
 /** The page about the message that is selected on the picture: its ends, and each of its fields in full. */
 import { wordingIn } from '../../../views/cluster/node-cells.js';
 import { messageWords } from '../../../views/words/message-words.js';
-import { formatSeconds } from '../../../views/words/words.js';
+import { formatExactClock } from '../../../views/words/words.js';
 import { pictureOf } from '../../../protocols/pictures.js';
 import { nodeLabelIn, type RunFacts } from '../../state/facts.js';
 import { selectedMessage } from '../../state/selected-message.js';
@@ -18,7 +18,8 @@ export function waitingMessagePage(state: State, facts: RunFacts): Page {
     title: 'A waiting message',
     rows: [
       pageRow('from, to', `${nodeLabelIn(facts, key.from)} to ${nodeLabelIn(facts, to)}`),
-      pageRow('sent', `${formatSeconds(sentAtMs)} s`),
+      // The times of the picture are running time already.
+      pageRow('sent', formatExactClock(sentAtMs)),
       pageRow('message', words),
       ...(words.includes(detail) ? [] : [pageRow('content', detail)]),
       ...(copies > 1 ? [pageRow('copies', `${copies}`)] : []),

@@ -1,0 +1,62 @@
+/** Every time on the screen is running time. A simulated trace is given the long pause of a live run. */
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { clockCell, eventAtTypedTime } from '../../src/tui/state/clock.js';
+import { recordsOf } from './picture/runs.js';
+import { factsOf, feedOf, press, screenOf, stateAt } from './scene.js';
+
+const [pausedAtMs, hourMs] = [1_500, 3_600_000];
+const records = await recordsOf('run3', { untilMs: 20_000 });
+const pause = {
+  node: null,
+  incarnation: 1,
+  sequence: 0,
+  kind: 'pause',
+  runningMs: pausedAtMs,
+  messageType: null,
+} as const;
+
+function feedWithPause(pauseMs: number) {
+  const withPause: readonly TraceRecord[] = [
+    ...records.filter(({ atMs }) => atMs <= pausedAtMs),
+    { ...pause, change: 'paused', atMs: pausedAtMs },
+    { ...pause, change: 'resumed', atMs: pausedAtMs + pauseMs },
+    ...records.filter(({ atMs }) => atMs > pausedAtMs).map((each) => ({ ...each, atMs: each.atMs + pauseMs })),
+  ];
+  return feedOf(withPause);
+}
+
+const [brief, long] = [feedWithPause(0), feedWithPause(hourMs)];
+
+test.each(['2', '3', '5'])('the times in view %s do not show how long a pause was', (key) => {
+  const timesOf = (feed: typeof long): readonly string[] => {
+    const { state } = press(stateAt(100, 40), factsOf(feed), key);
+    return stripVTControlCharacters(screenOf(state, feed).join('\n')).match(/\d+:\d\d\.\d+/g) ?? [];
+  };
+  expect(timesOf(brief).length).toBeGreaterThan(5);
+  expect(timesOf(long)).toEqual(timesOf(brief));
+});
+
+test('the time of a line, typed as it is shown, leads to that line', () => {
+  const facts = factsOf(long);
+  for (const { atMs, event } of long.eventLog.lines) {
+    const shown = clockCell(facts, atMs);
+    const found = eventAtTypedTime(facts, shown) ?? expect.fail(shown);
+    expect(found).toBeGreaterThanOrEqual(event);
+    expect(clockCell(facts, long.timeline.timeOf(found))).toBe(shown);
+  }
+});
+
+test.each(['', '1:', ':5', '1:05s', '1:2:3'])('"%s" is no time', (text) => {
+  expect(eventAtTypedTime(factsOf(long), text)).toBeNull();
+});
+
+test.each([
+  [57_012, '0:57.012'],
+  [59_999.6, '1:00.000'],
+  [754_567, '12:34.56'],
+  [60_000_000, ' 1000:00'],
+])('%i ms fill the column as "%s"', (atMs, text) => {
+  expect(clockCell(factsOf(brief), atMs)).toBe(text);
+});
