@@ -34,10 +34,10 @@ test.each(isLong ? bugNames : someBugs)(
   },
 );
 
-test('skips-prepare ticks no skipped phase, and marks both values', async () => {
+test('skips-prepare shows no promise, and marks both values', async () => {
   const { text, press } = await guided(openBrokenVersion('skips-prepare', installation), 160, 60);
   press('E');
-  expect(text()).toMatch(/no prepare ─ no promise/);
+  expect(text()).not.toMatch(/promises [○ ]*●/);
   expect(
     text()
       .match(/decided +!./g)

@@ -147,8 +147,7 @@ function guidedLayoutOf(options: Parameters<typeof screenLayoutOf>[0], wantedSto
   const storyRows = left > frameRows || left === wantedStoryRows ? left : 0;
   const between = rows - headerRows - footerRows - storyRows;
   const isOnPicture = picture !== null && areNodesFocused && !isDiagramShown;
-  const pictureRoom = room >= guidedDiagramRoomMin ? room - smallDiagramRowsMin : room;
-  const arrangement = isOnPicture ? arrange(picture, columns - 2, pictureRoom - frameRows) : null;
+  const arrangement = isOnPicture ? arrange(picture, columns - 2, room - frameRows) : null;
   if (arrangement === null) {
     const above = { rows: rows - storyRows, headerRows, wantsSmallDiagram: false };
     return { ...screenLayoutOf({ ...options, ...above }), rows, storyRows };
@@ -169,8 +168,6 @@ function guidedLayoutOf(options: Parameters<typeof screenLayoutOf>[0], wantedSto
   };
 }
 
-/** With this much room, the picture of a guided run leaves rows for the diagram. */
-const guidedDiagramRoomMin = 36;
 const guidedDiagramRowsMin = 7;
 
 /** The height of the header depends only on the size of the screen, so that no sentence moves the picture. */

@@ -193,14 +193,24 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
     const x = xs[column];
     if (each.title !== null) titles.push({ text: each.title, x: x + 1, y: top });
     const cardWidth = Math.floor(widths[column] / cardsPerRow);
-    const shape = { width: cardWidth, height: cardHeight, form, nameWidth: nameWidthOf(each.group), hasTitle };
+    const nameWidth = nameWidthOf(each.group);
     for (let first = 0; first < each.cards.length; first += cardsPerRow) {
       const y = top + (each.title === null ? 0 : 1) + (first / cardsPerRow) * pitch;
       const nodes = each.cards.slice(first, first + cardsPerRow).map(({ node }) => node);
       const rows = rowsBeside(y, cardHeight);
       const wire = { nodes, column, y: rows[0] ?? y, portX: column === 'left' ? x + widths.left : x - 1, rows };
       wires.push(wire);
-      for (const [at, node] of nodes.entries()) cards.set(node, { ...shape, x: x + at * cardWidth, y, wire });
+      for (const [at, node] of nodes.entries())
+        cards.set(node, {
+          x: x + at * cardWidth,
+          y,
+          width: cardWidth,
+          height: cardHeight,
+          form,
+          nameWidth,
+          hasTitle,
+          wire,
+        });
     }
   };
 

@@ -2,17 +2,26 @@
 import { type CardContent, inEdge, minor, nothing, textRow, withTopic } from './cards.js';
 import { type CardRow, type Span, span, valueSpan } from './model.js';
 
-/** A proposer's own value, and the one that it asks votes for. "milk → tea" if a promise has forced another on it. */
-export function proposedSpans(own: string | null, proposed: readonly Span[] | null): readonly Span[] {
-  if (proposed === null) return own === null ? [] : [valueSpan(own)];
+/**
+ * A proposer's value: its `own` one, until it asks for votes for the `proposed` one. It reads "milk → tea" if a promise
+ * has forced another value on it. Null if it has neither.
+ */
+export function proposalRow(own: string | null, proposed: readonly Span[] | null): TextRow | null {
+  if (proposed === null) return own === null ? null : { type: 'text', label: 'wants', spans: [valueSpan(own)] };
   const isForced = own !== null && own !== proposed.at(-1)?.text;
-  return isForced ? [valueSpan(own, 'dim'), span(' → '), ...proposed] : proposed;
+  return {
+    type: 'text',
+    label: 'value',
+    spans: isForced ? [valueSpan(own, 'dim'), span(' → '), ...proposed] : proposed,
+  };
 }
 
-export type ProposerFacts = {
+type TextRow = Extract<CardRow, { type: 'text' }>;
+
+type ProposerFacts = {
   /** Empty before the first ballot. */
   readonly ballot: string;
-  readonly value: readonly Span[];
+  readonly proposal: TextRow | null;
   readonly meters: readonly CardRow[];
   /** The one of `meters` that the proposer is filling. */
   readonly awaited: CardRow | undefined;
@@ -20,28 +29,27 @@ export type ProposerFacts = {
   readonly timer: CardRow | null;
 };
 
-export function proposerCard({ ballot, value, meters, awaited, decided, timer }: ProposerFacts): CardContent {
-  const decidedRow = decided === null ? null : textRow('decided', decided);
-  const none = span('no value', 'dim');
-  const rows = [
-    textRow('value', ...value),
-    ...meters.map((each) => (each === awaited || each.type !== 'meter' ? each : minor({ ...each, needed: 0 }))),
-  ];
-  const proposal = value.length === 0 ? [] : [span(' '), ...value];
+export function proposerCard({ ballot, proposal, meters, awaited, decided, timer }: ProposerFacts): CardContent {
+  const value = proposal?.spans ?? [];
+  const last = decided === null ? timer : inEdge('lower', textRow('decided', decided));
   const known = decided === null ? [] : [span(' ✓', 'dim'), decided];
-  // A proposer that has decided what it proposed need not say it twice.
-  const isTwice = value.length === 1 && value[0]?.text === decided?.text;
+  // On a line, a proposer that has decided its own value need not say it twice.
+  const isSaid = value.every(({ text }) => text === decided?.text);
   return {
     tag: ballot,
-    rows: [...rows, ...(decidedRow === null ? (timer === null ? [] : [timer]) : [inEdge('lower', decidedRow)])],
-    summary: textRow('', ...(value.length === 0 ? [none] : value)),
+    rows: [
+      proposal ?? textRow('value'),
+      ...meters.map((each) => (each === awaited || each.type !== 'meter' ? each : minor({ ...each, needed: 0 }))),
+      ...(last === null ? [] : [last]),
+    ],
+    summary: value.length > 1 ? textRow('', ...value) : (proposal ?? textRow('', span('no value', 'dim'))),
     ...(awaited === undefined ? {} : { aside: awaited }),
-    lines: [[ballot === '' ? nothing : span(ballot), ...(isTwice ? [] : proposal), ...known]],
+    lines: [[ballot === '' ? nothing : span(ballot), ...(isSaid ? [] : [span(' '), ...value]), ...known]],
     brief: decided ?? (ballot === '' ? nothing : span(ballot, 'accent')),
   };
 }
 
-export type Vote = { readonly value: readonly Span[]; readonly ballot: string };
+type Vote = { readonly value: readonly Span[]; readonly ballot: string };
 
 /** `promised` is empty before the first promise. */
 export function acceptorCard(promised: string, vote: Vote | null): CardContent {

@@ -15,7 +15,7 @@ import {
   valueSpan,
 } from './model.js';
 import { faultMarksOf, type Network, type ShownMessage } from './network.js';
-import { acceptorCard, proposedSpans, proposerCard } from './paxos-cards.js';
+import { acceptorCard, proposalRow, proposerCard } from './paxos-cards.js';
 
 /** The keys of the network's messages are those of `PlayState.messages`, and a card's node is `PlayNode.node`. */
 export type PlayScene = {
@@ -138,22 +138,21 @@ function contentOf(friend: PlayNode, state: PlayState): CardContent {
   const acceptor = acceptorCard(promisedBallot, vote && { value: votedValue(vote.value, state), ballot: vote.ballot });
   if (roles.join() === 'acceptor') return acceptor;
   const { ballot = '', value: proposed = '' } = ballotProgress ?? {};
-  const value = proposedSpans(requestedValue, proposed === '' ? null : votedValue(proposed, state));
+  const proposal = proposalRow(requestedValue, proposed === '' ? null : votedValue(proposed, state));
   const meter = meterRowOf(friend, state) ?? undefined;
   const decision = decidedProposal === '' ? null : decided(decidedProposal);
   if (roles.join() === 'proposer') {
     const meters = meter === undefined ? [] : [meter];
-    return proposerCard({ ballot, value, meters, awaited: meter, decided: decision, timer: null });
+    return proposerCard({ ballot, proposal, meters, awaited: meter, decided: decision, timer: null });
   }
   // A friend's promise and vote keep the body of a short card, and the rest takes turns in its lower edge.
-  const wish = value.length === 0 ? undefined : textRow(proposed === '' ? 'wants' : 'value', ...value);
   const knows: CardRow | undefined = decision === null ? undefined : { ...textRow('knows', decision), rank: 1 };
-  const others = [wish, meter, knows].flatMap((row) => (row === undefined ? [] : [inEdge('lower', row)]));
+  const others = [proposal, meter, knows].flatMap((row) => (row == null ? [] : [inEdge('lower', row)]));
   const [promised = textRow(''), voted = promised] = acceptor.rows.map(({ edge, ...row }) => row);
   return {
     tag: ballot,
     rows: [...(isAcceptor ? [promised, voted] : []), ...others],
-    summary: isAcceptor ? (vote === null ? promised : voted) : (knows ?? wish ?? meter ?? textRow('')),
+    summary: isAcceptor ? (vote === null ? promised : voted) : (knows ?? proposal ?? meter ?? textRow('')),
     ...(decision === null ? {} : { lines: ['knows ', '✓ '].map((label) => [span(label, 'dim'), decision]) }),
     brief: decision ?? (isAcceptor ? acceptor.brief : nothing),
   };

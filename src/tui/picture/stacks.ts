@@ -111,12 +111,7 @@ function stackAt(
   chosen: { readonly [Name in PictureColumn]: Level },
   { widths, rowed }: Room,
 ): Stacking {
-  const sidesIn = (column: PictureColumn): readonly (number | null)[] =>
-    groups[column].flatMap(({ cards }) => cards.map(({ side }) => side));
-  const partitioned = columns.filter((column) => sidesIn(column).some((side) => side !== null));
-  const freeColumn = partitioned.length === 1 ? columns.find((column) => column !== partitioned[0]) : undefined;
-  const banded = columns.filter((column) => column !== freeColumn);
-  const sides = [...new Set(banded.flatMap(sidesIn))].sort((one, other) => (one ?? -1) - (other ?? -1));
+  const { freeColumn, sides } = partitionOf(groups);
   const lastGroups = new Map<PictureColumn, CardGroup>();
   const stacksOf = (column: PictureColumn, side: number | null): readonly Stack[] =>
     groups[column].flatMap((group) => {
@@ -140,6 +135,21 @@ function stackAt(
   const free = freeColumn === undefined ? null : { column: freeColumn, stacks: stacksOf(freeColumn, null) };
   const bandsHeight = bands.reduce((sum, band) => sum + bandHeight(band), bands.length - 1);
   return { bands, free, height: Math.max(bandsHeight, stacksHeight(free?.stacks ?? [])) };
+}
+
+/** The sides that get a band, and the column that stands beside the bands. It runs for each level in every frame. */
+function partitionOf(groups: GroupsByColumn): {
+  freeColumn: PictureColumn | undefined;
+  sides: readonly (number | null)[];
+} {
+  const free = columns.filter((column) =>
+    groups[column].every(({ cards }) => cards.every(({ side }) => side === null)),
+  );
+  const freeColumn = free.length === 1 ? free[0] : undefined;
+  const sides = new Set<number | null>();
+  for (const column of columns)
+    if (column !== freeColumn) for (const { cards } of groups[column]) for (const { side } of cards) sides.add(side);
+  return { freeColumn, sides: [...sides].sort((one, other) => (one ?? -1) - (other ?? -1)) };
 }
 
 function stackOf(group: CardGroup, cards: readonly Card[], title: string | null, size: Size, width: number): Stack {

@@ -111,6 +111,18 @@ test.each([
   expect([...seen]).toEqual(expect.arrayContaining(kinds));
 });
 
+test('no card moves while a run goes on', async () => {
+  const feed = feedOf(
+    await recordsOf('run2', { untilMs: 6_000, requests: [[2_500, { type: 'kill', node: nodeId(2) }]] }),
+  );
+  const { total } = feed.timeline;
+  const moments = [0.1, 0.3, 0.5, 0.7, 1].map((share) => momentOf(feed, Math.floor(share * total)).facts);
+  for (const [width, height] of sizes) {
+    const [first, ...later] = moments.map((facts) => paintedOf(facts, width, height)?.arrangement.cards);
+    for (const places of later) expect(places).toEqual(first);
+  }
+});
+
 /** p0 gets a vote for its value and dies. Then p1 is asked for another, and its accepts are on their way. */
 async function adoptionOf(first: string, second: string) {
   const [p0, p1] = [nodeId(0), nodeId(1)];

@@ -28,7 +28,7 @@ import {
   decisionSpan,
   valueSpan,
 } from '../../../tui/picture/model.js';
-import { acceptorCard, proposedSpans, proposerCard } from '../../../tui/picture/paxos-cards.js';
+import { acceptorCard, proposalRow, proposerCard } from '../../../tui/picture/paxos-cards.js';
 import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { requestedValueOf } from '../view/cells.js';
 
@@ -186,7 +186,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   return {
     ...proposerCard({
       ballot: ballotText(ballot, facts),
-      value: proposedSpans(own, isOfBallot ? [undecidedSpan(proposal.value, facts)] : null),
+      proposal: proposalRow(own, isOfBallot ? [undecidedSpan(proposal.value, facts)] : null),
       meters: [promises, votes],
       awaited: { preparing: promises, accepting: votes }[ballotPhase],
       decided: decidedSpan(node, facts),
