@@ -15,3 +15,14 @@ export function keepHeapSmall({ isTight = false } = {}): () => void {
     setFlagsFromString('--semi-space-growth-factor=2');
   };
 }
+
+let isCompact = false;
+
+/**
+ * Makes V8 collect garbage early, and close the gaps that it leaves. A long run's oldest lines and messages lie between
+ * objects that stay, so half of the heap would be gaps. The cost in CPU grows with the rate of records.
+ */
+export function keepHeapCompact(isWanted: boolean): void {
+  if (isWanted !== isCompact) setFlagsFromString(isWanted ? '--optimize-for-size' : '--no-optimize-for-size');
+  isCompact = isWanted;
+}
