@@ -7,6 +7,7 @@ import type { RunSaver } from './run-saver.js';
 import { listenToKeys } from './terminal/keys.js';
 import { updatePanes, ScreenCanvas } from './panes/live-panes.js';
 import { caretOf } from './footer.js';
+import { HomePlayer, entryToPlay } from './screens/home-player.js';
 import { Root } from './root.js';
 import { CommandRunner, type OpenTargetResult, type InitialContent } from './runner.js';
 import { Screen, describeError, restoreTerminal, listenToTerminal } from './terminal/screen.js';
@@ -38,7 +39,7 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
   const { store, runner, ended, fail, finish } = parts;
   const ink = render(
     <ErrorBoundary onError={fail}>
-      <Root store={store} canvas={parts.canvas} glyphs={parts.glyphs} />
+      <Root store={store} canvas={parts.canvas} glyphs={parts.glyphs} player={parts.player} />
     </ErrorBoundary>,
     { stdout: parts.sink, stdin: process.stdin, debug: true, exitOnCtrlC: false, patchConsole: false },
   );
@@ -59,6 +60,7 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
   const end = await ended;
   store.close();
   ink.unmount();
+  parts.player.follow(null);
   stopKeys();
   removeListeners();
   const strays = restoreTerminal(screen);
@@ -95,6 +97,7 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
       fail(error);
     }
   };
+  const player = new HomePlayer({ now: () => performance.now(), paint, onError: fail });
   const store: Store = new Store({
     initialState: {
       ...initialState({
@@ -118,8 +121,9 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
   const sink = createFrameSink(screen, (frame) => {
     canvas.setInkFrame(frame);
     paint();
+    player.follow(entryToPlay(store.state));
   });
-  return { glyphs, canvas, runner, store, sink, ended, fail, finish };
+  return { glyphs, canvas, player, runner, store, sink, ended, fail, finish };
 }
 
 type Props = { readonly onError: (error: unknown) => void; readonly children: ReactNode };

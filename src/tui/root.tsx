@@ -17,7 +17,8 @@ import {
   screenRowsMin,
 } from './panes/layout.js';
 import { paintHelp, stepScopes } from './help.js';
-import { HomeScreen } from './screens/home.js';
+import { homePainter } from './screens/home.js';
+import type { HomePlayer } from './screens/home-player.js';
 import { targetName } from './state/menu.js';
 import { paintList } from './screens/fault-panel.js';
 import { currentPage } from './screens/page.js';
@@ -36,15 +37,15 @@ import { NodeTable } from './panes/node-table.js';
 import { Header } from './panes/header.js';
 import { formatTour, tourMarkOf } from './state/tour.js';
 
-type RootProps = { readonly store: Store; readonly canvas: ScreenCanvas; readonly glyphs: Glyphs };
+type RootProps = Pick<Props, 'canvas' | 'glyphs' | 'player'> & { readonly store: Store };
 
-export function Root({ store, canvas, glyphs }: RootProps) {
+export function Root({ store, ...props }: RootProps) {
   useSyncExternalStore(store.subscribe, store.renderVersion);
   const { state, facts, panes } = store;
   return (
     <Box flexDirection="column">
       <TourLine state={state} facts={facts} />
-      <Dashboard state={state} facts={facts} panes={panes} canvas={canvas} glyphs={glyphs} />
+      <Dashboard state={state} facts={facts} panes={panes} {...props} />
     </Box>
   );
 }
@@ -55,6 +56,7 @@ type Props = {
   readonly panes: LivePanes;
   readonly canvas: ScreenCanvas;
   readonly glyphs: Glyphs;
+  readonly player?: HomePlayer;
 };
 
 export function Dashboard(props: Props) {
@@ -76,7 +78,10 @@ export function Dashboard(props: Props) {
 function Content({ rows, ...props }: Props & { readonly rows: number }) {
   const { state, facts, glyphs } = props;
   const view = activeViewOf(state);
-  if (view === 'home') return <HomeScreen home={state.home} columns={state.columns} rows={rows} />;
+  if (view === 'home') {
+    const paint = homePainter(state.home, { columns: state.columns, rows });
+    return <PaintedRows canvas={props.canvas} paint={() => paint((entry) => props.player?.factsOf(entry) ?? null)} />;
+  }
   if (view === 'play') return <PlayScreen {...props} />;
   if (view === 'run' || pageFrameOf(state) !== null) return <RunScreen {...props} />;
   return (

@@ -32,7 +32,7 @@ async function isHome(): Promise<void> {
 describe.each(sizes)('at $columns x $rows', (size) => {
   beforeAll(async () => {
     terminal = openInShell(`cd ${folder} && PAXOS_TUI; echo "left with $?"; read _`, size);
-    await terminal.until(/\[Run\][\s\S]*› run +the smallest cluster/);
+    await terminal.until(/\[Run\][\s\S]*› run3 +four clients/);
     terminal.press('b');
     await terminal.until(/\[Break\][\s\S]*Broken single-decree Paxos +\d+/);
   });

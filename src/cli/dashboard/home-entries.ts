@@ -18,6 +18,9 @@ const lessonPresets = [
   ...['proposer-0-fails-after', 'skip-slot', 'reconfigure', 'multicast'],
 ];
 
+/** The smallest preset in which a quorum is less than all acceptors. */
+const firstPreset = 'run3';
+
 const tutorialScenarios = [
   {
     scenario: 'case-1',
@@ -63,13 +66,13 @@ export function builtInEntries(
   sketches: PresetSketches = new Map(),
 ): readonly HomeEntry[] {
   const entryOf = ({ name, title, teaches }: PresetEntry, section: 'Run' | 'Learn', group: string): HomeEntry => {
-    const sketch = sketches.get(name);
     const main = mainPresets.find((each) => each.name === name);
     return {
       ...{ section, group, name, title, teaches: [teaches] },
       ...main,
       ...(main === undefined ? {} : { thingsToTry: main.tryPlan.things.slice(0, 3).map(({ text }) => text) }),
-      ...(sketch === undefined ? {} : { sketch }),
+      ...sketches.get(name),
+      isSelectedFirst: section === 'Run' && name === firstPreset,
       target: { type: 'preset', name, isSimulated: false },
     };
   };

@@ -5,7 +5,7 @@ import { type ClusterSketch, type HomeEntry, type HomeRow, shellCommandOf } from
 import { accent, bold, dim, faint } from '../terminal/look.js';
 import { alignLeft, padStyled, truncate, widthOf, wrapText } from '../terminal/width.js';
 
-type PreviewSize = { readonly columns: number; readonly rows: number };
+export type PreviewSize = { readonly columns: number; readonly rows: number };
 
 /** A role with more nodes than this shows its first ones and the number of the others. */
 const sketchRowsMax = 4;
@@ -19,12 +19,11 @@ export function previewLines(row: HomeRow, { columns, rows }: PreviewSize): read
     return fill(cutTo(names, rows, columns).map(dim), rows);
   }
   const { entry } = row;
-  const command = wrapText(`$ ${shellCommandOf(entry.target)}`, columns).slice(0, rows);
+  const command = commandLines(entry, columns).slice(0, rows);
   const room = rows - command.length;
   const text = descriptionLines(entry, columns, room > 6);
   const sketch = entry.sketch === undefined ? [] : ['', ...sketchLines(entry.sketch, columns)];
-  const tries =
-    entry.thingsToTry === undefined ? [] : ['', accent('Try this'), ...numbered(entry.thingsToTry, columns)];
+  const tries = tryLines(entry.thingsToTry ?? [], columns);
   const choices = [
     [...text, ...sketch, ...tries],
     [...text, ...sketch.slice(0, 1), ...sketchSummary(entry.sketch, columns), ...tries],
@@ -33,6 +32,23 @@ export function previewLines(row: HomeRow, { columns, rows }: PreviewSize): read
   const body = choices.find(({ length }) => length <= room) ?? cutTo(text, room, columns);
   return [...fill(body, room), ...command.map(dim)];
 }
+
+/** The text under the picture of an entry that is played: all of it, or else one thing to try or the description. */
+export function captionsOf(entry: HomeEntry, columns: number): { [Length in 'whole' | 'brief']: readonly string[] } {
+  const { thingsToTry = [] } = entry;
+  const text = ['', ...descriptionLines(entry, columns, false)];
+  const command = ['', ...commandLines(entry, columns).map(dim)];
+  return {
+    whole: [...text, ...tryLines(thingsToTry, columns), ...command],
+    brief: [...(thingsToTry.length === 0 ? text : tryLines(thingsToTry.slice(0, 1), columns)), ...command],
+  };
+}
+
+const commandLines = ({ target }: HomeEntry, columns: number): readonly string[] =>
+  wrapText(`$ ${shellCommandOf(target)}`, columns);
+
+const tryLines = (things: readonly string[], columns: number): readonly string[] =>
+  things.length === 0 ? [] : ['', accent('Try this'), ...numbered(things, columns)];
 
 function descriptionLines({ title, summary, teaches }: HomeEntry, columns: number, isSpacious: boolean): string[] {
   // The list has said in a few words what a main preset is.

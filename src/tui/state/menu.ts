@@ -2,6 +2,7 @@
  * The menu of the home screen as data: its sections and entries, the selection, the search filter, and what each entry
  * opens.
  */
+import type { Session } from '../../schema/session.js';
 import type { TryPlan } from './tries.js';
 import { type Direction, indexAfterMove, type MoveUnit } from './list-window.js';
 import { type SearchedText, searchByWords } from '../../views/words/word-search.js';
@@ -41,6 +42,10 @@ export type HomeEntry = {
   /** A few words that stand in the list instead of the title. */
   readonly summary?: string;
   readonly sketch?: ClusterSketch;
+  /** Starts a simulation for the preview. Only built-in presets have it, so a preview never runs a user's code. */
+  readonly simulate?: () => Promise<Session>;
+  /** Whether the entry is selected when its tab opens. */
+  readonly isSelectedFirst?: boolean;
   /** Experiments for a first run, one sentence each. */
   readonly thingsToTry?: readonly string[];
   /** The experiments that the run shows one by one, and ticks off. */
@@ -72,14 +77,16 @@ export type Home = {
   readonly isLoaded: boolean;
 };
 
-export const createHome = (entries: readonly HomeEntry[]): Home => ({
-  entries,
-  tab: 'Run',
-  openFolder: null,
-  chosenIndex: 0,
-  filter: '',
-  isLoaded: false,
-});
+export const createHome = (entries: readonly HomeEntry[]): Home =>
+  withFirstChoice({ entries, tab: 'Run', openFolder: null, chosenIndex: 0, filter: '', isLoaded: false });
+
+/** Selects the best match of a search, or else the entry with which the tab opens. */
+function withFirstChoice(home: Home): Home {
+  const at = isSearching(home)
+    ? 0
+    : homeRows(home).findIndex((row) => row.type === 'entry' && row.entry.isSelectedFirst);
+  return { ...home, chosenIndex: Math.max(0, at) };
+}
 
 export type ShownEntries = {
   readonly entries: readonly HomeEntry[];
@@ -171,7 +178,7 @@ export function chosenEntry(home: Home): HomeEntry | undefined {
   return row?.type === 'entry' ? row.entry : undefined;
 }
 
-export const withHomeFilter = (home: Home, filter: string): Home => ({ ...home, filter, chosenIndex: 0 });
+export const withHomeFilter = (home: Home, filter: string): Home => withFirstChoice({ ...home, filter });
 
 /** Clears the search filter. The selected entry stays selected. */
 export function withoutHomeFilter(home: Home): Home {
@@ -207,11 +214,11 @@ export function toggleFolder(before: Home, name: string): Home {
   return { ...home, chosenIndex: Math.max(0, at) + (home.openFolder === null ? 0 : 1) };
 }
 
-/** Shows a tab from its top. A tab that begins with a folder opens this folder. */
+/** Opens a tab. A tab that begins with a folder opens this folder. */
 export function withTab(before: Home, tab: HomeTab): Home {
   const home = { ...before, tab, filter: '', openFolder: null, chosenIndex: 0 };
   const [first] = homeRows(home);
-  return first?.type === 'folder' ? toggleFolder(home, first.name) : home;
+  return first?.type === 'folder' ? toggleFolder(home, first.name) : withFirstChoice(home);
 }
 
 /** Shows the next tab, or in a search selects the best result of the next tab. After the last comes the first. */

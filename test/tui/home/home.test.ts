@@ -1,5 +1,4 @@
 /** The home screen: its entries at every terminal size, its keys, and the search for an entry by words. */
-import { renderToString } from 'ink';
 import { describe, expect, test } from 'vitest';
 import { builtInEntries } from '../../../src/cli/dashboard/home-entries.js';
 import { listPresets } from '../../../src/preset/list.js';
@@ -22,7 +21,7 @@ import {
   withoutHomeFilter,
   withHomeEntries,
 } from '../../../src/tui/state/menu.js';
-import { HomeScreen, homeItemAt } from '../../../src/tui/screens/home.js';
+import { homeItemAt, homePainter } from '../../../src/tui/screens/home.js';
 import { adjacentTarget } from '../../../src/tui/keys/run-keys.js';
 import { stylePattern, widthOf } from '../../../src/tui/terminal/width.js';
 
@@ -36,12 +35,10 @@ const recording: HomeEntry = {
   teaches: ['Three proposers'],
   target: { type: 'recording', file: 'a b.ndjson' },
 };
-const home = withHomeEntries(createHome([]), [recording, ...builtInEntries(presets, sketches)]);
+const home = withHomeEntries(createHome(builtInEntries(presets)), [recording, ...builtInEntries(presets, sketches)]);
 
 const draw = (shown: Home, columns: number, rows: number): readonly string[] =>
-  renderToString(<HomeScreen home={shown} columns={columns} rows={rows} />, { columns })
-    .split('\n')
-    .map((row) => row.replace(stylePattern, ''));
+  homePainter(shown, { columns, rows })(() => null).map((row) => row.replace(stylePattern, ''));
 
 const chosenName = (shown: Home): string | undefined => {
   const entry = chosenEntry(shown);
@@ -79,6 +76,7 @@ describe('the screen', () => {
     const rows = homeRows(home);
     const names = rows.flatMap((row) => (row.type === 'entry' ? row.entry.name : []));
     expect(names).toEqual(['run', 'run2', 'run3', 'multicast', 'replicas']);
+    expect(chosenName(home)).toBe('run3');
     const others = rows.flatMap((row) => (row.type === 'folder' ? row.entries.map(({ name }) => name) : []));
     expect([...names, ...others.filter(Boolean)].sort()).toEqual(presets.map(({ name }) => name).sort());
   });
@@ -95,7 +93,7 @@ describe('the screen', () => {
     const size = { columns: 100, rows: 27 };
     const rows = draw(home, size.columns, size.rows);
     const at = (text: string) => {
-      const row = rows.findIndex((line, index) => index > 0 && line.slice(0, 46).includes(text));
+      const row = rows.findIndex((line, index) => index > 0 && line.slice(0, 42).includes(text));
       return homeItemAt(home, size, { row, column: rows[row]?.indexOf(text) ?? -1 });
     };
     expect(homeTabs.map(at)).toEqual(homeTabs.map((tab) => ({ type: 'tab', tab })));
@@ -145,7 +143,7 @@ describe('moving', () => {
     expect(chosenName(withoutHomeFilter(onRun3))).toBe('run3');
     expect(chosenName(withoutHomeFilter(withHomeFilter(home, 'stress')))).toBe('stress');
     const later = withHomeEntries(home, [{ ...recording, section: 'Run' }, ...home.entries]);
-    expect(chosenName(later)).toBe('run');
+    expect(chosenName(later)).toBe('run3');
   });
 });
 

@@ -2,9 +2,10 @@
 import { pushAll } from '../../collections/long-lists.js';
 import { printable } from '../../views/words/printable.js';
 import { type FrameTitle, framedRows } from '../parts/frame.js';
-import { Rows } from '../parts/rows.js';
+import type { RunFacts } from '../state/facts.js';
 import { firstVisibleLine } from '../state/list-window.js';
 import {
+  chosenEntry,
   type Home,
   type HomeEntry,
   type HomeRow,
@@ -18,6 +19,7 @@ import {
 } from '../state/menu.js';
 import { accent, bold, dim, paintAs, plainPaint } from '../terminal/look.js';
 import { alignLeft, padStyled, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
+import { playedPreviewOf } from './home-picture.js';
 import { previewLines } from './home-preview.js';
 
 type ScreenSize = { readonly columns: number; readonly rows: number };
@@ -31,17 +33,32 @@ const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: stri
   none: 'Nothing matches your search. Does one of these questions help?',
 };
 
-export function HomeScreen({ home, ...size }: ScreenSize & { readonly home: Home }) {
+/** Returns the run of an entry that is played; null until it has begun. */
+type PlayedFacts = (entry: HomeEntry) => RunFacts | null;
+
+/** Returns a function that paints the screen. Only the picture of a played entry differs from one call to the next. */
+export function homePainter(home: Home, size: ScreenSize): (factsOf: PlayedFacts) => readonly string[] {
   const layout = homeLayoutOf(home, size);
   const rows = homeRows(home);
   const { match } = searchHome(home);
   const intro = shorten(match === null ? homeIntroText : matchTexts[match], size.columns - 12);
   const head = [` ${paintAs('key', 'paxos-tui')}  ${dim(intro)}`, ''].slice(0, layout.headRows);
   const list = framedRows(listTitle(home, layout.list.columns), listLines(home, rows, layout));
-  const preview = layout.preview === null ? [] : previewFrame(rows[home.chosenIndex], layout.preview);
-  const body = layout.isBeside ? list.map((line, index) => line + preview[index]) : [...list, ...preview];
-  return <Rows rows={[...head, ...body]} />;
+  const paintPreview = layout.preview === null ? () => [] : previewPainter(rows[home.chosenIndex], layout.preview);
+  return (factsOf) => {
+    const preview = paintPreview(factsOf);
+    return [...head, ...(layout.isBeside ? list.map((line, index) => line + preview[index]) : [...list, ...preview])];
+  };
 }
+
+/** The selected entry, if the preview has room to play it. */
+export function playedEntryOf(home: Home, size: ScreenSize): HomeEntry | null {
+  const { preview } = homeLayoutOf(home, size);
+  const entry = chosenEntry(home);
+  return entry === undefined || preview === null || playedPreviewOf(entry, insideOf(preview)) === null ? null : entry;
+}
+
+const insideOf = ({ columns, rows }: ScreenSize): ScreenSize => ({ columns: columns - 2, rows: rows - 2 });
 
 /** Returns what a click at a cell of the screen means. Rows and columns count from 0. */
 export function homeItemAt(
@@ -60,6 +77,9 @@ export function homeItemAt(
   return visibleRows(home, homeRows(home), layout.entryRows)[index] ?? null;
 }
 
+/** The list of presets grows only once the picture beside it has this much. */
+const previewColumnsWanted = 100;
+
 type HomeLayout = ReturnType<typeof homeLayoutOf>;
 
 function homeLayoutOf(home: Home, { columns, rows }: ScreenSize) {
@@ -69,7 +89,7 @@ function homeLayoutOf(home: Home, { columns, rows }: ScreenSize) {
   const headRows = rows >= 26 ? 2 : 1;
   const bodyRows = rows - headRows;
   const besideColumns = isPresetList
-    ? Math.max(42, Math.min(72, Math.floor(columns * 0.46)))
+    ? Math.max(42, Math.min(72, columns - previewColumnsWanted))
     : Math.min(96, Math.floor(columns * 0.58));
   const belowRows = isBeside || rows < 16 ? 0 : Math.min(10, Math.floor(rows * 0.4));
   const list = { columns: isBeside ? besideColumns : columns, rows: bodyRows - belowRows };
@@ -168,7 +188,8 @@ function entryText(entry: HomeEntry, home: Home, columns: number, isChosen: bool
   return indent + padStyled(text, room) + dim(tag);
 }
 
-function previewFrame(row: HomeRow | undefined, { columns, rows }: ScreenSize): readonly string[] {
+function previewPainter(row: HomeRow | undefined, size: ScreenSize): (factsOf: PlayedFacts) => readonly string[] {
+  const { columns, rows } = size;
   const entry = row?.type === 'entry' ? row.entry : undefined;
   const name = row?.type === 'folder' ? row.name : entry?.name || entry?.group || entry?.section;
   const processes = entry?.sketch?.reduce((sum, { labels }) => sum + labels.length, 0);
@@ -183,5 +204,14 @@ function previewFrame(row: HomeRow | undefined, { columns, rows }: ScreenSize): 
   const padding = columns >= 50 ? '  ' : ' ';
   const inner = { columns: columns - 2 - 2 * padding.length, rows: rows - 2 - 2 * margin.length };
   const lines = row === undefined ? Array.from({ length: inner.rows }, () => '') : previewLines(row, inner);
-  return framedRows(title, [...margin, ...lines.map((line) => padding + line), ...margin]);
+  const text = framedRows(title, [...margin, ...lines.map((line) => padding + line), ...margin]);
+  const paintPlayed = entry === undefined ? null : playedPreviewOf(entry, insideOf(size));
+  if (entry === undefined || paintPlayed === null) return () => text;
+  // A long name must not push the word "simulated" out of the title.
+  const labels = [`a simulated preview · Enter starts ${title.rightText}`, 'a simulated preview'];
+  const rightText = labels.find((label) => widthOf(`${name}${label}`) + 10 <= columns) ?? 'simulated';
+  return (factsOf) => {
+    const played = paintPlayed(factsOf(entry));
+    return played === null ? text : framedRows({ ...title, rightText }, played);
+  };
 }
