@@ -57,6 +57,8 @@ export class PlayPage {
           'play the next step of the scenario. If no step is left, deliver the selected message',
           () => this.#continue(),
         ],
+        ['→ ArrowRight', 'one step forward', () => this.#move(() => this.#playground.step(1))],
+        ['← ArrowLeft', 'one step back', () => this.#move(() => this.#playground.step(-1))],
         ['Space', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
         ['u', 'undo the last move', () => this.#act(undo)],
         ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
@@ -120,9 +122,13 @@ export class PlayPage {
   }
 
   #play(command: string | null | undefined): void {
-    if (command == null) return;
+    if (command != null) this.#move(() => this.#playground.playCommand(command));
+  }
+
+  /** Acts, and lets the messages travel. */
+  #move(act: () => unknown): void {
     const before = this.#state;
-    this.#act(() => this.#playground.playCommand(command));
+    this.#act(act);
     const state = this.#state;
     if (state.playedCommands.length > before.playedCommands.length)
       this.#picture.move({
@@ -207,7 +213,7 @@ export class PlayPage {
     const next = scenarioProgress?.nextCommand ?? null;
     fill(
       'controls',
-      next === null ? [] : [button(`next: ${scenarioProgress?.nextSentence}`, { key: 'Space' }, 'Space')],
+      next === null ? [] : [button(`next: ${scenarioProgress?.nextSentence}`, { key: 'Space' }, '→')],
       canUndo ? [button('undo', { key: 'u' }, 'u')] : [],
       canRedo ? [button('redo', { key: 'U' }, 'U')] : [],
     );

@@ -88,8 +88,10 @@ export class RunPage {
 
   #keys(): readonly PageKey[] {
     return [
-      ['. ArrowRight ArrowDown j', 'one event forward', () => this.#stepForward(stepMotionMs)],
-      [', ArrowLeft ArrowUp k', 'one event back', () => this.go(this.#row - 1)],
+      ['→ ArrowRight', 'one step forward', () => this.#stepForward(stepMotionMs, this.#story.stepRow(this.#row, 1))],
+      ['← ArrowLeft', 'one step back', () => this.go(this.#story.stepRow(this.#row, -1))],
+      ['. ArrowDown j', 'one event forward', () => this.#stepForward(stepMotionMs)],
+      [', ArrowUp k', 'one event back', () => this.go(this.#row - 1)],
       ['}', 'jump to the next leader change, decision or fault', () => this.#goToMilestone(1)],
       ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
       ['g Home', 'go to the first event', () => this.go(0)],
@@ -183,10 +185,10 @@ export class RunPage {
     showAddress(formatAddress(this.#address(), this.#configuration));
   }
 
-  /** Goes to the next row, and lets the messages travel there. */
-  #stepForward(motionMs: number): void {
+  /** Goes to a later row, and lets the messages travel there. */
+  #stepForward(motionMs: number, toRow = this.#row + 1): void {
     const [before, row] = [this.#scene, this.#row];
-    this.go(row + 1);
+    this.go(toRow);
     if (before === null || this.#scene === null || this.#row === row) return;
     this.#picture.move({ sceneAt: scenesBetween(before, this.#scene, this.#story), ms: motionMs });
   }

@@ -35,6 +35,8 @@ export type RunStory = {
   /** Rows with a new leader, a decision or a fault. */
   readonly milestoneRows: readonly number[];
   readonly verdict: Verdict;
+  /** Returns the next or previous row with which a step ends. */
+  stepRow(row: number, direction: -1 | 1): number;
   /** Returns the first row by which all the evidence of a violation has happened. */
   rowOfViolation(violation: Violation): number;
   /** Returns the violations of the whole run that have happened by this row. Some checks report them later. */
@@ -115,6 +117,14 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
   for (let next = feed.timeline.nextMilestone(0, 1); next !== null; next = feed.timeline.nextMilestone(next, 1)) {
     milestoneRows.add(rowAt(next));
   }
+  const { steps, total } = feed.timeline;
+  const stepRows: number[] = [];
+  for (let end = 0; end < total; ) {
+    end = steps.endAfter(end);
+    stepRows.push(Math.max(0, firstPlace(rowEvents, (shown) => shown > end) - 1));
+  }
+  const stepRow = (row: number, direction: -1 | 1): number =>
+    direction === 1 ? (stepRows.find((each) => each > row) ?? row) : (stepRows.findLast((each) => each < row) ?? 0);
   const eventOf = (place: RecordPlace): number | null => eventsByPlace.get(placeKey(place)) ?? null;
   const rowAfter = (wanted: number): number =>
     Math.min(
@@ -132,6 +142,7 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
     arrows,
     milestoneRows: [...milestoneRows].sort((a, b) => a - b),
     verdict,
+    stepRow,
     rowAt,
     rowAfter,
     rowOfViolation,

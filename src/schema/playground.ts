@@ -157,6 +157,8 @@ export type PlayState = {
   readonly hiddenBug: string;
   readonly canUndo: boolean;
   readonly canRedo: boolean;
+  /** Whether `step` can go forward. */
+  readonly canStep: boolean;
   /** Whether the user has played commands that are not saved in a file. */
   readonly isUnsaved: boolean;
   /** The names of the available commands, such as "deliver". */
@@ -177,6 +179,11 @@ export type Playground = {
   /** Undoes the last `commands` commands, or only the last one if the number is absent. */
   undo(commands?: number): boolean;
   redo(): boolean;
+  /**
+   * Goes one step back or forward. Forward is the first of these that exists: the step that was undone, the scenario's
+   * next command, the delivery of all messages in flight, the first timer.
+   */
+  step(direction: -1 | 1): void;
   /** Returns the session as the text of a scenario file: every command played so far, with its output. */
   scenarioText(): string;
   /** Records that the current scenario was written to a file. */

@@ -19,7 +19,7 @@ test.each(['forgets-promise', 'applies-over-holes'] as const)(
     await opened.session.close();
     const { steps, index, firstEvent } = opened.guide;
     expect(steps[index]?.event).toBe(firstEvent);
-    expect(steps[index]?.text).toContain(`${brokenVersionOf(bug).sentence} Press Space`);
+    expect(steps[index]?.text).toContain(`${brokenVersionOf(bug).sentence} Press Right`);
     expect(steps.at(-1)?.event).toBeNull();
   },
 );

@@ -11,6 +11,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import type { Session, SessionRequest } from '../../src/schema/session.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import { inTimeOrder } from '../../src/timeline/feed.js';
+import { StepIndex } from '../../src/timeline/step-index.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { Activity } from '../../src/views/trace/activity.js';
 import type { Flight } from '../../src/views/trace/flights.js';
@@ -64,11 +65,14 @@ export function userOf(run: OpenedRun) {
       records.flatMap((record) =>
         record.kind === 'step' && record.input.type === 'message' && record.input.message.type === type ? record : [],
       ),
-    async stepUntil(isThere: () => boolean): Promise<void> {
-      for (let count = 0; !isThere(); count++) {
+    /** Returns the number of steps. */
+    async stepUntil(isThere: () => boolean): Promise<number> {
+      let count = 0;
+      for (; !isThere(); count++) {
         expect(count).toBeLessThan(200);
         await step();
       }
+      return count;
     },
     /** Ends the run, and checks its recording as `check` does. */
     async expectSafeRecording(): Promise<void> {
@@ -113,6 +117,27 @@ export function describePause(openRun: OpenRun): void {
     await user.stepUntil(() => user.records.some(isDecision));
     expect(user.cluster().isPaused).toBe(true);
     await user.expectSafeRecording();
+  });
+
+  test('run3 decides within ten steps from its start', async () => {
+    const user = await open(true, 'run3');
+    expect(await user.stepUntil(() => user.records.some(isDecision))).toBeLessThanOrEqual(10);
+  });
+
+  test.each([
+    ['run3', 'full'],
+    ['replicas', 'normal'],
+  ])('the trace of %s shows a step wherever the cluster stood, at the pace %s', async (name, pace) => {
+    const user = await open(true, name, `pace=${pace}`);
+    await user.settle();
+    const stops = [];
+    for (let count = 0; count < 6; count++) {
+      await user.step();
+      stops.push(user.records.length);
+    }
+    const steps = new StepIndex();
+    for (const record of inTimeOrder(user.records)) steps.add(record);
+    expect(stops.slice(1).map((stop) => steps.endBefore(stop))).toEqual(stops.slice(0, -1));
   });
 
   test('a waiting message is delivered, dropped or duplicated, and the others wait on', async () => {

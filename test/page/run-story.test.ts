@@ -56,3 +56,12 @@ test.each([
   const { state, violations, checked } = judge.verdict();
   expect(verdict).toMatchObject({ state, violations, checked });
 });
+
+test('the arrows go through the rows by steps, the same both ways', async () => {
+  const { rows, stepRow } = runStoryOf(await simulatedRecords('run3'));
+  const stops = [0];
+  for (let row = 0; stepRow(row, 1) > row; stops.push(row)) row = stepRow(row, 1);
+  expect(stops.at(-1)).toBe(rows.length - 1);
+  expect(stops.length).toBeLessThan(rows.length / 2);
+  expect(stops.slice(1).map((row) => stepRow(row, -1))).toEqual(stops.slice(0, -1));
+});

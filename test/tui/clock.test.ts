@@ -51,9 +51,7 @@ const at = (event: number | null): State => ({ ...run, atEvent: event });
 describe('keys', () => {
   test.each<[key: string, from: number, to: number | null]>([
     ['.', 100, 101],
-    ['right', 100, 101],
     [',', 100, 99],
-    ['left', 100, 99],
     ['>', 100, 200],
     ['<', 150, 50],
     ['<', 50, 1],
@@ -61,6 +59,14 @@ describe('keys', () => {
     ['s', 100, null],
   ])('%s goes from event %i to %s in a recording', (key, from, to) => {
     expect(press1(at(from), key, recorded).state.atEvent).toBe(to);
+  });
+
+  test('the arrows move by steps in a recording, and the newest step ends in the present', () => {
+    const before = press1(run, 'left', recorded).state;
+    const twoBefore = press1(before, 'left', recorded).state;
+    expect(twoBefore.atEvent).toBeLessThan((before.atEvent ?? 0) - 1);
+    expect(press1(twoBefore, 'right', recorded).state.atEvent).toBe(before.atEvent);
+    expect(press1(before, 'right', recorded).state.atEvent).toBeNull();
   });
 
   test('keys go back from the newest event, and between milestones', () => {
@@ -94,7 +100,7 @@ describe('keys', () => {
       { type: 'advance', fromEvent: null, eventCount: 1 },
     ]);
     expect(press1(at(total - 1), '.', simulated).state.atEvent).toBeNull();
-    expect(press1(run, '.').state.notice?.text).toBe('This is the newest event. Press the comma key to go back.');
+    expect(press1(run, '.').state.notice?.text).toBe('This is the newest event. Left goes back.');
     expect(press1(at(1), ',').state.notice?.text).toBe('This is the first event.');
   });
 
@@ -196,7 +202,7 @@ describe('the screen after an event', () => {
   test('a stopped simulation shows its newest event, and lists the step keys first', () => {
     const facts = seen(run, simulated);
     expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total} at \\S+ s \\(s: resume\\)`));
-    expect(footerRows(run, facts)[0]).toMatch(/ l loss {2}"\." next event/);
+    expect(footerRows(run, facts)[0]).toMatch(/ l loss {2}→ step {2}← back/);
     expect(seen(run, running).viewedEvent).toBeNull();
   });
 

@@ -49,7 +49,12 @@ class Hand {
   }
 
   #run(command: ScreenCommand): void {
-    if (command.type === 'play' || command.type === 'unplay' || command.type === 'replay')
+    if (
+      command.type === 'play' ||
+      command.type === 'unplay' ||
+      command.type === 'replay' ||
+      command.type === 'play-step'
+    )
       performPlayCommand(this.store, command);
     else if (command.type === 'scroll') scrollPane(this.store, command.pane, command.scroll);
     else this.outside.push(command);
@@ -169,11 +174,45 @@ describe('keys', () => {
     expect(hand.notice).toBe('There is nothing to redo.');
   });
 
+  const [right, left] = ['\u001b[C', '\u001b[D'];
+
+  test('Right plays the scenario, and Left takes that back', () => {
+    const hand = walking().press(right + right);
+    const before = hand.playground.state();
+    expect(before.scenarioProgress?.playedCount).toBe(3);
+    expect(hand.press(right + left).playground.state().playedCommands).toEqual(before.playedCommands);
+  });
+
+  test('in free play, Right delivers a wave of messages, which is one step in both directions', () => {
+    const hand = new Hand(playedFreely(fiveFriends));
+    expect(hand.press(right).notice).toMatch(/^No message is in flight/);
+    const seen = () => {
+      const { friends, messages } = hand.playground.state();
+      return { friends, types: [...new Set(messages.map(({ message }) => message.type))] };
+    };
+    hand.press('p\r');
+    const prepares = seen();
+    hand.press(right);
+    const promises = seen();
+    expect(prepares.types).toEqual(['prepare']);
+    expect(promises.types).toEqual(['promise']);
+    hand.press(left);
+    expect(seen()).toEqual(prepares);
+    hand.press(right);
+    expect(seen()).toEqual(promises);
+    // A move of one's own, in place of the wave, is a step by itself.
+    hand.press(`${left}x`);
+    const dropped = seen();
+    hand.press(`x${left}`);
+    expect(hand.playground.state().messages).toHaveLength(4);
+    expect(seen()).toEqual(dropped);
+  });
+
   test('Enter and Space play the scenario; after f, Space resumes it unless the user has moved', () => {
     const hand = walking().press('\r \r');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(4);
     hand.press('f');
-    expect(hand.rows().join('\n')).toContain('Make your own move, or press Space');
+    expect(hand.rows().join('\n')).toContain('Make your own move, or press Right');
     hand.press(' ');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(5);
     hand.press('f\r ');

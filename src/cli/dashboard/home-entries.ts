@@ -122,7 +122,7 @@ export function builtInEntries(
       group: 'Lectures, to present or to read',
       name: '',
       title,
-      teaches: ['Press Space to continue, Backspace to go back, and q to end the lecture.'],
+      teaches: ['Press Right to continue, Left to go back, and q to end the lecture.'],
       target: { type: 'lecture', file, step: 0 } as const,
     })),
     ...named(lessonPresets).map((preset) => entryOf(preset, 'Learn', 'Real clusters, in teaching order')),

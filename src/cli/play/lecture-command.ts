@@ -10,8 +10,8 @@ import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 const helpText = `
 A lecture is a text file that lists steps. Each step plays a simulated run up to
-a certain moment, and shows a text to the class. Press Space to continue,
-Backspace to go back, and q to end the lecture. The run is the same every time.
+a certain moment, and shows a text to the class. Press Right to continue,
+Left to go back, and q to end the lecture. The run is the same every time.
 
 Examples:
   paxos-tui lecture                   list the built-in lectures

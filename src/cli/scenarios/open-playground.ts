@@ -163,8 +163,8 @@ export async function openQuestion(
       ? 'An example run begins below.'
       : 'The example run below is paused just before the important step.';
   const opening = isBroken
-    ? `${brokenVersionOf(rule.bug).sentence} Press Space until the run goes wrong. ${next}`
-    : `${answer} ${where} Press Space to step forward. ${next}`;
+    ? `${brokenVersionOf(rule.bug).sentence} Press Right until the run goes wrong. ${next}`
+    : `${answer} ${where} Press Right to step forward. ${next}`;
   if (isPlayable(script)) {
     const playground = createPlayground({ title: `Question ${number}`, script, createMachine });
     while (playground.state().playedCommands.length < openingStepCount) playground.playNextStep();
@@ -193,7 +193,7 @@ export async function openBrokenVersion(text: string, installation: Installation
   const { script, trace } = await replayBrokenVersion(name, installation);
   const firstEvent = script.steps[0]?.eventCount ?? 1;
   const steps = [
-    { text: `${brokenVersionOf(name).sentence} Press Space to see how it goes wrong.`, event: firstEvent },
+    { text: `${brokenVersionOf(name).sentence} Press Right to see how it goes wrong.`, event: firstEvent },
     ...brokenVersionSteps(script, trace),
     {
       text: 'This is the end of the run. Press v to see what was violated, and why.',
@@ -291,6 +291,7 @@ const withState = (playground: Playground, change: (state: PlayState) => PlaySta
   playNextStep: () => playground.playNextStep(),
   undo: (commands) => playground.undo(commands),
   redo: () => playground.redo(),
+  step: (direction) => playground.step(direction),
   scenarioText: () => playground.scenarioText(),
   markSaved: () => playground.markSaved(),
 });

@@ -35,14 +35,14 @@ export const guideKeys: readonly KeySection[] = [
     scopes: ['guide'],
     rows: [
       {
-        keys: 'space',
-        hint: 'next step',
+        keys: 'right space',
+        hint: 'step',
         label: 'go to the next step',
         effect: (state) => stepGuide(state, 1),
       },
       {
-        keys: 'backspace',
-        hint: 'step back',
+        keys: 'left backspace',
+        hint: 'back',
         label: 'go to the previous step',
         effect: (state) => stepGuide(state, -1),
       },

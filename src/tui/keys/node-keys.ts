@@ -42,10 +42,10 @@ export const restartNode = (node: NodeView, wipe: boolean): ScreenCommand => ({
   doneText: wipe ? `${node.label} restarts with an empty disk.` : `${node.label} restarts with the data on its disk.`,
 });
 
-export const pauseNode = (node: NodeView): ScreenCommand => ({
+export const pauseNode = (node: NodeView, doneText = `${node.label} is paused.`): ScreenCommand => ({
   type: 'request',
   request: { type: 'pause', node: node.node },
-  doneText: `${node.label} is paused.`,
+  doneText,
   undoableChange: {
     type: 'pause',
     text: `the pause of ${node.label}`,
@@ -108,7 +108,7 @@ export const nodeKeys: KeySection = {
       hint: 'pause node',
       currentHint: (state, facts) => (nodeOf(facts, state.selected)?.processState === 'paused' ? 'resume' : null),
       label: 'pause the selected node (SIGSTOP), or resume it',
-      effect: withSelectedNode((node) => (node.processState === 'paused' ? resumeNode(node) : pauseNode(node))),
+      effect: withSelectedNode((node) => (node.processState === 'paused' ? resumeNode(node) : pauseByKey(node))),
       whyUnavailable: mayPauseNode,
     },
     {
@@ -133,6 +133,10 @@ export const nodeKeys: KeySection = {
     },
   ],
 };
+
+/** Whoever presses Space may have meant the whole cluster. */
+const pauseByKey = (node: NodeView): ScreenCommand =>
+  pauseNode(node, `${node.label} is paused. The same key resumes it; Z pauses the whole cluster.`);
 
 /** Sends a request about the selected node. */
 function withSelectedNode(request: (node: NodeView) => ScreenCommand): KeyEffect {

@@ -82,6 +82,10 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
     : null;
 });
 
+const mayStepForward = playPermission(({ playState }) =>
+  playState.canStep ? null : 'No message is in flight, and nobody waits for a timer. Press p to propose a value.',
+);
+
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
     ? 'There are no scenario moves left to follow. Keep playing your own moves, or press u to undo one.'
@@ -152,12 +156,16 @@ export const playKeys: readonly KeySection[] = [
     scopes: ['play'],
     rows: [
       {
-        keys: 'space',
-        hint: 'next step',
-        label: 'play the next step of the scenario',
-        effect: plays(playNextStep),
-        whyUnavailable: mayPlayNextStep,
+        keys: 'right',
+        hint: 'step',
+        label:
+          'go one step forward: the one that you took back, or the next of the scenario. Otherwise deliver all ' +
+          'messages in flight, or fire the first timer',
+        effect: playStep(1),
+        whyUnavailable: mayStepForward,
       },
+      { keys: 'left', hint: 'back', label: 'go one step back', effect: playStep(-1), whyUnavailable: mayUndoCommand },
+      { keys: 'space', label: null, effect: plays(playNextStep), whyUnavailable: mayPlayNextStep },
       {
         keys: 'enter',
         hint: 'continue',
@@ -514,6 +522,12 @@ function playNextStep(state: State, { playView, playState: { scenarioProgress } 
     state,
     { ...playView, isFreePlay: false, picked: null },
     scenarioProgress?.nextCommand ?? undefined,
+  );
+}
+
+function playStep(direction: Direction): KeyEffect {
+  return plays((state, { playView }) =>
+    performCommand(state, { ...playView, picked: null }, { type: 'play-step', direction }),
   );
 }
 

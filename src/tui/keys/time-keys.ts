@@ -15,7 +15,7 @@ import {
   type Transition,
   transitionTo,
 } from '../state/state.js';
-import { type KeySection, mayControl, type Permission } from './key-row.js';
+import { type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
 import { pauseKey, stepCluster } from './pause-keys.js';
 
 /** Checks whether the run has past events. */
@@ -39,9 +39,16 @@ const mayStep =
     const place = currentEvent(state, facts);
     if (direction === -1) return place > facts.events.first ? null : oldestEventText(facts);
     if (place < facts.events.total) return null;
-    if (facts.clockState === null) return 'This is the newest event. Press the comma key to go back.';
+    if (facts.clockState === null) return 'This is the newest event. Left goes back.';
     return facts.endReason === null ? null : 'The simulation is over: this is its last event.';
   };
+
+const mayStepBack: Permission = (state, facts) =>
+  mayStep(-1)(state, facts) ??
+  (facts.events.discarded === 0 && previousStepEnd(state, facts) === 0 ? 'This is the first step.' : null);
+
+const hintWhileStanding: KeyRow['currentHint'] = (_state, { cluster, viewedEvent, kind }) =>
+  cluster.isPaused || viewedEvent !== null || kind === 'recorded' ? null : '';
 
 const mayGoToMilestone =
   (direction: Direction): Permission =>
@@ -86,13 +93,22 @@ export const timeKeys: KeySection = {
     {
       keys: 'right',
       hint: 'step',
-      currentHint: (state, facts) => (isAtPause(state, facts) ? null : ''),
+      currentHint: hintWhileStanding,
       label:
-        'step a paused cluster: the next wave of messages arrives, or a timer fires. Otherwise, go one event forward',
-      effect: (state, facts) => (isAtPause(state, facts) ? stepCluster : stepEvents(1))(state, facts),
+        'go one step forward: a wave of messages arrives, a timer acts, or a node starts or dies. At the newest ' +
+        'event, this steps a paused cluster or a simulation',
+      effect: stepForward,
       whyUnavailable: (state, facts) =>
-        // The newest event of a pause is the present, even if the user has come back to it with this key.
-        isAtPause(state, facts) ? mayControl(state, { ...facts, viewedEvent: null }) : mayStep(1)(state, facts),
+        // The newest event of a pause is the present, even if the user has come back to it with ".".
+        canStepCluster(state, facts) ? mayControl(state, { ...facts, viewedEvent: null }) : mayStep(1)(state, facts),
+    },
+    {
+      keys: 'left',
+      hint: 'back',
+      currentHint: hintWhileStanding,
+      label: 'go one step back: all panes show the run as it was then',
+      effect: stepBack,
+      whyUnavailable: mayStepBack,
     },
     pauseKey,
     {
@@ -103,9 +119,9 @@ export const timeKeys: KeySection = {
       whyUnavailable: mayStep(1),
     },
     {
-      keys: ', left',
+      keys: ',',
       hint: 'previous event',
-      label: 'go one event back: all panes show the run as it was then',
+      label: 'go one event back',
       effect: stepEvents(-1),
       whyUnavailable: mayStep(-1),
     },
@@ -181,9 +197,9 @@ const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent
 /** The event from which the user steps forward or back: the selected diagram row, or else the event on the screen. */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
-/** Whether the screen shows the newest event of a paused cluster. */
-const isAtPause = (state: State, facts: RunFacts): boolean =>
-  facts.cluster.isPaused &&
+/** Whether the screen shows the newest event of a paused cluster or of a simulation. */
+const canStepCluster = (state: State, facts: RunFacts): boolean =>
+  (facts.cluster.isPaused || facts.clockState !== null) &&
   facts.kind !== 'recorded' &&
   facts.endReason === null &&
   currentEvent(state, facts) >= facts.events.total;
@@ -221,6 +237,30 @@ export function returnToPresent(state: State): Transition {
   const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));
 }
+
+function stepForward(state: State, facts: RunFacts): Transition {
+  if (canStepCluster(state, facts)) {
+    const { state: next, commands } = stepCluster(state, facts);
+    return transitionTo(next, ...stopIfRunning(facts), ...commands);
+  }
+  const { steps, total } = facts.events;
+  const end = steps.endAfter(currentEvent(state, facts));
+  // The newest step ends in the present, from where Left has come.
+  return end < total
+    ? goToEvent(state, facts, end)
+    : transitionTo(withShownEvent(state, null), ...stopIfRunning(facts));
+}
+
+const previousStepEnd = (state: State, facts: RunFacts): number =>
+  facts.events.steps.endBefore(currentEvent(state, facts));
+
+function stepBack(state: State, facts: RunFacts): Transition {
+  // Real processes may still be taking the step that Left is to undo.
+  const mayBeStepping = facts.kind === 'live' && state.atEvent === null && facts.cluster.isPaused;
+  return mayBeStepping ? transitionTo(state, { type: 'step-back' }) : goToPreviousStep(state, facts);
+}
+
+export const goToPreviousStep: KeyEffect = (state, facts) => goToEvent(state, facts, previousStepEnd(state, facts));
 
 function stepEvents(eventCount: number): KeyEffect {
   return (state, facts) => {

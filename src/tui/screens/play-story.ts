@@ -143,5 +143,5 @@ export function nextStepLines({ state, playView, playState }: PlayMoment, width:
     return [...comment, ...linesOf('The scenario ends here. You can play on with moves of your own.', bold, width)];
   return isFollowingScenario(playView, playState)
     ? [...comment, ...linesOf(`next › ${nextSentence}`, bold, width)]
-    : linesOf(`Make your own move, or press Space to play the scenario's next step: ${nextSentence}`, dim, width);
+    : linesOf(`Make your own move, or press Right to play the scenario's next step: ${nextSentence}`, dim, width);
 }

@@ -330,7 +330,8 @@ export type PlayCommand =
    */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
-  | { readonly type: 'replay' };
+  | { readonly type: 'replay' }
+  | { readonly type: 'play-step'; readonly direction: Direction };
 
 /** A side effect. The reducer only returns it, and runner.ts performs it. */
 export type ScreenCommand =
@@ -359,6 +360,8 @@ export type ScreenCommand =
    * event.
    */
   | { readonly type: 'advance'; readonly fromEvent: number | null; readonly eventCount: number }
+  /** Shows the step before the newest one, as soon as the cluster has answered all requests. */
+  | { readonly type: 'step-back' }
   /** Continues a simulation from `fromEvent`. The later events are kept as another branch. */
   | { readonly type: 'branch'; readonly fromEvent: number }
   | { readonly type: 'change-way' }

@@ -62,11 +62,13 @@ export class StepFinder {
   private nowMs = 0;
   private firstOfNow = 1;
   private firstMatteringOfNow = 0;
-  /** Whether an earlier step has happened at this very time. */
+  /** Whether the clock stood at this time before the newest step began. */
   private isNowTaken = false;
-  /** The `sequence` of each node's first record that matters: in the newest wave, and at the time `nowMs`. */
-  private readonly actorsOfWave = new Map<NodeId, number>();
-  private readonly actorsOfNow = new Map<NodeId, number>();
+  /** Whether the newest step is the user's delivery of a message in a pause. */
+  private isByHand = false;
+  /** Each node's first record that matters: in the newest wave, and at the time `nowMs`. */
+  private readonly actorsOfWave = new Map<NodeId, StepRecord>();
+  private readonly actorsOfNow = new Map<NodeId, StepRecord>();
 
   /** Begins in the middle of a run, where a step has just ended. */
   static at(nowMs: number, pace: Pace, downNodes: Iterable<NodeId>, isPaused: boolean): StepFinder {
@@ -108,47 +110,50 @@ export class StepFinder {
     if (kind === 'request' || kind === 'fault') {
       // On real processes, the parts of one request or fault are reported a little apart.
       const spreadMs = this.isPaused ? 0 : this.#spreadMs();
-      if (this.kind !== kind || this.nowMs - this.sinceMs > spreadMs) this.#begin(kind);
+      if (this.kind !== kind || this.nowMs - this.sinceMs > spreadMs) this.#begin(record, kind);
       this.untilMs = this.nowMs;
     } else if (isOpen && this.kind === 'election') {
       if (kind === 'wave') this.#open(kind);
-    } else if (isOpen && this.kind === 'wave' && this.#isAnswer(record)) this.#beginWithAnswer(kind);
-    else if (!isOpen || (this.kind !== 'wave' && !isOwnMessage(record))) this.#begin(kind);
+    } else if (isOpen && this.kind === 'wave' && isAnswerTo(this.actorsOfWave, record))
+      this.#beginWithAnswer(record, kind);
+    else if (!isOpen || (this.kind !== 'wave' && !isOwnMessage(record)) || (this.isByHand && isTimer(record)))
+      this.#begin(record, kind);
     this.last = this.event;
     this.firstMatteringOfNow ||= this.event;
     if (record.kind !== 'step') return;
-    if (!this.actorsOfWave.has(record.node)) this.actorsOfWave.set(record.node, record.sequence);
-    if (!this.actorsOfNow.has(record.node)) this.actorsOfNow.set(record.node, record.sequence);
-  }
-
-  #isAnswer(record: TraceRecord): boolean {
-    if (record.kind !== 'step' || record.cause === null || !isWaveArrival(record)) return false;
-    return record.cause.step >= (this.actorsOfWave.get(record.cause.from) ?? Number.POSITIVE_INFINITY);
+    if (!this.actorsOfWave.has(record.node)) this.actorsOfWave.set(record.node, record);
+    if (!this.actorsOfNow.has(record.node)) this.actorsOfNow.set(record.node, record);
   }
 
   /** A paused cluster cannot stop between two things that are due at the same time, so they go to the same step. */
-  #beginWithAnswer(kind: StepKind): void {
+  #beginWithAnswer(record: TraceRecord, kind: StepKind): void {
+    // Only the user delivers a message before it is due.
+    const { baseDelayMinMs, electionDelayRatio = 1 } = this.pace;
+    const delayMinMs = baseDelayMinMs * (isElectionArrival(record) ? electionDelayRatio : 1);
+    this.isNowTaken ||= delayMinMs > this.#spreadMs() || isAnswerTo(this.actorsOfNow, record);
     if (this.sinceMs === this.nowMs || this.isNowTaken) {
-      this.#begin(kind);
+      this.#begin(record, kind);
       return;
     }
     this.previousLast = this.firstOfNow - 1;
     this.first = this.firstMatteringOfNow || this.event;
     this.#open(kind);
-    for (const [node, sequence] of this.actorsOfNow) this.actorsOfWave.set(node, sequence);
   }
 
-  #begin(kind: StepKind): void {
+  #begin(record: TraceRecord, kind: StepKind): void {
     this.isNowTaken ||= this.last >= this.firstOfNow;
     this.previousLast = this.last;
     this.first = this.event;
     this.#open(kind);
+    this.isByHand = this.isPaused && this.isNowTaken && record.kind === 'step' && isWaveArrival(record);
   }
 
   #open(kind: StepKind): void {
     this.kind = kind;
+    this.isByHand = false;
     this.sinceMs = this.nowMs;
     this.actorsOfWave.clear();
+    if (!this.isNowTaken) for (const [node, first] of this.actorsOfNow) this.actorsOfWave.set(node, first);
     // What the user delivers in a pause, while the clock stands, does not reach into the next step.
     const spreadMs = this.isPaused && this.isNowTaken ? 0 : this.#spreadMs();
     this.untilMs = this.nowMs + (kind === 'election' ? stepWaitMaxMs * this.pace.timeScale : spreadMs);
@@ -249,6 +254,18 @@ const hasNews = (message: Message): boolean =>
 
 const isWaveArrival = ({ node, input }: StepRecord): boolean =>
   input.type === 'message' && input.from !== node && hasNews(input.message);
+
+/** Whether the record receives a message that one of these nodes has sent in its record, or since. */
+function isAnswerTo(actors: ReadonlyMap<NodeId, StepRecord>, record: TraceRecord): boolean {
+  if (record.kind !== 'step' || record.cause === null || !isWaveArrival(record)) return false;
+  const first = actors.get(record.cause.from);
+  return first?.incarnation === record.cause.incarnation && record.cause.step >= first.sequence;
+}
+
+const isTimer = (record: TraceRecord): boolean => record.kind === 'step' && record.input.type === 'timer';
+
+const isElectionArrival = (record: TraceRecord): boolean =>
+  record.kind === 'step' && record.input.type === 'message' && isElectionMessage(record.input.message.type);
 
 const isOwnMessage = (record: TraceRecord): boolean =>
   record.kind === 'step' && record.input.type === 'message' && record.input.from === record.node;

@@ -34,11 +34,14 @@ function press(state: State, ...names: readonly string[]): State {
   }, state);
 }
 
-test('Space goes on, Backspace goes back', () => {
+test.each([
+  ['right', 'left'],
+  ['space', 'backspace'],
+])('%s goes on, %s goes back', (on, back) => {
   expect(opened.atEvent).toBe(10);
-  expect(press(opened, 'space', 'space').atEvent).toBe(30);
-  expect(press(opened, 'space', 'space', 'space').atEvent).toBe(30);
-  expect(press(opened, 'space', 'backspace').atEvent).toBe(10);
+  expect(press(opened, on, on).atEvent).toBe(30);
+  expect(press(opened, on, on, on).atEvent).toBe(30);
+  expect(press(opened, on, back).atEvent).toBe(10);
 });
 
 test('Enter goes on, too, until the user chooses a node or a row of the diagram', () => {

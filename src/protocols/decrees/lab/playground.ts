@@ -75,6 +75,8 @@ class PlaygroundSession implements Playground {
   #playedCommands: PlayedCommand[] = [];
   /** Undone commands. The last one is the next to redo. */
   #undone: string[] = [];
+  /** The places of the commands, played or undone, that are in one step with the command before them. */
+  #joinedPlaces: number[] = [];
   #savedText = '';
   #state: PlayState | null = null;
 
@@ -97,7 +99,10 @@ class PlaygroundSession implements Playground {
     const refusal = this.#perform(command.trim().replace(/\s+/g, ' '));
     if (refusal === null) {
       if (this.#undone.at(-1) === this.#playedCommands.at(-1)?.command) this.#undone.pop();
-      else this.#undone = [];
+      else {
+        this.#undone = [];
+        this.#joinedPlaces = this.#joinedPlaces.filter((place) => place < this.#playedCommands.length - 1);
+      }
     }
     return refusal;
   }
@@ -122,6 +127,38 @@ class PlaygroundSession implements Playground {
     this.#perform(command);
     this.#undone.pop();
     return true;
+  }
+
+  step(direction: -1 | 1): void {
+    const isJoined = (place: number): boolean => this.#joinedPlaces.includes(place);
+    if (direction === -1) {
+      let count = 1;
+      while (isJoined(this.#playedCommands.length - count)) count++;
+      this.undo(count);
+    } else if (this.#undone.length > 0) while (this.redo() && isJoined(this.#playedCommands.length));
+    else if (this.#script()?.nextCommand != null) this.playNextStep();
+    else this.#playWave();
+  }
+
+  #playWave(): void {
+    const wave = waveOf(this.state());
+    const timer = this.#nextTimer();
+    if (wave.length === 0 && timer !== undefined) this.playCommand(timer.command);
+    const first = this.#playedCommands.length;
+    for (const { key } of wave) {
+      // A command names its message by its place among like ones, which each delivery may change.
+      const command = this.state().messages.find((each) => each.key === key)?.deliverCommand;
+      const place = this.#playedCommands.length;
+      if (command !== undefined && this.playCommand(command) === null && place > first) this.#joinedPlaces.push(place);
+    }
+  }
+
+  /** Until a value is chosen, a query can find nothing. */
+  #nextTimer(): PlayTimer | undefined {
+    const { scenario, votingStatus } = this.#world;
+    const isFruitless = ({ type }: Timer): boolean =>
+      type === 'learn-query' && votingStatus.chosenProposals.length === 0;
+    return playTimersOf(clusterOf(scenario), votingStatus, isFruitless)[0];
   }
 
   scenarioText(): string {
@@ -228,13 +265,16 @@ class PlaygroundSession implements Playground {
     const { votingStatus, judge, lenientJudge, scenario, lost, keys } = this.#world;
     const cluster = clusterOf(scenario);
     const script = this.#script();
+    const friends = playNodesOf(cluster, votingStatus);
+    const messages = playMessagesOf(cluster, keys);
+    const canRedo = this.#undone.length > 0;
     return {
       title: this.options.title,
       quorumSize: votingStatus.quorumSize,
       promiseQuorumSize: votingStatus.promiseQuorumSize,
       acceptorCount: votingStatus.acceptors.length,
-      friends: playNodesOf(cluster, votingStatus),
-      messages: playMessagesOf(cluster, keys),
+      friends,
+      messages,
       lostMessages: lost.map((datagram) => describeDatagram(datagram, cluster, keys)),
       faults: cluster.world.settings,
       timers: playTimersOf(cluster, votingStatus),
@@ -249,12 +289,23 @@ class PlaygroundSession implements Playground {
       verdict: playVerdictOf(judge, lenientJudge),
       hiddenBug: '',
       canUndo: this.#playedCommands.length > 1,
-      canRedo: this.#undone.length > 0,
+      canRedo,
+      canStep:
+        canRedo ||
+        script?.nextCommand != null ||
+        this.#nextTimer() !== undefined ||
+        waveOf({ friends, messages }).length > 0,
       isUnsaved: script === null && this.#commandsText() !== this.#savedText,
       commandVerbs: commandNames,
     };
   }
 }
+
+/** The messages that a step delivers. Those that are held, or whose receiver is paused, wait on. */
+const waveOf = ({ friends, messages }: Pick<PlayState, 'friends' | 'messages'>): readonly PlayMessage[] =>
+  messages.filter(
+    ({ isHeld, to }) => !isHeld && !friends.some(({ name, processState }) => name === to && processState === 'paused'),
+  );
 
 function createPlaygroundWorld({ createMachine }: PlaygroundOptions): PlaygroundWorld {
   const onRecord = (record: TraceRecord): void => {
@@ -491,14 +542,18 @@ const timerRank = ({ type }: Timer): number => {
   return place === -1 ? timerOrder.length : place;
 };
 
-function playTimersOf(cluster: ScenarioCluster, ballotStatus: VotingStatus): readonly PlayTimer[] {
+function playTimersOf(
+  cluster: ScenarioCluster,
+  ballotStatus: VotingStatus,
+  isLeftOut = (_timer: Timer) => false,
+): readonly PlayTimer[] {
   const { world, label } = cluster;
   const seen: string[] = [];
   const timers = world.timers.flatMap(({ node, timer }) => {
     const words = formatTimer(timer, cluster);
     const earlier = seen.filter((known) => isWordPrefix(`${node} ${words}`, known)).length;
     seen.push(`${node} ${words}`);
-    if (isTimerObsolete(node, timer, ballotStatus)) return [];
+    if (isTimerObsolete(node, timer, ballotStatus) || isLeftOut(timer)) return [];
     const command = formatMove({ type: 'timer', node: label(node), begin: words, nth: earlier + 1, times: 1 });
     return [{ rank: timerRank(timer), node: label(node), description: words, command }];
   });

@@ -1,0 +1,64 @@
+/** A dashboard over a simulation whose wall clock the test moves. */
+import { setImmediate as turn } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
+import { createMachine } from '../../src/protocols/machines.js';
+import type { Session } from '../../src/schema/session.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { createSimulatedSession } from '../../src/sim/simulated-session.js';
+import { CommandRunner } from '../../src/tui/runner.js';
+import { initialState } from '../../src/tui/state/state.js';
+import { Store } from '../../src/tui/store.js';
+import type { Screen } from '../../src/tui/terminal/screen.js';
+import { createHandClock } from '../sim/hand-clock.js';
+import { headerRows, presetNamed, presetPlace } from './scene.js';
+
+const onError = (error: unknown): never => {
+  throw error;
+};
+
+/** `disguise` can make the simulation look like another kind of session. */
+export async function openDashboard(name: string, seed = 1, isPaused = false, disguise = (each: Session) => each) {
+  const wallClock = createHandClock();
+  const preset = await presetNamed(name);
+  const session = disguise(
+    createSimulatedSession({ preset, seed, createMachine, wallClock, isRunning: true, isPaused }),
+  );
+  const records: TraceRecord[] = [];
+  session.subscribe((batch) => void records.push(...batch));
+  const runner = new CommandRunner({
+    screen: {} as Screen, // Only copy, suspend and redraw use the screen.
+    saveFolder: '',
+    openTarget: async () => ({ ok: true, start: async () => ({ ok: true, session, onViolation: () => {} }) }),
+    loadHomeEntries: async () => [],
+    runSaver: async () => ({ isSaved: false, text: '' }),
+    onError,
+    onExit: () => {},
+  });
+  const initial = initialState({ entries: [], columns: 80, rows: 24, nowMs: 0 });
+  const { runCommand } = runner;
+  const store = new Store({ initialState: initial, now: wallClock.nowMs, runCommand, paint: () => {}, onError });
+  onTestFinished(() => store.close());
+  runner.start(store, { to: presetPlace(name) });
+  const settle = async (): Promise<void> => {
+    do {
+      await turn();
+      store.refreshScreen();
+    } while (store.state.screen !== 'run' || store.facts.pendingRecordCount > 0);
+  };
+  await settle();
+  return {
+    store,
+    records,
+    header: () => headerRows(store.state, store.facts, 2).join('\n'),
+    async pass(ms: number) {
+      wallClock.pass(ms);
+      await settle();
+    },
+    async type(...names: readonly string[]) {
+      for (const name of names) {
+        store.handleKeyPresses([{ type: 'key', name, text: name.length === 1 ? name : null }]);
+        await settle();
+      }
+    },
+  };
+}
