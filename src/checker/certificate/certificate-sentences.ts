@@ -123,7 +123,8 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
       const proof = `The exact time was not recorded: ${who} found this vote on its disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${certificateNames.time(vote.atMs)}. ${proof}.`;
     }
-    const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${certificateNames.time(vote.atMs)}${late}`;
+    const when = certificateNames.time(vote.atMs);
+    const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${when}${late}`;
     return `${what}. ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));

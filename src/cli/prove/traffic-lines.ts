@@ -1,7 +1,8 @@
 /**
- * Prints a simulated run: a line for each message when it arrives, is lost or finds its receiver down, and a line for each effect of a step.
- * Times are integers, so the same seed prints the same bytes on every machine.
+ * Prints a simulated run: a line for each message when it arrives, is lost or finds its receiver down, and a line for
+ * each effect of a step. Times are integers, so the same seed prints the same bytes on every machine.
  */
+import { pushAll } from '../../collections/long-lists.js';
 import { formatBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
@@ -106,7 +107,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     );
     if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
     for (const copy of sentCopiesOf(record))
-      if (this.#sent.add(copy).end === 'no receiver') lines.push(...this.#noReceiverLines(record, copy));
+      if (this.#sent.add(copy).end === 'no receiver') pushAll(lines, this.#noReceiverLines(record, copy));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = this.#notes.get(place) ?? '';

@@ -35,7 +35,7 @@ const mayPropose: Permission = (state, facts) => {
   if (hasClientIn('up')) return null;
   if (hasClientIn('starting')) return 'Only a client can submit a value, and one is starting. Try again in a moment.';
   if (hasClientIn('paused'))
-    return 'Only a client can submit a value, and no client is running. Select a paused client, and press z to resume it.';
+    return 'Only a client can submit a value, and none is running. Select a paused client, and press z to resume it.';
   if (clients.every((node) => node.processState === 'later'))
     return 'Only a client can submit a value, and none has started yet. Wait, or select one and press r to start it.';
   return 'Only a client can submit a value, and no client is running. Select a client, and press r to restart it.';

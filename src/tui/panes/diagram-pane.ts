@@ -268,7 +268,8 @@ function deliveryText(message: MessageView, facts: RunFacts): string {
 /** Returns a text such as "after 3.0 ms", or null if the message was not delivered in time. */
 export function deliveryDelayText({ state, endedAtMs, sentAtMs }: MessageView, facts: RunFacts): string | null {
   if (endedAtMs === null || (state !== 'delivered' && state !== 'duplicated')) return null;
-  return `after ${runningMsBetween(facts, sentAtMs, endedAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
+  const delayMs = runningMsBetween(facts, sentAtMs, endedAtMs);
+  return `after ${delayMs.toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
 }
 
 export const messageStateText = ({ state, stateDetail }: MessageView): string =>

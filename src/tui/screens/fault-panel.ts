@@ -69,11 +69,11 @@ function visibleFaultLines(
   });
   const inForce = items.filter((item) => item.type === 'in-force').length;
   const gap = rows >= itemRows.flat().length + 5 ? [''] : [];
-  const headings = (...texts: readonly string[]): FaultLine[] => texts.map((text) => ({ text, index: null }));
+  const headings = (texts: readonly string[]): FaultLine[] => texts.map((text) => ({ text, index: null }));
   const lines = [
-    ...headings(headingRow(faultsInForceHeading(inForce, facts))),
+    ...headings([headingRow(faultsInForceHeading(inForce, facts))]),
     ...itemRows.slice(0, inForce).flat(),
-    ...headings(...gap, headingRow('Faults to add')),
+    ...headings([...gap, headingRow('Faults to add')]),
     ...itemRows.slice(inForce).flat(),
   ];
   const isChosen = ({ index }: FaultLine): boolean => index === chosen;
