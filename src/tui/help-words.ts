@@ -97,7 +97,7 @@ export const symbolHelp: readonly HelpLine[] = [
   { keys: 'PAUSED', text: 'all timers and messages of the cluster wait. Right takes a step, and Z lets it go on' },
   { keys: 'pace', text: 'the speed of the run; + and - change it' },
   { keys: 'seed', text: 'the number that fixes all random choices: a simulation with the same seed runs the same way' },
-  { keys: 'time', text: 'the time on the clock of a simulation' },
+  { keys: 'time', text: 'minutes and seconds since the start of the run, without its pauses' },
   {
     keys: 'side 1 of 2',
     text: 'a partition has split the network in two, and this node is on side 1',

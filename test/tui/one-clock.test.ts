@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { clockCell, eventAtTypedTime } from '../../src/tui/state/clock.js';
 import { recordsOf } from './picture/runs.js';
-import { factsOf, feedOf, press, screenOf, stateAt } from './scene.js';
+import { factsOf, feedOf, headerRows, press, screenOf, stateAt } from './scene.js';
 
 const [pausedAtMs, hourMs] = [1_500, 3_600_000];
 const records = await recordsOf('run3', { untilMs: 20_000 });
@@ -36,6 +36,12 @@ test.each(['2', '3', '5'])('the times in view %s do not show how long a pause wa
   };
   expect(timesOf(brief).length).toBeGreaterThan(5);
   expect(timesOf(long)).toEqual(timesOf(brief));
+});
+
+test('the header shows the time of the newest line', () => {
+  const facts = factsOf(long, { elapsedMs: long.eventLog.lines.at(-1)?.atMs ?? 0 });
+  const [header = ''] = headerRows(stateAt(160, 40), facts, 2).map((row) => stripVTControlCharacters(row).trimEnd());
+  expect(header.slice(-5)).toBe(` ${clockCell(facts, facts.elapsedMs).slice(0, 4)}`);
 });
 
 test('the time of a line, typed as it is shown, leads to that line', () => {

@@ -8,7 +8,8 @@ import { type Glyphs, type Look, looks, paintAs } from '../terminal/look.js';
 import { Backdrop, Rows, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { type Headline, headlineOf, headlineRows, isVerdictLate, stateChip } from '../picture/headline.js';
 import type { Span } from '../picture/model.js';
-import { formatClock, formatQuantity, formatSeconds } from '../../views/words/words.js';
+import { formatClock, formatExactClock, formatQuantity } from '../../views/words/words.js';
+import { clockText } from '../state/clock.js';
 import { faultsInForce } from '../state/faults-in-force.js';
 import { targetName } from '../state/menu.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -200,7 +201,7 @@ function viewedEventSegments(
 ): readonly Segment[] {
   if (viewedEvent === null || (cluster.isPaused && kind === 'simulated' && !viewedEvent.isPast)) return [];
   const kept = events.discarded === 0 ? '' : ` (kept from ${events.first} on)`;
-  const time = viewedEvent.atMs === 0 ? '' : ` at ${formatSeconds(viewedEvent.atMs)} s`;
+  const time = viewedEvent.atMs === 0 ? '' : ` at ${clockText({ events }, viewedEvent.atMs)}`;
   const place = `event ${viewedEvent.event} of ${events.total}${kept}${time}`;
   if (playbackSpeed !== null) {
     const pace = playbackSpeed >= 1 ? `${playbackSpeed}x` : `1/${1 / playbackSpeed}x`;
@@ -253,4 +254,4 @@ function verdictSegment(facts: RunFacts): Segment {
 
 /** Formats the time of the run. Virtual time is shown exactly. In a pause, the time stands still. */
 const timeText = ({ kind, cluster, elapsedMs }: RunFacts): string =>
-  kind === 'simulated' ? `time ${formatSeconds(elapsedMs)} s` : formatClock(cluster.runningTime.msAt(elapsedMs));
+  (kind === 'simulated' ? formatExactClock : formatClock)(cluster.runningTime.msAt(elapsedMs));

@@ -3,7 +3,7 @@ import type { BranchOutcome, RunFacts } from '../../state/facts.js';
 import type { Page, State } from '../../state/state.js';
 import { branchMilestones } from '../../../timeline/branch.js';
 import { outcomeText } from '../../picture/headline.js';
-import { formatSeconds } from '../../../views/words/words.js';
+import { formatExactClock } from '../../../views/words/words.js';
 import { printable } from '../../../views/words/printable.js';
 import { sideBySide } from '../../terminal/width.js';
 
@@ -25,7 +25,7 @@ export function branchesPage({ columns }: State, facts: RunFacts, offset: number
     ['Other branch (press V to switch)', ...branchLines(otherBranch, event)],
   ];
   return {
-    title: `Two branches of the run, which split at event ${event} (${formatSeconds(atMs)} s)`,
+    title: `Two branches of the run, which split at event ${event} (${formatExactClock(atMs)})`,
     rows: [],
     lines: sideBySide(blocks, columns - 2).map(printable),
     offset,
@@ -52,5 +52,5 @@ function branchOutcomeText(way: BranchOutcome): string {
   const [violation] = verdict.violations;
   const outcome = outcomeText({ cluster, slots, traffic, verdict, elapsedMs: cluster.lastRecordAtMs });
   const safety = violation === undefined ? 'safe' : `VIOLATED ${violation.property}`;
-  return `${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}, ${outcome}`;
+  return `At ${formatExactClock(timeline.timeOf(timeline.total))}: ${safety}, ${outcome}`;
 }
