@@ -87,7 +87,7 @@ async function measure(checkout: string): Promise<Run> {
   const frozen = await costOf(replicas);
   await replicas.close();
   const run = open('run');
-  await run.answerTo('', 'known to all');
+  await run.answerTo('', 'learners and clients');
   const decided = await costOf(run);
   await run.close();
   return { loaded, frozen, decided, keysMs };

@@ -15,7 +15,8 @@ import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../faults/grammar/fault-grammar.js';
 import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
-import { outcomeText } from '../tui/picture/headline.js';
+import { type HeadlineFacts, headlineSpans, outcomeText } from '../tui/picture/headline.js';
+import { lookClasses } from './picture-pane.js';
 import { formatSeconds } from '../views/words/words.js';
 import { button, create, elementById, fill, linkTimes } from './elements.js';
 import type { RunStory } from './run-story.js';
@@ -63,12 +64,30 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
       .filter(isShort)
       .map((node) => create('li', { class: isAlive(node) ? null : 'gone' }, name(node), cell('span', shortText, node))),
   );
-  showOutcome(outcomeText({ ...moment, elapsedMs: cluster.lastRecordAtMs }));
 }
 
-/** The line keeps its height, so a long outcome is whole only in its tooltip. */
-export function showOutcome(text: string): void {
-  fill('outcome', create('span', { title: text }, text));
+/** The page cuts the row itself. So many columns only limit the length of values. */
+const headlineColumns = 160;
+
+/** The dashboard's second row. The line keeps its height, so a long row is whole only in its tooltip. */
+export function showHeadline(facts: HeadlineFacts): void {
+  const spans = headlineSpans(facts, headlineColumns);
+  const parts = spans.map(({ text, look }, index) =>
+    create('span', { class: lookClasses[look] }, index === 0 ? create('samp', {}, text) : text),
+  );
+  fill(
+    'outcome',
+    create(
+      'span',
+      {
+        title: spans
+          .map(({ text }) => text)
+          .join('')
+          .trim(),
+      },
+      parts,
+    ),
+  );
 }
 
 /** Maximum number of milestones listed for each alternative run (branch) in a comparison. */

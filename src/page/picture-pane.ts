@@ -25,7 +25,7 @@ export type PageScene = {
 export type PictureHit = { readonly node: NodeId; readonly messageKey: string | null } | null;
 
 /** The classes of page.css. A chip is text on a coloured ground. */
-const lookClasses: { readonly [Name in LookName]: string } = {
+export const lookClasses: { readonly [Name in LookName]: string } = {
   plain: '',
   dim: 'dim',
   faint: 'faint',

@@ -8,7 +8,7 @@ import { proposerText, timerActionText } from '../views/words/play-words.js';
 import { formatQuantity } from '../views/words/words.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
-import { showCertificate, showOutcome, showVerdict } from './moment-pane.js';
+import { showCertificate, showHeadline, showVerdict } from './moment-pane.js';
 import { showAddress, startPage } from './page-shell.js';
 import { type PageScene, type PictureHit, PicturePane } from './picture-pane.js';
 import { type RunStory, runStoryOf } from './run-story.js';
@@ -194,7 +194,7 @@ export class PlayPage {
   }
 
   #show(): void {
-    const { playedCommands, scenarioProgress, canUndo, canRedo, chosenValues } = this.#state;
+    const { playedCommands, scenarioProgress, canUndo, canRedo } = this.#state;
     const last = playedCommands.at(-1);
     fill('when', last === undefined ? '' : `${playedCommands.length} › ${last.sentence}`);
     fill(
@@ -205,11 +205,6 @@ export class PlayPage {
       'lesson',
       (scenarioProgress?.nextComment ?? []).map((text) => create('span', {}, `${text} `)),
     );
-    showOutcome(
-      chosenValues.length === 0
-        ? 'nothing is chosen'
-        : `CHOSEN ${chosenValues.map(({ proposal }) => proposal).join(' and ')}`,
-    );
     const next = scenarioProgress?.nextCommand ?? null;
     fill(
       'controls',
@@ -218,6 +213,7 @@ export class PlayPage {
       canRedo ? [button('redo', { key: 'U' }, 'U')] : [],
     );
     const moment = this.#story.feed.timeline.momentAt(this.#story.feed.timeline.total);
+    showHeadline({ ...moment, elapsedMs: moment.cluster.lastRecordAtMs, playState: this.#state });
     showVerdict(moment, this.#story, null, true);
     showCertificate(this.#story, moment.event);
     this.#showPicture();

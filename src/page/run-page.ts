@@ -22,10 +22,10 @@ import {
 } from './what-if.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
-import { showCertificate, showComparison, showNodes, showVerdict } from './moment-pane.js';
+import { showCertificate, showComparison, showHeadline, showNodes, showVerdict } from './moment-pane.js';
 import { bringIntoSight, type PageKey, showAddress, startPage } from './page-shell.js';
 import { type PictureHit, PicturePane } from './picture-pane.js';
-import { type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
+import { factsAt, type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
 import { type RunStory, runStoryOf } from './run-story.js';
 import { explainLastRecord } from '../views/sentences/explanations.js';
 
@@ -219,6 +219,7 @@ export class RunPage {
     const moment = this.#momentAt(event);
     this.#scene = runSceneOf(this.#story, this.#row, moment);
     if (this.#chosen?.messageKey != null && this.#message === undefined) this.#chosen = null;
+    showHeadline(factsAt(this.#story, this.#row, moment));
     showVerdict(moment, this.#story, this.#row, this.#diagram.hidesFuture);
     if (elementById<HTMLDetailsElement>('why').open) showCertificate(this.#story, event);
     this.#showSelection();

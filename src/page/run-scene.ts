@@ -41,7 +41,7 @@ export function runSceneOf(story: RunStory, row: number, moment: PastMoment): Ru
 }
 
 /** What a dashboard knows that replays the recording, and has stopped at this moment. */
-function factsAt(story: RunStory, row: number, moment: PastMoment): RunFacts {
+export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFacts {
   const { event, cluster, slots, traffic, turns, verdict } = moment;
   const violations = story.violationsUpTo(row);
   const atMs = cluster.lastRecordAtMs;

@@ -50,7 +50,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.until(`${textOf('sentence')} === 'p2 is killed (SIGKILL).'`);
     await browser.press('G');
     expect(await browser.evaluate(textOf('verdict'))).toBe('✓ Safety holds');
-    expect(await browser.evaluate(textOf('outcome'))).toContain('decided 57');
+    expect(await browser.evaluate(textOf('outcome'))).toContain('DECIDED 57');
     await browser.until('/^#event-187,kill-p2,event-[0-9]+$/.test(location.hash)');
     await browser.press('y');
     await browser.until(
@@ -253,7 +253,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.until(`${textOf('controls')}.includes('next: Amy submits')`);
     for (let step = 0; step < 100 && (await browser.evaluate(`${textOf('controls')}.includes('next:')`)); step++)
       await browser.press(key);
-    expect(await browser.evaluate(textOf('outcome'))).toContain('CHOSEN');
+    expect(await browser.evaluate(textOf('outcome'))).toMatch(/CHOSEN|DECIDED/);
     expect(browser.problems).toEqual([]);
   });
 

@@ -18,7 +18,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   onTestFinished(() => terminal.close());
   await terminal.until(/\? help/);
   terminal.press('5');
-  await terminal.until(/known to (?:all learners|5 of 5)[\s\S]*\[5 Diagram\][\s\S]* is CHOSEN: /);
+  await terminal.until(/all (?:learners and clients )?know[\s\S]*\[5 Diagram\][\s\S]* is CHOSEN: /);
   expect(terminal.screen().filter((row) => /^│\d:\d\d\.\d{3} .*[►◄]/.test(row)).length).toBeGreaterThan(2);
   terminal.press('/CHOSEN\rn');
   await terminal.until(/ Event \d+ [\s\S]*y why/);

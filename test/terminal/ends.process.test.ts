@@ -27,7 +27,7 @@ describe('the terminal is restored', () => {
     const script =
       'before=$(stty -g); PAXOS_TUI run --pace full; echo code $?; [ "$(stty -g)" = "$before" ] && echo as before';
     const terminal = kept(openInShell(`${script}; read _`, size));
-    await terminal.until(/decided 210/);
+    await terminal.until(/DECIDED 210/);
     terminal.press('q');
     await terminal.until(/End 4 processes and quit/);
     terminal.press('y');
@@ -150,7 +150,7 @@ test.each([
 describe('without colours', () => {
   test('with NO_COLOR the screen shows its text without colour codes', async () => {
     const terminal = kept(openProgram(['run', '--pace', 'full'], size, { NO_COLOR: '1' }));
-    await terminal.until(/decided 210, known to all learners and clients/);
+    await terminal.until(/DECIDED 210 .* all (?:learners and clients )?know/);
     expect(terminal.written()).not.toMatch(/\u001b\[(?:\d+;)*(?:3|4|9|10)[0-8](?:;\d+)*m/);
     expect(terminal.written()).toMatch(/\u001b\[0;1m/); // Bold is not a colour.
   });
@@ -164,6 +164,6 @@ describe('without colours', () => {
 
 test('with --ascii the screen has only ASCII characters', async () => {
   const terminal = kept(openProgram(['run', '--ascii', '--pace', 'full'], size));
-  await terminal.until(/decided 210, known to all learners and clients/);
+  await terminal.until(/DECIDED 210 .* all (?:learners and clients )?know/);
   expect(terminal.screen().join('\n')).not.toMatch(/[^\n\x20-\x7e]/);
 });

@@ -18,7 +18,7 @@ async function command(text: string): Promise<void> {
 describe('run3 at 80 x 24', () => {
   beforeAll(async () => {
     terminal = openProgram(['run3', '--set', 'pace=fast'], { columns: 80, rows: 24 });
-    await terminal.until(/decided \d+, known to (?:all learners|(\d) of \1)/);
+    await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
   });
   afterAll(() => terminal.close());
 
@@ -43,7 +43,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/1 fault \(press B(?: for details)?\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\)[\s\S]*(?:undecided|Not decided)/);
+    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\)[\s\S]* OPEN /);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -61,7 +61,7 @@ describe('run3 at 80 x 24', () => {
     await command('heal');
     await terminal.until(/All network faults have ended\./);
     await command('release all');
-    await terminal.until(/decree 1 [\s\S]*decided \d+, known to (?:all learners|(\d) of \1)/);
+    await terminal.until(/decree 1 [\s\S]*DECIDED \d+ .* all (?:learners and clients )?know/);
     // `release all` misses messages that were held just after it took its list. Their resends get through.
     await terminal.untilNot(/fault \(press B(?: for details)?\)/);
   });

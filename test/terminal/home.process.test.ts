@@ -108,9 +108,9 @@ test('attach finds a running cluster without its address, and the cluster surviv
   const size = { columns: 100, rows: 30 };
   const first = openProgram(['run', '--pace', 'full'], size, env);
   try {
-    await first.until(/decided 210/);
+    await first.until(/DECIDED 210/);
     terminal = openProgram(['attach'], size, env);
-    await terminal.until(/decided 210/);
+    await terminal.until(/DECIDED 210/);
     terminal.press('P');
     await terminal.until(/Running now +run /);
     terminal.press('q');

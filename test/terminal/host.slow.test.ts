@@ -68,7 +68,7 @@ test.skipIf(lacks('a private network'))(
       await terminal.until(/A new client will start and submit this line/);
       terminal.press('by hand\r');
       await terminal.until(/c3 +up .*1 given/);
-      await terminal.until(/201 of 201 values learned/);
+      await terminal.until(/LEARNED 201 of 201/);
       terminal.press('q');
       await terminal.until(/End \d+ processes and quit\?/);
       terminal.press('y');
@@ -82,7 +82,7 @@ test.skipIf(lacks('a private network'))(
 test('the error of a program that fails to start stays on the screen', async () => {
   const terminal = openProgram(['host', '--bin', 'false', '--node-count', '1'], { columns: 100, rows: 30 });
   try {
-    await terminal.until(/Stopped: n0 ended with code 1 before it answered the "init" message/);
+    await terminal.until(/stopped: n0 ended with code 1 before it answered the "init" message/);
   } finally {
     await terminal.close();
   }

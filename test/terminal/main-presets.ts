@@ -19,9 +19,9 @@ const labels = (letter: string, first: number, last: number): readonly string[] 
 
 const decrees = {
   roles: ['CLIENTS', 'PROPOSERS', 'ACCEPTORS', 'LEARNERS'],
-  settled: /known to all learners/,
+  settled: / all (?:learners and clients )?know/,
   valueFor: String,
-  shownAs: (value: string) => new RegExp(`(?:^|decided) +${value}\\b`),
+  shownAs: (value: string) => new RegExp(`(?:^ +✓?|decided +)${value}\\b`),
 };
 /** A vote stands in parentheses, and is cut short. */
 const asCell = (value: string): RegExp => new RegExp(` ${value} `);
@@ -103,7 +103,7 @@ export function describePreset(preset: keyof typeof walks): void {
       test('a proposed value is decided, and shown at every node that learns it', async () => {
         const value = valueFor(number);
         terminal.press(`p${value}\r`);
-        await terminal.until(new RegExp(`^ "?${value}"? is decided in `, 'm'));
+        await terminal.until(new RegExp(`DECIDED ${value} |"${value}" is number `));
         await untilPicture((picture) =>
           learning.every((each) => partsOf(picture, each).some((part) => shownAs(value).test(part))),
         );

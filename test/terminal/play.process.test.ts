@@ -35,7 +35,7 @@ describe.each([
     await terminal.until(/Amy picks ballot 1\.Amy/);
     terminal.press(' '.repeat(10));
     await terminal.until(/CHOSEN forever/);
-    await terminal.until(/Oppenheimer is CHOSEN \(nobody knows it\)/);
+    await terminal.until(/CHOSEN Oppenheimer .* nobody knows/);
     terminal.press(' '.repeat(19));
     await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));
   });

@@ -47,7 +47,7 @@ function startsAndDecides(): void {
 
   test('the cluster elects a leader and decides, and all learners and clients learn the value', async () => {
     await terminal.until(/E l10/);
-    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
+    await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
     await terminal.until(/ SAFE /);
   });
 
@@ -98,7 +98,7 @@ function obeysKeys(): void {
     terminal.press('d');
     await terminal.until(/decree 1/);
     terminal.press('p99 p1\r');
-    await terminal.until(/99 (?:is decided|lost decree)/);
+    await terminal.until(/DECIDED 99|99 lost: /);
   });
 
   test('the help lists the keys, and typing filters it', async () => {

@@ -33,7 +33,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe('run2 --sim --seed 6', () => {
   beforeAll(async () => {
     terminal = openProgram(['run2', '--sim', '--seed', '6', '--pace', 'full', '--record', file], size);
-    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
+    await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
   });
   afterAll(() => terminal.close());
 
@@ -51,7 +51,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/event \d+ of \d+ at .* \(E: go to the present\)/, () => place().event < place().total);
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
-    await terminal.until(/undecided/);
+    await terminal.until(/ OPEN /);
     terminal.press(',,,');
     await terminal.until(/event 57 of/);
     terminal.press('.');
@@ -60,7 +60,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to rerun/);
     terminal.press('E');
     await terminal.until(/event (\d+) of \1 at \S+ s \(s: resume\)/);
-    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
+    await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
   });
 
   test('y shows the certificate of the selected node', async () => {
@@ -100,7 +100,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('X');
     await terminal.until(/p0 \S+ killed/);
     terminal.press('s');
-    await terminal.until(/branched at event 6\d[\s\S]*decided \d+, known to/);
+    await terminal.until(/branched at event 6\d[\s\S]*DECIDED \d+/);
     terminal.press('V');
     await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
@@ -112,7 +112,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/y\/N +End this simulation/);
     terminal.press('y');
     await terminal.until(/simulation, seed 6 .*19 of 19 up/);
-    await terminal.until(/decided \d+, known to (?:all learners|13 of 13)/);
+    await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
   });
 
   test('q quits at once and restores the terminal', async () => {

@@ -196,7 +196,7 @@ describe('the screen after an event', () => {
     const decision = feed.timeline.nextMilestone(total, -1) ?? 0;
     expect(seen(at(decision)).cluster.chosenProposal).not.toBeNull();
     expect(seen(at(60)).cluster.chosenProposal).toBeNull();
-    expect(headerRows(at(60), seen(at(60)), 3)[1]).toMatch(/^ undecided/);
+    expect(headerRows(at(60), seen(at(60)), 3)[1]).toMatch(/^ {2}OPEN /);
   });
 
   test('a stopped simulation shows its newest event, and lists the step keys first', () => {

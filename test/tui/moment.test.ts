@@ -31,9 +31,9 @@ describe('a value is chosen', () => {
     expect(firstVoted).toBeLessThan(firstKnown);
     const header = (event: number): string =>
       plain(headerRows(stateAt(120, 30, { atEvent: event }), factsAfter(event), 3));
-    expect(header(firstVoted - 1)).toContain('undecided');
-    expect(header(firstVoted)).toMatch(/\d+ chosen \(ballot 1\.p0\), not yet learned/);
-    expect(header(firstKnown)).toMatch(/decided \d+, known to 1 of 5/);
+    expect(header(firstVoted - 1)).toContain(' OPEN ');
+    expect(header(firstVoted)).toMatch(/ CHOSEN \d+ .* nobody knows yet/);
+    expect(header(firstKnown)).toMatch(/ DECIDED \d+ .* only \w+ knows/);
   });
 
   test('at an event that is a milestone', () => {
@@ -64,31 +64,4 @@ describe('after a decision', () => {
     expect(hints(factsOf(feed))).toMatch(/ l loss .* d next decree /);
     expect(hints({ ...factsAfter(firstVoted), viewedEvent: null })).not.toMatch(/^ (?:d|\]|y) /);
   });
-
-  test('two decided values are both named', () => {
-    const { cluster } = factsOf(feed);
-    const nodes = new Map(cluster.nodes);
-    const learner = nodes.get(nodeId(4));
-    if (learner?.decidedProposal == null) throw new Error('l4 has not decided');
-    nodes.set(learner.node, { ...learner, decidedProposal: { ...learner.decidedProposal, value: '77' } });
-    const facts = factsOf(feed, {
-      cluster: { ...cluster, upNodesCount: cluster.upNodesCount, chosenProposal: cluster.chosenProposal, nodes },
-    });
-    expect(plain(headerRows(stateAt(120, 30), facts, 3))).toMatch(/\w+ decided \d+, but l4 decided 77/);
-  });
-});
-
-test('the header shows both the event and the reason when the user steps through a stuck run', () => {
-  const viewedEvent = {
-    event: 9,
-    atMs: 9,
-    nodeLabel: 'a1',
-    text: 'promises 1.p0 to p0',
-    hasNoLogLine: false,
-    isPast: true,
-  };
-  const verdict = { ...factsOf(feed).verdict, stuck: 'a2 and a3 are down' };
-  const facts = factsOf(feed, { viewedEvent, verdict });
-  const text = plain(headerRows(stateAt(120, 30, { atEvent: 9 }), facts, 3));
-  expect(text).toContain('a1 promises 1.p0 to p0. Not decided: a2 and a3 are down');
 });

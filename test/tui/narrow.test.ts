@@ -1,5 +1,6 @@
 /** Important texts are not cut on small screens, and empty panes say that there is nothing to show. */
 import { expect, test } from 'vitest';
+import { headlineText } from '../../src/tui/picture/headline.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { currentPage } from '../../src/tui/screens/page.js';
 import { shorten } from '../../src/tui/terminal/width.js';
@@ -37,28 +38,22 @@ test('the reason why nothing is decided keeps to its row at 80x24, and is whole 
     [3, 4].map((node) => ({ atMs: 100, request: { type: 'kill', node: nodeId(node) } })),
   );
   const facts = factsOf(feed);
-  const stuck = `${facts.verdict.stuck ?? ''} and more words that make it too long for one row of the screen`;
-  const known = { ...facts, verdict: { ...facts.verdict, stuck } };
+  const { stuck } = facts.verdict;
   const state = stateAt(80, 24);
-  const rows = screenOf(state, feed, known);
+  const rows = screenOf(state, feed, facts);
   expect(rows.length).toBe(24);
-  const [, beginning = ''] = /^ (.{40,})… \(i\)$/.exec(rows[1] ?? '') ?? expect.fail(rows[1]);
-  expect(`Not decided: ${stuck}`.slice(0, beginning.length)).toBe(beginning);
+  expect(rows[1]).toBe('  OPEN  no quorum: a3 and a4 are down');
+  expect(headlineText(facts, 30)).toBe(' OPEN  no quorum: a3 and… (i)');
   expect(rows[2]).toContain('Table');
-  const page = currentPage(press(state, known, 'i').state, known);
-  expect(page?.rows.find(({ name }) => name === 'now')?.text).toBe(`Not decided: ${stuck}`);
+  const page = currentPage(press(state, facts, 'i').state, facts);
+  expect(page?.rows.find(({ name }) => name === 'now')?.text).toBe(stuck);
   expect(page === null ? 0 : pageRows(page, 80, 23).length).toBe(23);
 });
 
-test('the header shows the first election as progress, unless it takes too long', async () => {
+test('the header shows the first election as progress', async () => {
   const facts = factsOf(await feedAt('run2', 1_000));
   expect(facts.verdict.stuck).toContain('Paxos cannot start until a node wins the election');
-  expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Starting up: assigning the Paxos roles ...');
-  const justElected = { ...facts, cluster: { ...facts.cluster, leader: nodeId(10) } };
-  expect(headerRows(stateAt(80, 24), justElected, 3)[2]).toContain('Starting up: assigning the Paxos roles ...');
-  expect(headerRows(stateAt(80, 24), { ...facts, elapsedMs: 300_000 }, 3)[2]).toContain(
-    'Not decided: Paxos cannot start until a node wins the election',
-  );
+  expect(headerRows(stateAt(80, 24), facts, 3)[1]).toBe('  OPEN  the nodes elect one of them to hand out the roles');
 });
 
 test('before the first record the header names the preset and nothing else', () => {
@@ -129,7 +124,7 @@ test('a lost quorum is named in a header of any height', async () => {
   const facts = factsOf(await feedAt('replicas', 20_000, kills));
   expect(headerRows(stateAt(40, 10), facts, 1)[0]).toContain('no quorum: i');
   for (let columns = 70; columns <= 90; columns++)
-    expect(headerRows(stateAt(columns, 24), facts, 3)[2]).toMatch(/^ \S/);
+    expect(headerRows(stateAt(columns, 24), facts, 3)[1]).toContain('no quorum: r1 and r2 are down');
 });
 
 test.each([160, 99])('the outcomes of all messages are aligned at %i columns', async (columns) => {
@@ -143,11 +138,10 @@ test.each([160, 99])('the outcomes of all messages are aligned at %i columns', a
 test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the faults in force', async (preset) => {
   const loss = { atMs: 12_000, request: { type: 'loss', node: null, lossRatio: 0.2 } } as const;
   const facts = factsOf(await feedAt(preset, 13_000, [loss]));
-  expect(headerRows(stateAt(160, 48), facts, 3)[1]).toContain('loss 20 % on all links (press B for details)');
-  expect(headerRows(stateAt(80, 24), facts, 3)[1]).toMatch(/loss 20 %.* \(press B\) .*decided/);
+  expect(headerRows(stateAt(80, 24), facts, 3)[0]).toContain('loss 20 % (press B)');
   expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
   const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
-  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[1]).toMatch(/loss 20 %.*, 1 other fault \(press B\)/);
+  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[0]).toMatch(/loss 20 %.*, 1 other fault \(press B\)/);
 });
 
 test.each([

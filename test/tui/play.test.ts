@@ -107,11 +107,11 @@ const walking = (columns = 80, rows = 24): Hand => new Hand(playgroundOf(case1, 
 test('the first row shows the chosen value even after a violation, and both if two are chosen', () => {
   const friends = 'cluster friends=Amy,Ben,Cal quirk=skips-prepare';
   const hand = new Hand(playedFreely(friends, 'propose Amy value=Casablanca', 'deliver Amy->Amy accept'));
-  expect(hand.rows()[0]).toBe('  VIOLATED safe-at  · play · nothing is chosen');
+  expect(hand.rows()[0]).toBe('  VIOLATED safe-at  ·  OPEN  · play');
   for (const command of ['deliver Amy->Ben accept', 'propose Cal value=Oppenheimer', 'deliver all accept'])
     expect(hand.playground.playCommand(command)).toBeNull();
   hand.press('j');
-  expect(hand.rows()[0]).toBe('  VIOLATED agreement  · play · Casablanca and Oppenheimer are CHOSEN');
+  expect(hand.rows()[0]).toBe('  VIOLATED agreement  ·  TWO VALUES Casablanca Oppenheimer  · play');
   expect(hand.rows().join('\n')).toMatch(/!Casablanca[\s\S]*agreement: two different values/);
 });
 

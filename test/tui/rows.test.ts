@@ -48,7 +48,7 @@ describe('a screen', () => {
     for (const { label } of feed.cluster.nodes.values()) expect(text).toMatch(new RegExp(`\\b${label}\\b`));
     expect(text).toMatch(/a3 +acceptor +up/);
     expect(text.match(new RegExp(`= ${chosenProposal?.value}\\b`, 'g'))?.length).toBeGreaterThanOrEqual(13);
-    expect(text).toContain(`decided ${chosenProposal?.value}, known to all learners and clients`);
+    expect(text).toMatch(new RegExp(`DECIDED ${chosenProposal?.value} .* all learners and clients know`));
     expect(text).toContain('SAFE');
   });
 
@@ -122,7 +122,7 @@ describe('the header', () => {
       headerRows(stateAt(80, 24), { ...facts, verdict }, 3).join('\n');
     expect(header(facts.verdict)).toContain(' SAFE ');
     const unknown = { ...facts.verdict, state: 'unknown', unknown: ['records of a4 are missing'] } as const;
-    expect(header(unknown)).toMatch(/unknown[\s\S]*Unknown: records of a4 are missing/);
+    expect(header(unknown)).toMatch(/unknown[\s\S]*unknown: records of a4 are missing/);
     const waiting = { ...facts.verdict, pending: 7, pendingSinceMs: facts.elapsedMs - 2_000 };
     expect(header(waiting)).toMatch(/safe so far[\s\S]*7 events are not checked yet/);
     expect(header({ ...facts.verdict, ...violated, state: 'violated' })).toContain(
@@ -133,13 +133,12 @@ describe('the header', () => {
   test('says why nothing is decided', async () => {
     const feed = await feedAt('minority', 40_000);
     const header = headerRows(stateAt(120, 24), factsOf(feed), 3).join('\n');
-    expect(header).toContain('undecided');
-    expect(header).toMatch(/Not decided: .*quorum/);
+    expect(header).toMatch(/OPEN {2}no quorum: /);
   });
 
   test('in one row still says the verdict, the preset and the decision', async () => {
     const facts = factsOf(await feedAt('run2', 14_000));
-    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/SAFE +· run2 · decided \d+/)]);
+    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/SAFE +· +DECIDED \d+ +· run2/)]);
   });
 });
 
@@ -172,15 +171,15 @@ describe('pages', () => {
   });
 });
 
-test('a sentence with control characters is wrapped without losing a letter', async () => {
+test('a sentence with control characters loses no letter', async () => {
   const feed = await feedAt('duel', 1_000);
   const value = `${'\u0007\u001b[31m'.repeat(4)}value that somebody proposed`;
   const text = `l6 decided ${value}, and l7 decided another one`;
   const facts = factsOf(feed, {
     verdict: { ...feed.judge.verdict(), state: 'violated', violations: [{ ...violation, text }] },
   });
-  const rows = headerRows(stateAt(80, 24), facts, 3).map(stripVTControlCharacters);
-  expect(`${rows[1]?.trim()} ${rows[2]?.trim()}`).toBe(printable(text));
+  const rows = headerRows(stateAt(160, 24), facts, 2).map(stripVTControlCharacters);
+  expect(rows[1]?.trim()).toBe(`VIOLATED  ${printable(text)}`);
 });
 
 test('the winner of the ring election has a mark of its own, and the leader of a log has L', async () => {

@@ -16,17 +16,13 @@ test('replicas say for whom they wait at the start', async () => {
   expect(await textAt('replicas', 300)).toMatch(/r0 +member +waits for r1, r2/);
 });
 
-test('followers of a dead leader show their election timer, and then the election', async () => {
+test('followers of a dead leader do not catch up, and hold an election', async () => {
   const kill = [{ atMs: 11_000, request: { type: 'kill', node: nodeId(0) } }] as const;
   const texts = [];
   for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill, 200));
   const leaderless = texts.filter((text) => /(?:^|·) no leader/m.test(text));
   for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
-  const seconds = leaderless
-    .flatMap((text) => /election starts within ([\d.]+) s/.exec(text)?.slice(1) ?? [])
-    .map(Number);
-  expect(seconds).toEqual([...seconds].sort((a, b) => b - a));
-  expect(leaderless.at(-1)).toContain('an election is under way');
+  expect(leaderless.at(-1)).toMatch(/hears? no leader|wants to lead|promises? \d/);
 });
 
 test('the table shows the tokens of the ring election, and then the retries of clients', async () => {
@@ -61,7 +57,7 @@ test.each([
 
 test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
-  expect(text).toMatch(/no output yet[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
+  expect(text).toMatch(/LEARNED 0 of 200[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
   expect(await textAt('multicast', 8_000, [], 132)).toContain('output OK so far');
   expect(await textAt('replicas', 300, [], 40)).toMatch(/c3 .* 0\/1 done/);
 });

@@ -147,17 +147,23 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
   const headline = headlineOf(facts);
   const chip = stateChip(headline.state, state.columns);
   const isViolated = facts.verdict.state === 'violated';
-  return [
-    verdictSegment(facts),
+  const decision = [
     { text: isViolated ? '' : chip.text, look: looks[chip.look] },
     { text: headline.place, look: looks.plain },
+  ];
+  // So narrow a row has room for one fact, and one that asks for a key goes first.
+  const isNarrow = state.columns < 60;
+  return [
+    verdictSegment(facts),
     ...readProgressSegments(facts),
+    ...(isNarrow ? [] : decision),
     ...viewedEventSegments(state, facts),
     name,
     ...pauseSegments(facts),
     ...fastForwardSegments(facts, ''),
     ...(isViolated || headline.trouble === null ? [] : stuckSegments(facts)),
     ...faultSegments(facts),
+    ...(isNarrow ? decision : []),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...headline.notes.map(({ text, tightText = text, tone }) => ({ text: tightText, look: looks[tone] })),
     { text: runningNodesText(facts), look: looks.plain },

@@ -35,14 +35,17 @@ export function storyRowsOf(state: State): number {
   return frameRows + Math.min(wanted, Math.floor(rows / 3) - frameRows);
 }
 
-/** The step's text, and then the facts of the violation: always in the evidence and at the end, else where they fit. */
+/** The step's text, and then the facts of the violation: in the evidence, at the end, and at the step that commits it. */
 function storyLines(guide: Guide, { columns, evidence }: State, facts: RunFacts, room: number): readonly string[] {
   const { text = '', event = null } = guide.steps[guide.index] ?? {};
   const lines = wrapped(text, columns);
-  const proof = (shownViolation(facts)?.evidence ?? []).flatMap((each) =>
+  const violation = shownViolation(facts);
+  const proof = (violation?.evidence ?? []).flatMap((each) =>
     wrapped(each.text, columns - 2).map((line, index) => bad(`${index === 0 ? '!' : ' '} ${line}`)),
   );
-  return evidence !== null || event === null || lines.length + proof.length <= room ? [...lines, ...proof] : lines;
+  if (violation === null || evidence !== null || event === null) return [...lines, ...proof];
+  const isNew = maxOf(facts.events.eventsOfEvidence(violation).proof, 0) > (guide.steps[guide.index - 1]?.event ?? 0);
+  return isNew && lines.length + proof.length <= room ? [...lines, ...proof] : lines;
 }
 
 const textRowsIn = (rows: number): number => (rows > frameRows ? rows - frameRows : rows);

@@ -115,13 +115,3 @@ export function latencyText(us: number): string {
   if (us < 1_000_000) return `${(us / 1_000).toFixed(us < 100_000 ? 1 : 0)} ms`;
   return `${(us / 1_000_000).toFixed(1)} s`;
 }
-
-/** Throughput and latency in one text, for the header of a screen with few rows. */
-export function throughputSummary({ traffic, elapsedMs }: RunFacts, isShort: boolean): string {
-  const { operationsPerSecond, p50Us, p99Us } = traffic.currentTraffic(elapsedMs);
-  if (p50Us === null || p99Us === null) return '';
-  const rate = rateText(operationsPerSecond);
-  // Omit the 99th percentile if there are too few operations for it to be meaningful.
-  const p99 = operationsPerSecond < 100 ? '' : `, p99 ${latencyText(p99Us)}`;
-  return `${rate} ${isShort ? 'ops/s,' : 'answers/s, median'} latency ${latencyText(p50Us)}${p99}`;
-}

@@ -20,7 +20,9 @@ import { type Span, span, valueSpan } from './model.js';
 import { ValuesInSight } from './values.js';
 
 export type HeadlineFacts = Pick<RunFacts, 'cluster' | 'verdict' | 'slots' | 'traffic' | 'elapsedMs'> &
-  Partial<Pick<RunFacts, 'endReason' | 'viewedEvent' | 'openViolation' | 'mayControl' | 'kind' | 'readShare'>>;
+  Partial<
+    Pick<RunFacts, 'endReason' | 'viewedEvent' | 'openViolation' | 'mayControl' | 'kind' | 'readShare' | 'playState'>
+  >;
 
 export type Headline = {
   readonly state: DecisionState;
@@ -38,6 +40,12 @@ type Sentence = Pick<Headline, 'sentence' | 'trouble'>;
 export function headlineOf(facts: HeadlineFacts): Headline {
   const { verdict } = facts;
   const { state, place = '', notes } = outcomeOf(facts);
+  // A lesson may keep a violation from the student, and a sentence could give away the bug that they look for.
+  const { playState = null } = facts;
+  if (playState !== null && playState.verdict.state !== 'violated') {
+    const sentence = playState.hiddenBug === '' ? phraseSpans(newsPhrase(newestStepOf(facts), facts)) : [];
+    return { state, place, sentence, trouble: null, notes };
+  }
   const step = newestStepOf(facts);
   const violated = violationHeadline(facts, state, step);
   if (violated !== null) return violated;
@@ -47,7 +55,7 @@ export function headlineOf(facts: HeadlineFacts): Headline {
   return { state, place, ...sentence, notes: [...notes, unwatched] };
 }
 
-function outcomeOf(facts: HeadlineFacts): RunOutcome {
+export function outcomeOf(facts: HeadlineFacts): RunOutcome {
   const { verdict, cluster } = facts;
   // Before anything is checked, a verdict is unknown without a gap.
   const hasGaps = verdict.unknown.length > 0 && verdict.checked.length > 0;

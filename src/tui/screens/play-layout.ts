@@ -18,7 +18,8 @@ export type PlayLayout = {
   readonly nextStepRows: number;
 };
 
-export const playHeaderRows = 1;
+/** A shorter screen needs every row for cards and story, and has the state of the decision in the first. */
+export const playHeaderRowsOf = ({ rows }: PlayMoment['state']): number => (rows < 30 ? 1 : 2);
 
 const frameRows = 2;
 const sideBySideColumnsMin = 110;
@@ -34,7 +35,7 @@ export const arrangeInPane = (picture: Picture, columns: number, rows: number): 
 export function playLayoutOf(at: PlayMoment, facts: RunFacts): PlayLayout {
   const { state, playView, playState } = at;
   const { columns, rows, diagram } = state;
-  const room = rows - playHeaderRows - footerRowsFor(state);
+  const room = rows - playHeaderRowsOf(state) - footerRowsFor(state);
   const hasTimers = playView.focus === 'timers';
   const storyColumns = !hasTimers ? columns : columns >= sideBySideColumnsMin ? columns - timerColumns : 0;
   const hidden = { pictureRows: 0, diagramRows: 0, lowerRows: 0, storyColumns, nextStepRows: 0 };
@@ -47,7 +48,7 @@ export function playLayoutOf(at: PlayMoment, facts: RunFacts): PlayLayout {
     return { ...hidden, pictureRows: room - rest, diagramRows: rest - nextStepRows, nextStepRows };
   }
   // The footer's prompts take their rows from the story, so that the picture stays where it is.
-  const spare = rows - playHeaderRows - 1 - pictureRows - storyRowsWanted(at);
+  const spare = rows - playHeaderRowsOf(state) - 1 - pictureRows - storyRowsWanted(at);
   const diagramRows = wantsSmallDiagram(state, facts) && spare >= smallDiagramRowsMin ? spare : 0;
   const padding = diagramRows > 0 ? 0 : Math.max(0, spare - 2);
   const lowerRows = room - pictureRows - padding - diagramRows;
@@ -64,6 +65,6 @@ function storyRowsWanted({ state: { rows, tour, guide } }: PlayMoment): number {
 function pictureRowsOf(at: PlayMoment): number {
   const { columns, rows, diagram } = at.state;
   const below = diagram.isShown && rows >= pictureAboveDiagramRowsMin ? rows >> 1 : storyRowsWanted(at);
-  const rowsMax = rows - playHeaderRows - 1 - below;
+  const rowsMax = rows - playHeaderRowsOf(at.state) - 1 - below;
   return (arrangeInPane(playSceneOf(at.playState).picture, columns, rowsMax)?.height ?? 1) + frameRows;
 }

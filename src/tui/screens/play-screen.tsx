@@ -1,14 +1,17 @@
 /** The playground's screen: a header, the picture, and under it the story, the timers or the diagram. */
 import type { PlayState } from '../../schema/playground.js';
-import { formatList, knownByText } from '../../views/words/words.js';
+import { knownByText } from '../../views/words/words.js';
 import { paintDiagram } from '../panes/diagram-pane.js';
+import { paintHeadline } from '../panes/header.js';
 import { type LivePanes, PaintedRows, type ScreenCanvas } from '../panes/live-panes.js';
 import { closeFrame } from '../parts/frame.js';
-import { type Segment, SegmentRow } from '../parts/rows.js';
+import { Rows, type Segment, SegmentRow } from '../parts/rows.js';
+import { headlineOf, outcomeOf, stateChip } from '../picture/headline.js';
+import type { Span } from '../picture/model.js';
 import type { RunFacts } from '../state/facts.js';
 import { isDiagramFocused, type State } from '../state/state.js';
 import { type Glyphs, looks } from '../terminal/look.js';
-import { playLayoutOf } from './play-layout.js';
+import { playHeaderRowsOf, playLayoutOf } from './play-layout.js';
 import { playPictureRows, playTabs, timerRows } from './play-panes.js';
 import { nextStepLines, storyRows } from './play-story.js';
 
@@ -37,9 +40,15 @@ export function PlayScreen({ state, facts, panes, canvas, glyphs }: Props) {
   const timers = lowerRows > 0 && storyColumns < columns ? timerRows(at, lowerRows, columns - storyColumns) : [];
   const lower = Array.from({ length: lowerRows }, (_, row) => `${story[row] ?? ''}${timers[row] ?? ''}`);
   const next = nextStepRows === 0 ? [] : nextStepLines(at, columns - 2).slice(-nextStepRows);
+  const hasSecondRow = playHeaderRowsOf(state) > 1;
   return (
     <>
-      <SegmentRow segments={headerSegments(playState)} columns={columns} glyphs={glyphs} />
+      <SegmentRow
+        segments={headerSegments(playState, hasSecondRow ? null : stateChip(outcomeOf(facts).state, columns))}
+        columns={columns}
+        glyphs={glyphs}
+      />
+      {hasSecondRow && <Rows rows={paintHeadline(headlineOf(facts), columns, 1, glyphs)} />}
       <PaintedRows
         canvas={canvas}
         paint={({ playMove = null }) => [
@@ -53,7 +62,11 @@ export function PlayScreen({ state, facts, panes, canvas, glyphs }: Props) {
   );
 }
 
-function headerSegments({ title, scenarioProgress, verdict, ...played }: PlayState): readonly Segment[] {
+/** `chip` is the state of the decision, on a screen without room for its row. */
+function headerSegments(
+  { title, scenarioProgress, verdict, chosenValues, friends }: PlayState,
+  chip: Span | null,
+): readonly Segment[] {
   const safety: Segment = {
     holds: { text: ' SAFE ', look: looks.goodChip },
     violated: { text: ` VIOLATED ${verdict.property} `, look: looks.alarm },
@@ -64,14 +77,9 @@ function headerSegments({ title, scenarioProgress, verdict, ...played }: PlaySta
     scenarioProgress === null
       ? { text: '', look: looks.dim }
       : { text: `step ${scenarioProgress.playedCount} of ${scenarioProgress.commandCount}`, look: looks.bold };
-  return [safety, { text: title, look: looks.bold }, chosenValuesSegment(played), step];
-}
-
-/** The chosen value, and how many nodes have learned it. If two values are chosen, both are shown without a count. */
-function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenValues' | 'friends'>): Segment {
-  const [first] = chosenValues;
-  if (first === undefined) return { text: 'nothing is chosen', look: looks.dim };
-  if (chosenValues.length > 1)
-    return { text: `${formatList(chosenValues.map(({ value }) => value))} are CHOSEN`, look: looks.bad };
-  return { text: `${first.value} is CHOSEN (${knownByText(first.learnedBy, friends.length)})`, look: looks.good };
+  const name = { text: title, look: looks.bold };
+  if (chip === null) return [safety, name, step];
+  const [chosen, rival] = chosenValues;
+  const known = chosen === undefined || rival !== undefined ? '' : knownByText(chosen.learnedBy, friends.length);
+  return [safety, { text: chip.text, look: looks[chip.look] }, { text: known, look: looks.plain }, name, step];
 }

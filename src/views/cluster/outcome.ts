@@ -1,4 +1,4 @@
-/** The results of a run so far, for the header of the dashboard and of the web page. */
+/** The results of a run so far, for the second row of the dashboard and of the web page. */
 import type { Proposal, NodeId } from '../../paxos/ballot.js';
 import type { TurningPoint } from '../trace/turning-points.js';
 import type { SlotsView } from '../trace/slots.js';
@@ -106,23 +106,11 @@ function whoKnows({ nodes }: ClusterView): Omit<Outcome, 'tone'> {
   const knowing = all.filter(({ decidedProposal }) => decidedProposal !== null).map(({ label }) => label);
   if (knowing.length === 0) return { text: 'all who knew have forgotten' };
   if (knowing.length <= 2) return { text: `only ${formatList(knowing)} ${knowing.length === 1 ? 'knows' : 'know'}` };
-  const { decidedCount, totalCount } = countDecidedNodes({ nodes });
-  const share = decidedCount === totalCount ? 'all' : `${decidedCount} of ${totalCount}`;
+  // The dead count, too.
+  const waiting = all.filter(({ roles }) => roles.includes('learner') || roles.includes('client'));
+  const count = waiting.filter(({ decidedProposal }) => decidedProposal !== null).length;
+  const share = count === waiting.length ? 'all' : `${count} of ${waiting.length}`;
   return { text: `${share} learners and clients know`, tightText: `${share} know` };
-}
-
-/** Counts the learners and clients, dead ones too, and how many of them know the decision. */
-export function countDecidedNodes(cluster: Pick<ClusterView, 'nodes'>): {
-  readonly decidedCount: number;
-  readonly totalCount: number;
-} {
-  const waiting = [...cluster.nodes.values()].filter(
-    ({ roles }) => roles.includes('learner') || roles.includes('client'),
-  );
-  return {
-    decidedCount: waiting.filter(({ decidedProposal }) => decidedProposal !== null).length,
-    totalCount: waiting.length,
-  };
 }
 
 export const answeredState = ({ traffic }: DecidingRun): DecisionState =>

@@ -52,8 +52,11 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
     case 'receives': {
       const senders = new Set(alike.flatMap((item) => (item.change.type === 'receives' ? [item.change.from] : [])));
       const from = senders.size > namedMax ? `${senders.size} nodes` : formatNodes(senders, label);
-      const lack = nodes.length === 1 ? missingAnswersText(last, run) : '';
-      return [`${who('receives', 'receive')} "${nameOf(change.message)}" from ${from}${lack}`];
+      const receives = who('receives', 'receive');
+      const { count = 0, needed = 0 } = (nodes.length === 1 ? tallyOf(last, run) : null) ?? {};
+      if (needed > 0 && count >= needed) return [`${receives} a late "${nameOf(change.message)}"`];
+      const lack = needed === 0 ? '' : `, and has ${count} of the ${needed} that it needs`;
+      return [`${receives} "${nameOf(change.message)}" from ${from}${lack}`];
     }
     case 'submits': {
       const values = new Set(
@@ -177,20 +180,18 @@ function subjectOf(change: Change, run: ShownRun): string {
 const nameOf = (message: Message): string =>
   message.type === 'json' ? hostedMessageParts(message.body).type || 'a message' : messageName(message.type);
 
-/** Why a promise or a vote for a single decree has not moved its receiver. */
-function missingAnswersText({ node, change }: NewsItem, { cluster }: ShownRun): string {
+/** How many such promises or votes for a single decree their receiver has, and how many it needs. */
+function tallyOf({ node, change }: NewsItem, { cluster }: ShownRun): { count: number; needed: number } | null {
   const { activity, preset } = cluster;
-  if (change.type !== 'receives' || node === null || activity === null || preset === null) return '';
+  if (change.type !== 'receives' || node === null || activity === null || preset === null) return null;
   const { message } = change;
-  if (message.type !== 'promise' && message.type !== 'accepted') return '';
+  if (message.type !== 'promise' && message.type !== 'accepted') return null;
   const { promises, votes } = activity.progressOf(node);
   const { phase1, phase2 } = singleDecreeQuorums(preset.configuration);
   const [tally, needed] = message.type === 'promise' ? [promises, phase1] : [votes, phase2];
   const ballot = message.type === 'promise' ? message.ballot : message.proposal.ballot;
-  if (tally === null || compareBallots(tally.ballot, ballot) !== 0) return '';
-  return tally.from.length < needed
-    ? `, and has ${tally.from.length} of the ${needed} that it needs`
-    : ', and had a quorum already';
+  if (tally === null || compareBallots(tally.ballot, ballot) !== 0) return null;
+  return { count: tally.from.length, needed };
 }
 
 function missingVotesText(ballot: Ballot, { cluster }: ShownRun): string {

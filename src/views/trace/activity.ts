@@ -1,5 +1,5 @@
 /** What the dashboard's picture needs beyond the node table: messages on their way, quorums, recent slots and rates. */
-import { type PaceName, paces } from '../../faults/pace.js';
+import { paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { Preset } from '../../schema/preset.js';
@@ -18,7 +18,6 @@ type MessageCounts = {
 };
 
 type Cluster = Omit<NewsCluster, 'nodes'> & {
-  readonly pace: PaceName;
   readonly preset: Preset | null;
   readonly nodes: ReadonlyMap<NodeId, MessageCounts & Voter>;
 };

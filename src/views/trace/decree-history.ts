@@ -3,13 +3,11 @@ import { keepNewest } from '../../collections/update.js';
 import { compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
-import type { Message } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
 import { readEffect } from './step-events.js';
 
 type DecreeSummary = {
-  readonly sentTypes: readonly Message['type'][];
   /** The votes of the latest ballots. */
   readonly votes: readonly { readonly proposal: Proposal; readonly voters: readonly NodeId[] }[];
   /** These two have more than one value only if Paxos was broken. */
@@ -19,7 +17,7 @@ type DecreeSummary = {
 
 /** More than the widest screen shows. */
 const decreesMax = 32;
-const untouched: DecreeSummary = { sentTypes: [], votes: [], chosenValues: [], decidedValues: [] };
+const untouched: DecreeSummary = { votes: [], chosenValues: [], decidedValues: [] };
 /** A duel may go on for ever. A vote for a ballot that is so many ballots behind is not counted. */
 const ballotsMax = 64;
 
@@ -36,11 +34,7 @@ export class DecreeHistory {
       // A vote counts once it is stored. A broken acceptor may only send it.
       const vote = event.type === 'send' ? event.message : event;
       if (vote.type === 'accepted' && 'proposal' in vote) this.#vote(node, vote, singleDecreeQuorums(layout).phase2);
-      if (event.type === 'send' && 'decree' in event.message) {
-        const { decree, type } = event.message;
-        const known = this.summaryOf(decree);
-        if (!known.sentTypes.includes(type)) this.#keep(decree, { ...known, sentTypes: [...known.sentTypes, type] });
-      } else if (event.type === 'learned') {
+      if (event.type === 'learned') {
         const known = this.summaryOf(event.decree);
         const { value } = event.proposal;
         if (!known.decidedValues.includes(value))

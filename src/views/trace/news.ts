@@ -2,6 +2,7 @@
  * The newest changes that matter in a run, as data: who promised, voted, adopted, led, decided or died. Housekeeping is
  * no news. views/sentences/news-phrases.ts puts the newest step into words.
  */
+import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
@@ -58,6 +59,8 @@ const rankOf = ({ type }: Change): number => ranks.get(type) ?? 0;
 /** What happens to the cluster from outside. Of these changes, the newest tells most. */
 const isFromOutside = (change: Change): boolean => rankOf(change) >= (ranks.get('faults') ?? 0);
 
+const isTurn = ({ type }: Change): boolean => type === 'leads' || type === 'adopts';
+
 /** More than one wave brings in the largest preset. */
 const itemsMax = 48;
 
@@ -73,6 +76,7 @@ export type Voter = { readonly promisedBallot: Ballot | null; readonly acceptedP
 
 export type NewsCluster = {
   readonly protocol: Protocol;
+  readonly pace: PaceName;
   readonly decree: number;
   readonly nodes: ReadonlyMap<NodeId, Voter>;
   readonly faultSettings: FaultSettings | null;
@@ -105,15 +109,17 @@ export class News {
     if (change === null || (!matters && record.kind === 'step' && inputType !== 'boot')) return;
     if (cluster.protocol === 'decrees' && (decreeOf(change) ?? cluster.decree) < cluster.decree) return;
     const node = record.kind === 'process' ? record.subject : record.node;
-    this.#add({ node, event, sequence: record.sequence, change });
+    this.#add({ node, event, sequence: record.sequence, change }, cluster.pace);
   }
 
-  #add(item: NewsItem): void {
+  #add(item: NewsItem, pace: PaceName): void {
     const { first } = this.steps;
     const best = this.items.at(-1);
     if (best !== undefined && best.event >= first) {
       const order = rankOf(item.change) - rankOf(best.change);
-      if (order < 0 && !isFromOutside(item.change)) return;
+      // Without delays, as in a scenario, messages come in no waves. So a change yields only to a new leader or value.
+      const mayYield = pace !== 'full' || item.change.type === 'receives' || isTurn(best.change);
+      if (order < 0 && mayYield && !isFromOutside(item.change)) return;
       if (order === 0) {
         while ((this.items[0]?.event ?? first) < first || this.items.length >= itemsMax) this.items.shift();
         this.items.push(item);

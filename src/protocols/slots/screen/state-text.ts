@@ -23,5 +23,5 @@ export function slotStateText(node: NodeView, facts: RunFacts, width = 0): strin
   return isCatchingUp(node, facts) && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 
-export const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
+const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
   currentWaits(node, facts).filter(({ timer }) => timer.type === 'election-timeout');

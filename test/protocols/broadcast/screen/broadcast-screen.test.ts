@@ -57,9 +57,8 @@ describe('a screen of an atomic broadcast', () => {
     expect(rowOf('l1')).toMatch(/learner +up .* 200 /);
   });
 
-  test('shortens the words about the leader, so that the checks fit into the header at 80 columns', () => {
-    expect(textOf(stateAt(80, 24))).toMatch(/p\d leads \(\d\.p\d\) .* output OK/);
-    expect(textOf(stateAt(100, 30))).toMatch(/p\d leads with ballot \d\.p\d .* output OK/);
+  test('has the count, the leader and the checks in the second row', () => {
+    expect(textOf(stateAt(120, 30))).toMatch(/LEARNED 200 of 200 .* p\d leads · output OK/);
   });
 
   test('shows the three checks by their names, with counts', () => {

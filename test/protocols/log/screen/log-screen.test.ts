@@ -1,5 +1,6 @@
 /** Screens and keys of a cluster with a replicated log. */
 import { describe, expect, test } from 'vitest';
+import { outcomeText } from '../../../../src/tui/picture/headline.js';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { Workload } from '../../../../src/paxos/settings/workload.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
@@ -48,12 +49,11 @@ describe('a screen of a log', () => {
 
   test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
-    expect(textOf(stateAt(132, 24))).toContain('r1 leads (2.r1)');
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +members add.* 0\.\.5$/m);
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +delete x +0\.\.1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
     expect(text).toMatch(/c4 +client +up +1 request done; last answer "ok"/);
-    expect(textOf(stateAt(190, 48))).toMatch(/r1 leads \(2\.r1\) · 6 slots decided .*membership changes at slot 13/);
+    expect(outcomeText(factsOf(whole))).toMatch(/^DECIDED .* slot 5, r1 leads, membership changes at slot 13/);
   });
 
   test('shows no applied slot for a replica that starts from an empty snapshot', () => {
