@@ -27,7 +27,7 @@ const sweeps = [
   'test/checker/{changed-facts,lost-tails,missing-records,quirks}.test.ts',
   'test/protocols/*/lab/{*fault-profiles,blocked-after-faults,explore/log}.test.ts',
   'test/sim/{coverage-goals,random-user,run-seed,strokes-seeds}.test.ts',
-  'test/tui/{steps,tries,picture/paths,picture/play-picture,picture/truth,picture/values}.test.ts',
+  'test/tui/{steps,tries,picture/cells,picture/labels,picture/paths,picture/play-picture,picture/truth,picture/values}.test.ts',
 ];
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';

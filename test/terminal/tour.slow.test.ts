@@ -17,8 +17,8 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   duel: ['jjjj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
   'one-dies': [/Z go/, 'jjjj', /X kill a1/, 'X', /a1 (?:\S+ )?killed/, 'Z'],
   'two-die': [/Z go/, 'jjjjX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'Z'],
-  'no-op': [/Z go/, 'Z', /r1 (?:\S+ )?LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
-  'new-leader': [/Z go/, 'X', /r0 (?:\S+ )?killed/, 'Z'],
+  'no-op': [/Z go/, 'Z', /r[12] (?:\S+ )*LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
+  'new-leader': [/Z go/, 'X', /r0 (?:\S+ )*killed/, 'Z'],
   'new-seat': [
     /Z go/,
     'Z',
@@ -60,7 +60,7 @@ describe.each([
   );
 
   test('P returns to the home screen without asking about unsaved moves', async () => {
-    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:1 Friends|r\d (?:\S+ )?LEADER)/);
+    await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:1 Friends|r\d (?:\S+ )*LEADER)/);
     terminal.press('P');
     await terminal.until(/Enter open/);
     expect(terminal.screen()[0]).toMatch(/^ paxos-tui {2}/);

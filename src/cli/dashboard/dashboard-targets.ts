@@ -95,7 +95,8 @@ export function createTargetOpener(
     if (step === null)
       return { ok: false, reason: `the tour has no task "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
-    if (setup.type === 'preset') return pausingAt(setup.pausesAt, await openPreset(setup.name, setup.isSimulated, []));
+    if (setup.type === 'preset')
+      return pausingAt(setup.pausesAt, await openPreset(setup.name, setup.isSimulated, setup.set ?? []));
     const { possibleBugs = [] } = setup;
     const riddle = possibleBugs[drawSeed() % possibleBugs.length] ?? null;
     const commands = setup.commands.map((command) => command.replaceAll(defaultFilm, film ?? defaultFilm));

@@ -6,6 +6,7 @@
  *     ╰──────╯       ╰┄┄┄┄┄┄│ a3 │
  */
 import type { NodeId } from '../../paxos/ballot.js';
+import { type LogPlace, mayStandBeside, placeBelow, placeBeside, rowsBelow, widthBeside } from './log-place.js';
 import type { CardGroup, PictureColumn, Picture } from './model.js';
 import {
   bandHeight,
@@ -50,9 +51,6 @@ export type Wall = {
   readonly below: number | null;
 };
 
-/** The cells of the log stand beside the cards of the right column, or have rows of their own under both columns. */
-export type LogPlace = { readonly x: number; readonly y: number; readonly width: number; readonly isBeside: boolean };
-
 export type Arrangement = {
   readonly width: number;
   readonly height: number;
@@ -88,35 +86,24 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
   const groups = groupsByColumn(picture);
   for (const plan of plans) {
     if (plan.log !== null && picture.log === null) continue;
+    if (plan.log === 'beside' && !mayStandBeside(picture)) continue;
     const widths = plan.wireWidth === undefined ? widthsOf(groups, plan, width) : crowdedWidths(groups, plan, width);
     if (widths === null) continue;
-    const logRows = plan.log === 'below' ? (picture.log?.nodes.length ?? 0) : 0;
-    const rowed = plan.log === 'beside' ? (picture.log?.nodes ?? []) : [];
-    const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest, rowed });
+    const logRows = plan.log === 'below' ? rowsBelow(picture) : 0;
+    const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest });
     if (stacking === null) continue;
     const placed = place(stacking, widths, width);
-    if (plan.log === 'beside' && !hasRowsBeside(picture, placed)) continue;
+    const beside = plan.log === 'beside' ? placeBeside(picture, placed, width) : null;
+    if (plan.log === 'beside' && beside === null) continue;
+    const log = plan.log === 'below' ? placeBelow(picture, stacking.height, width) : beside;
     const end = stacking.height + logRows;
-    const besideX = widths.margin + widths.left + widths.leftWire + 1 + widths.rightWire + widths.right + 1;
-    const belowX = Math.max(...picture.groups.map(nameWidthOf)) + 2 + positionWidth;
-    const logPlaces = {
-      beside: { x: besideX, y: 0, width: width - besideX, isBeside: true },
-      below: { x: belowX, y: stacking.height, width: width - belowX, isBeside: false },
-    };
     const captionY = picture.captions.length === 0 || end >= heightMax ? null : end + 2 <= heightMax ? end + 1 : end;
     const ruleY = picture.brokenRule === undefined || end >= heightMax ? null : end;
     const height = (captionY ?? ruleY ?? end - 1) + 1;
-    return { ...placed, width, height, log: plan.log === null ? null : logPlaces[plan.log], captionY, ruleY };
+    return { ...placed, width, height, log, captionY, ruleY };
   }
   return null;
 }
-
-/** Room for the number of the first cell, in a log that has no row of numbers. */
-export const positionWidth = 8;
-
-/** Whether each node of the log has rows of its own in the right column. */
-const hasRowsBeside = ({ log }: Picture, { cards }: Pick<Arrangement, 'cards'>): boolean =>
-  (log?.nodes ?? []).every((node) => cards.get(node)?.wire.column === 'right');
 
 type Widths = { readonly [Part in PictureColumn | `${PictureColumn}Wire` | 'margin']: number };
 
@@ -131,22 +118,23 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths 
     const text = Math.max(...own.map(({ textWidth }) => textWidth)) + 4;
     const least = Math.min(text, Math.floor(width * 0.36));
     return own.every(({ isMinor }) => isMinor)
-      ? [least, text, text + 2, text + 12]
-      : [least, text, text + (log === null ? 4 : 8), text + (log === 'beside' ? 14 : 24)];
+      ? [least, text, text + (log === 'beside' ? 0 : 2), text + 12]
+      : [least, text, text + (log === 'beside' ? 0 : 4), text + (log === 'beside' ? 14 : 24)];
   };
   // Only answers come to a column of clients, and their labels are short.
   const wireStages = (own: readonly CardGroup[], enough: number): Stages =>
     own.length === 0
       ? absent
       : own.every(({ isMinor }) => isMinor)
-        ? [4, 13, 15, 22]
+        ? [4, 13, 17, 22]
         : [5, enough, 23, log === 'beside' ? 32 : 48];
+  const cellsWidth = widthBeside(width);
   const parts: readonly Stages[] = [
     cardStages(groups.left),
     wireStages(groups.left, 14),
     wireStages(groups.right, 17),
     cardStages(groups.right),
-    log === 'beside' ? [42, 42, 48, Math.max(48, width - 90)] : absent,
+    log === 'beside' ? [cellsWidth, cellsWidth, cellsWidth, cellsWidth] : absent,
   ];
   const room = width - (log === 'beside' ? 2 : 1);
   const totalAt = (stage: number): number => parts.reduce((sum, stages) => sum + (stages[stage] ?? 0), 0);

@@ -119,11 +119,15 @@ export const phaseStandings: { readonly [ballotPhase: string]: Span } = {
 
 /** The label of a message of single-decree Paxos. */
 export function decreeLabel(message: Message, ballotText: (ballot: Ballot) => string): MessageLabel {
-  if ('proposal' in message)
-    return namedLabel(message, message.proposal.value, `in ${ballotText(message.proposal.ballot)}`);
   if (message.type === 'request') return namedLabel(message, message.value);
   if (message.type === 'token') return namedLabel(message, `${message.candidate}`);
+  if ('proposal' in message) {
+    const ballot = ballotText(message.proposal.ballot);
+    return { ...namedLabel(message, message.proposal.value, `in ${ballot}`), ballot };
+  }
+  if (!('ballot' in message)) return namedLabel(message, '');
+  const ballot = ballotText(message.ballot);
   if (message.type === 'promise' && message.accepted !== null)
-    return namedLabel(message, `(${message.accepted.value})`, `for ${ballotText(message.ballot)}`);
-  return namedLabel(message, 'ballot' in message ? ballotText(message.ballot) : '');
+    return { ...namedLabel(message, message.accepted.value, ballot), ballot, reportsVote: true };
+  return { ...namedLabel(message, '', ballot), ballot };
 }

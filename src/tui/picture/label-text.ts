@@ -1,8 +1,13 @@
-/** The words of a message's label: who sends it, what it is, and as much of its content as fits. */
+/**
+ * The words of a message's label. The verb comes first and is never cut; then, as far as the room goes, the value, the
+ * sender's name, and the rest.
+ */
 import { getOrAdd } from '../../collections/update.js';
 import type { NodeId } from '../../paxos/ballot.js';
+import { formatSlots } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
-import { suffixOf, truncate, widthOf } from '../terminal/width.js';
+import { widthOf } from '../terminal/width.js';
+import type { MessageLabel } from './model.js';
 import type { Route } from './routes.js';
 import type { ValuesInSight } from './values.js';
 
@@ -15,54 +20,90 @@ type Context = {
   readonly values: ValuesInSight;
 };
 
-/** A cut detail that is shorter than this is left out. */
+/** A cut value that is shorter than this is left out. */
 const detailWidthMin = 5;
 
-export function labelText(route: Route, room: number, { nameOf, isWireShared, values }: Context): LabelText {
-  const { messages, label, wall, state, hasRowBelow, wire, y } = route;
-  const isAtEdge = wire.rows.length > 1 && !(wire.rows.includes(y - 1) && wire.rows.includes(y + 1));
-  const senders = namesText(
-    messages.map(({ from }) => from),
-    nameOf,
-  );
-  // The path shows the receivers, unless it ends at a wall, or at a strip of cells of which only some are meant.
-  const pairCount = new Set(messages.map(({ from, to }) => `${from} ${to}`)).size;
-  const needsReceivers =
-    wall !== null ||
-    (wire.nodes.length > 1 && pairCount < new Set(messages.map(({ from }) => from)).size * wire.nodes.length);
-  const both = endsText(messages, nameOf);
-  // Beside the edge of a frame, a label could be taken for the neighbour's.
-  const wantsReceivers =
-    (isAtEdge || messages.some(({ from, to }) => isWireShared(from) || isWireShared(to))) &&
-    widthOf(words(both, label.name, isAtEdge ? label.detail : '')) <= room;
-  const ends = needsReceivers || wantsReceivers ? both : senders;
-  const count = messages.reduce((sum, { copies }) => sum + copies, 0);
-  const times = count > 1 ? `×${count}` : '';
-  const held = state === 'held' ? 'held' : '';
-  const [name, detail, note] = [label.name, label.detail, label.note ?? ''].map(printable) as [string, string, string];
-  const head = words(ends, name);
-  const fits = (text: string): boolean => widthOf(text) <= room;
-  // Names tell the count, unless one node has sent several.
-  const isCountNeeded = count > pairCount;
-  const tail = words(isCountNeeded ? times : '', held);
+/** The spaces around a label. One yields to a name or a value, and both to the verb. */
+export const labelPadding = 2;
 
-  const whole = [words(head, detail, note, times, held), words(head, detail, times, held), words(head, detail, tail)];
-  const fitting = whole.find(fits);
-  if (fitting !== undefined) return { text: fitting, below: '' };
-  const detailRoom = room - widthOf(words(head, tail)) - 1;
-  if (detail !== '' && !hasRowBelow && detailRoom >= detailWidthMin)
-    return { text: words(head, values.cut(detail, detailRoom), tail), below: '' };
-  const nameRoom = room - widthOf(words(ends, tail)) - 1;
-  const isNameBelow = hasRowBelow && !fits(words(head, tail)) && (nameRoom < 5 || fits(words(name, detail)));
-  const text = [words(head, tail), nameRoom >= 5 && !isNameBelow ? words(ends, cutName(name, nameRoom), tail) : null]
-    .concat(words(ends, tail), ends, senders, words(times, held), times)
-    .find((each) => each !== null && fits(each));
-  const rest = isNameBelow ? ([words(name, detail), name].find(fits) ?? detail) : detail;
-  return { text: text ?? '', below: hasRowBelow && room >= detailWidthMin ? values.cut(rest, room) : '' };
+export function labelText(route: Route, room: number, context: Context): LabelText {
+  const { messages, label, count, otherCount, state, hasRowBelow } = route;
+  const { reportsVote = false, slots = [] } = label;
+  const [verb, detail, note] = [label.name, label.detail, label.note ?? ''].map(printable) as [string, string, string];
+  const { ends, senders, both, pairCount } = namesOf(messages.slice(0, messages.length - otherCount), route, context);
+  const fitting = (texts: readonly string[]): string | undefined => texts.find((text) => widthOf(text) <= room + 1);
+  // A list of slots says more than the number of the messages that carry them.
+  const times = count > 1 && (detail !== '' || slots.length === 0) ? `×${count}` : '';
+  const rest = words(state === 'held' ? 'held' : '', otherCount > 0 ? `+${otherCount}` : '');
+  // Names tell the count, unless one node has sent several.
+  const named = (names: string, phrase: string): string => words(names, phrase, count > pairCount ? times : '', rest);
+  const nameless = (phrase: string): readonly string[] => [words(phrase, times, rest), words(phrase, rest)];
+  const contents = contentsOf(label, detail);
+  const [content = ''] = contents;
+  const phrases = contents.map((each) => verb + each);
+
+  // The note of a promise is its own ballot, and must not be read as that of the vote.
+  const whole = reportsVote ? words(verb, note) + content : words(verb + content, note);
+  const lines = [whole, ...phrases].flatMap((phrase) => [named(both, phrase), named(ends, phrase)]);
+  const line = lines.find((text) => widthOf(text) <= room) ?? fitting(lines);
+  if (line !== undefined) return { text: line, below: '' };
+
+  const cutContent = (width: number): readonly string[] => {
+    if (detail === '' || width <= detailWidthMin) return [];
+    const cut = context.values.cut(detail, width - (reportsVote ? 3 : 1));
+    return [reportsVote ? ` (${cut})` : ` ${cut}`];
+  };
+  const verbAlone = fitting([named(ends, verb), named(senders, verb), ...nameless(verb), verb]);
+  if (verbAlone !== undefined && content !== '' && hasRowBelow) {
+    const below = fitting([...contents, ...cutContent(room + 1)].map((each) => each.replace(/^,? /, '')));
+    if (below !== undefined) return { text: verbAlone, below };
+  }
+  const cutBehind = (write: (phrase: string) => string): readonly string[] =>
+    cutContent(room - widthOf(write(verb))).map((cut) => write(verb + cut));
+  const tightly = (text: string): string | undefined => (widthOf(text) <= room + labelPadding ? text : undefined);
+  // A piece of a value says less than the sender's name, but that a promise reports a vote says more.
+  const voteAlone = (): string | undefined =>
+    fitting([...cutBehind((phrase) => words(phrase, rest)), ...nameless(`${verb}+vote`)]) ?? tightly(`${verb}+vote`);
+  const text =
+    (content === '' ? undefined : fitting(phrases.flatMap(nameless))) ??
+    fitting(cutBehind((phrase) => named(ends, phrase))) ??
+    (reportsVote ? voteAlone() : undefined) ??
+    verbAlone ??
+    tightly(verb);
+  if (text !== undefined) return { text, below: '' };
+  const wrapped = hasRowBelow ? inTwoRows(verb, room) : null;
+  return wrapped ?? { text: fitting([named(senders, ''), ...nameless('')]) ?? '', below: '' };
 }
 
-/** Keeps the end of a name, or else "accepted" would read as "accept". */
-const cutName = (name: string, room: number): string => truncate(name, room - 2) + suffixOf(name, 2);
+/** What may follow the verb, the longest first. A slot's number has a mark, so that it is not read as a value. */
+function contentsOf({ slots = [], reportsVote = false }: MessageLabel, detail: string): readonly string[] {
+  if (detail !== '') return reportsVote ? [`, voted ${detail}`, ` (${detail})`] : [` ${detail}`];
+  if (slots.length === 0) return [''];
+  const long = formatSlots(slots);
+  const short = `#${long.slice(long.indexOf(' ') + 1)}`;
+  return reportsVote ? [`, voted in ${long}`, ` (${short})`] : [` ${long}`, ` ${short}`];
+}
+
+/** A verb of several words, such as "AppendEntriesReply", that goes on in the next row; null if it cannot. */
+function inTwoRows(verb: string, room: number): LabelText | null {
+  const breaks = [...verb.matchAll(/(?<=[-_ ])|(?<=\p{Ll})(?=\p{Lu})/gu)].map(({ index }) => index);
+  const halves = breaks.map((at) => ({ text: `${verb.slice(0, at).replace(/[- ]$/, '')}-`, below: verb.slice(at) }));
+  return halves.findLast(({ text, below }) => widthOf(text) <= room && widthOf(below) <= room) ?? null;
+}
+
+/** `ends` are the names that the label needs, and `both` those that it has if there is room. */
+function namesOf(named: Route['messages'], { wall, wire, y }: Route, { nameOf, isWireShared }: Context) {
+  const senderNodes = [...new Set(named.map(({ from }) => from))];
+  const senders = namesText(senderNodes, nameOf);
+  const pairCount = new Set(named.map(({ from, to }) => `${from} ${to}`)).size;
+  // The path shows the receivers, unless it ends at a wall, or at a strip of cells of which only some are meant.
+  const needsReceivers = wall !== null || (wire.nodes.length > 1 && pairCount < senderNodes.length * wire.nodes.length);
+  // Beside the edge of a frame, a label could be taken for the neighbour's.
+  const isAtEdge = wire.rows.length > 1 && !(wire.rows.includes(y - 1) && wire.rows.includes(y + 1));
+  const wantsReceivers = isAtEdge || named.some(({ from, to }) => isWireShared(from) || isWireShared(to));
+  const both = needsReceivers || wantsReceivers ? endsText(named, nameOf) : senders;
+  return { senders, ends: needsReceivers ? both : senders, both, pairCount };
+}
 
 const words = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(' ');
 

@@ -12,6 +12,7 @@ export const pictureLegend: readonly LegendEntry[] = [
   { sample: span('━━━──', 'warn'), meaning: 'a timer runs down' },
   { sample: span('(put A)', 'voted'), meaning: 'voted for, not decided' },
   { sample: span(' put A ', 'goodChip'), meaning: 'decided; red if disputed' },
+  { sample: span('×12  #7'), meaning: '12 of a kind; slot 7' },
   { sample: span('░░░░░░░', 'good'), meaning: 'slots in a snapshot' },
   { sample: span('┏ a1 ━┓'), meaning: 'the selected node' },
 ];

@@ -100,9 +100,16 @@ export type PictureColumn = 'left' | 'right';
 
 export type LogCell =
   | { readonly state: 'empty' | 'snapshot' }
-  | { readonly state: 'voted'; readonly text: string; readonly ballot: string; readonly isWrong?: boolean }
-  /** `text` is empty if the trace does not say which value was decided. */
-  | { readonly state: 'decided'; readonly text: string; readonly isWrong?: boolean };
+  | (CellValue & { readonly state: 'voted'; readonly ballot: string })
+  | (CellValue & { readonly state: 'decided' });
+
+type CellValue = {
+  /** Empty if the trace does not say which value it is. */
+  readonly text: string;
+  /** The number of commands in the value. A batch of several is shown as its count. */
+  readonly count?: number;
+  readonly isWrong?: boolean;
+};
 
 /** A row of cells for each of some nodes, with aligned positions. */
 export type CellLog = {
@@ -116,6 +123,8 @@ export type CellLog = {
   readonly decidedEnd: number;
   /** A position that stays in sight, though newer ones then do not. */
   readonly keptInSight?: number;
+  /** Under load, cells are narrow and all of one width, and a command that does not fit is shown as a count. */
+  readonly isUnderLoad?: boolean;
   cellAt(node: NodeId, position: number): LogCell;
 };
 
@@ -124,6 +133,14 @@ export type MessageLabel = {
   readonly name: string;
   readonly detail: string;
   readonly note?: string;
+  /** Messages of rival ballots share a label only if the rows run out. */
+  readonly ballot?: string;
+  /** The slots that the message is about. They stand in for a `detail` that is empty. */
+  readonly slots?: readonly number[];
+  /** The number of commands or answers that the message carries, if there are several. */
+  readonly count?: number;
+  /** Whether the message is a promise that reports votes: for `detail`, or in `slots`. */
+  readonly reportsVote?: boolean;
   readonly look: LookName;
 };
 

@@ -3,7 +3,7 @@ import { type CardContent, cardOf, minor, nodesWithRole, progressOf, textRow } f
 import { type CardGroup, type CellLog, decisionSpan, type Span, span } from './model.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../state/facts.js';
-import { formatThousands } from '../../views/words/words.js';
+import { formatCount, formatThousands } from '../../views/words/words.js';
 import { learnerLag } from '../../views/cluster/node-cells.js';
 import { learnerOutputChecks } from '../../views/cluster/course-checks.js';
 import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
@@ -28,7 +28,7 @@ export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Co
       title: 'PROPOSERS',
       cards: cards('proposer', proposer),
       bodyRows: 3,
-      textWidth: 16,
+      textWidth: 18,
       briefWidth: 6,
       column: 'left',
       isMinor: false,
@@ -37,7 +37,8 @@ export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Co
       title: 'ACCEPTORS',
       cards: cards('acceptor', acceptor),
       bodyRows: 3,
-      textWidth: 16,
+      spareRows: 1,
+      textWidth: 18,
       briefWidth: 6,
       column: 'right',
       isMinor: false,
@@ -86,7 +87,7 @@ function clientContent({ client }: NodeView): CardContent {
   const { invokedOperations = 0, answeredOperations = 0 } = client ?? {};
   const summary =
     answeredOperations === 0
-      ? textRow('sent', span(formatThousands(invokedOperations)))
+      ? textRow('sent', span(formatCount(invokedOperations, 'value')))
       : textRow('done', span(formatThousands(answeredOperations), 'good'), span(`/${invokedOperations}`, 'dim'));
   return { rows: [summary], summary, brief: span(`${answeredOperations}/${invokedOperations}`) };
 }
@@ -95,7 +96,8 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const progress = progressOf(node, facts);
   const isKnown = facts.cluster.learnedValues?.hasLearnedLines === true;
   const slot = node.replica?.lastAppliedSlot ?? null;
-  const count = span(isKnown ? formatThousands(progress.lineCount) : slot === null ? '' : `slot ${slot}`, 'good');
+  const slotText = slot === null ? '' : `slot ${slot}`;
+  const count = span(isKnown ? formatCount(progress.lineCount, 'value') : slotText, 'good');
   const lag = isKnown ? learnerLag(node, facts) : 0;
   const summary = textRow('learned', count);
   const last = textRow(
@@ -103,8 +105,9 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
     decisionSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), `line ${progress.lineCount}`),
   );
   return {
-    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatThousands(lag), 'warn')))])],
+    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatCount(lag, 'value'), 'warn')))])],
     summary,
-    brief: count,
+    lines: [[span('learned ', 'dim'), count], [count]],
+    brief: isKnown ? span(`×${formatThousands(progress.lineCount)}`, 'good') : count,
   };
 }

@@ -1,42 +1,44 @@
 /** Draws a log as a row of cells for each of its nodes, with aligned positions. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { printable } from '../../views/words/printable.js';
-import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';
-import { type Arrangement, type LogPlace, positionWidth } from './arrange.js';
+import { alignLeft, truncate, widthOf } from '../terminal/width.js';
+import type { Arrangement } from './arrange.js';
 import type { Grid } from './grid.js';
+import type { LogPlace } from './log-place.js';
 import { type Card, type CellLog, decisionSpan, type LogCell, type Span, span, valueSpan } from './model.js';
 import { staleLook } from './paint-cards.js';
-import type { ValuesInSight } from './values.js';
+import { evenShare, type ValuesInSight } from './values.js';
 
 /** The part of a log that is in sight. */
 export type LogWindow = {
   readonly log: CellLog;
   readonly place: LogPlace;
   readonly first: number;
-  readonly cellWidth: number;
+  readonly columns: readonly { readonly x: number; readonly width: number }[];
   readonly rows: readonly { readonly node: NodeId; readonly cells: readonly LogCell[] }[];
 };
 
-const cellWidthMin = 7;
+/** Holds "(×128)" and "put k4". */
+const narrowWidth = 6;
+/** Long values get wider cells only while this many stay in sight. */
+const cellsMin = 6;
 const cellWidthMax = 30;
-/** Cells grow with their values only while this many stay in sight. */
-const cellsMin = 3;
 const cellsMax = 48;
-/** The width of cells follows the values in this many of the newest positions. */
+/** A value counts as no longer than this when the cells are counted. */
+const longWidth = 17;
+/** The number of cells follows the values in this many of the newest positions. */
 const measuredPositions = 12;
 
 export function logWindow(log: CellLog, place: LogPlace): LogWindow {
-  let widest = 0;
-  for (let position = Math.max(0, log.end - measuredPositions); position < log.end; position++) {
-    const cell = log.nodes.map((node) => log.cellAt(node, position)).find((each) => 'text' in each);
-    widest = Math.max(widest, widthOf(printable(cell?.text ?? '')));
-  }
-  const roomy = Math.floor((place.width + 1) / Math.max(cellsMin, Math.floor(place.width / 18))) - 1;
-  const cellWidth = Math.max(
-    cellWidthMin,
-    Math.min(widest + (log.keptInSight === undefined ? 2 : 3), cellWidthMax, roomy),
-  );
-  const count = Math.min(cellsMax, Math.floor((place.width + 1) / (cellWidth + 1)));
+  let usualWidth = narrowWidth;
+  if (log.isUnderLoad !== true)
+    for (let position = Math.max(0, log.end - measuredPositions); position < log.end; position++) {
+      const cell = log.nodes.map((node) => log.cellAt(node, position)).find((each) => 'text' in each);
+      // A value counts with its brackets, so that its decision changes nothing.
+      if (cell !== undefined) usualWidth = Math.max(usualWidth, textWidthOf(cell) + 2);
+    }
+  const fitting = (width: number): number => Math.floor((place.sureWidth + 1) / (width + 1));
+  const count = Math.min(cellsMax, fitting(narrowWidth), Math.max(cellsMin, fitting(Math.min(usualWidth, longWidth))));
   // The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
   // undecided, they leave half of the cells to the newest decisions.
   const usual = Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2));
@@ -45,8 +47,44 @@ export function logWindow(log: CellLog, place: LogPlace): LogWindow {
     node,
     cells: Array.from({ length: count }, (_, index) => log.cellAt(node, first + index)),
   }));
-  return { log, place, first, cellWidth, rows };
+  const wanted = Array.from({ length: count }, (_, index) =>
+    Math.max(`${log.firstNumber + first + index}`.length, ...rows.map(({ cells }) => wantedWidth(cells[index]))),
+  );
+  const room = place.width + 1 - count;
+  const evenWidth = Math.floor(room / count);
+  // Cells are of one width, unless that cuts a value while others have room to spare.
+  const widths =
+    log.isUnderLoad === true || wanted.every((width) => width <= evenWidth)
+      ? wanted.map(() => Math.min(evenWidth, cellWidthMax))
+      : sharedByNeed(wanted, room);
+  let x = place.x;
+  const columns = widths.map((width) => {
+    x += width + 1;
+    return { x: x - width - 1, width };
+  });
+  return { log, place, first, columns, rows };
 }
+
+function sharedByNeed(wanted: readonly number[], room: number): readonly number[] {
+  const share = evenShare(wanted, room);
+  const widths = wanted.map((width) => Math.min(width, share));
+  const spare = room - widths.reduce((sum, width) => sum + width, 0);
+  return widths.map((width) => width + Math.floor(spare / wanted.length));
+}
+
+/** With the brackets of a vote, and the mark of a wrong value. */
+function wantedWidth(cell: LogCell | undefined): number {
+  if (cell === undefined || !('text' in cell)) return 1;
+  const width = Math.max(1, textWidthOf(cell));
+  return width + (cell.state === 'voted' ? 2 : 0) + (cell.isWrong === true ? 1 : 0);
+}
+
+type FilledCell = Extract<LogCell, { text: string }>;
+
+const isBatch = ({ count = 1 }: FilledCell): boolean => count > 1;
+
+const textWidthOf = (cell: FilledCell): number =>
+  isBatch(cell) && cell.isWrong !== true ? `×${cell.count}`.length : widthOf(printable(cell.text));
 
 export const logValues = (window: LogWindow): readonly Span[] =>
   window.rows.flatMap(({ cells }) => cells.flatMap((cell, index) => valueIn(cell, index, window) ?? []));
@@ -63,56 +101,47 @@ export function paintLog(
   arrangement: Arrangement,
   values: ValuesInSight,
 ): void {
-  const { log, place, first, cellWidth, rows } = window;
-  const xOf = (index: number): number => place.x + index * (cellWidth + 1);
-  const tops = rows.flatMap(({ node }) => arrangement.cards.get(node)?.y ?? []);
-  const numbersY = Math.min(...tops) - 1;
-  const hasNumbers = place.isBeside && !arrangement.walls.some(({ y }) => y === numbersY);
-  for (let index = 0; hasNumbers && index < (rows[0]?.cells.length ?? 0); index++) {
+  const { log, place, first, columns, rows } = window;
+  const { isUnderLoad = false } = log;
+  for (const [index, { x, width }] of columns.entries()) {
     const number = `${log.firstNumber + first + index}`;
-    const x = xOf(index) + Math.max(0, (cellWidth - number.length) >> 1);
-    grid.put(x, numbersY, number, 'dim', cellWidth);
-    if (index === 0) grid.put(x - log.title.length - 1, numbersY, log.title, 'dim');
+    // Half a number would be a wrong one.
+    if (number.length <= width) grid.put(x, place.y, centred(number, width), 'dim');
   }
+  const isTitleRow = [...arrangement.cards.values()].every(({ y, wire }) => wire.column === 'left' || y !== place.y);
+  if (isTitleRow) grid.put(place.x - log.title.length - 1, place.y, log.title, 'dim');
   for (const [row, { node, cells }] of rows.entries()) {
     const [card, at] = [cards.find((each) => each.node === node), arrangement.cards.get(node)];
     if (card === undefined || at === undefined) continue;
-    const y = place.isBeside ? at.wire.y : place.y + row;
-    if (!place.isBeside) {
-      grid.put(1, y, card.name, card.presence === 'dead' ? 'bad' : 'bold');
-      const number = `${log.title} ${log.firstNumber + first}`;
-      const text = number.length < positionWidth ? number : `#${log.firstNumber + first}`;
-      grid.put(place.x - positionWidth, y, alignRight(text, positionWidth - 1), 'dim');
-    }
+    const y = place.isBeside ? at.wire.y : place.y + 1 + row;
+    if (!place.isBeside) grid.put(1, y, card.name, card.presence === 'dead' ? 'bad' : 'bold');
     for (const [index, cell] of cells.entries()) {
-      const { text, look } = cellSpan(cell, valueIn(cell, index, window), cellWidth, values);
-      grid.put(
-        xOf(index),
-        y,
-        text,
-        look === 'faint' || look === 'bad' || look === 'badChip' ? look : (staleLook(card) ?? look),
-      );
-      if (cell.state === 'voted' && place.isBeside && at.height > 1)
-        grid.put(xOf(index), y + 1, centred(cell.ballot, cellWidth), 'dim');
+      const { x = 0, width = 0 } = columns[index] ?? {};
+      const value = valueIn(cell, index, window);
+      const isInConflict = value !== null && values.isInConflict(value);
+      const { text, look } = cellSpan(cell, width, { isInConflict, isUnderLoad, values });
+      grid.put(x, y, text, look === 'faint' || look === 'bad' || look === 'badChip' ? look : (staleLook(card) ?? look));
+      const hasRowBelow = place.isBeside && at.height > 1 && !isUnderLoad;
+      if (cell.state === 'voted' && hasRowBelow && widthOf(cell.ballot) <= width)
+        grid.put(x, y + 1, centred(cell.ballot, width), 'dim');
     }
   }
 }
 
-function cellSpan(cell: LogCell, value: Span | null, width: number, values: ValuesInSight): Span {
-  switch (cell.state) {
-    case 'empty':
-      return span(centred('·', width), 'faint');
-    case 'snapshot':
-      return span('░'.repeat(width), 'good');
-    case 'voted':
-      return cell.isWrong === true
-        ? span(centred(`!(${values.cut(cell.text || '?', width - 3)})`, width), 'bad')
-        : span(centred(`(${values.cut(cell.text || '?', width - 2)})`, width), 'voted');
-    case 'decided':
-      return cell.isWrong === true || (value !== null && values.isInConflict(value))
-        ? span(centred(`!${values.cut(cell.text, width - 1)}`, width), 'badChip')
-        : span(centred(values.cut(cell.text || '✓', width), width), 'goodChip');
-  }
+type CellContext = { readonly isInConflict: boolean; readonly isUnderLoad: boolean; readonly values: ValuesInSight };
+
+function cellSpan(cell: LogCell, width: number, { isInConflict, isUnderLoad, values }: CellContext): Span {
+  if (!('text' in cell))
+    return cell.state === 'empty' ? span(centred('·', width), 'faint') : span('░'.repeat(width), 'good');
+  const isWrong = cell.isWrong === true || isInConflict;
+  const isVote = cell.state === 'voted';
+  const room = width - (isVote ? 2 : 0) - (isWrong ? 1 : 0);
+  // Under load, pieces of commands would flicker by. But a wrong value must be told from the right one.
+  const isCount =
+    !isWrong && (isBatch(cell) || (isUnderLoad && cell.count === 1 && widthOf(printable(cell.text)) > room));
+  const text = isCount ? `×${cell.count}` : values.cut(cell.text || (isVote ? '?' : '✓'), room);
+  const look = isVote ? (isWrong ? 'bad' : 'voted') : isWrong ? 'badChip' : 'goodChip';
+  return span(centred(`${isWrong ? '!' : ''}${isVote ? `(${text})` : text}`, width), look);
 }
 
 function centred(text: string, width: number): string {

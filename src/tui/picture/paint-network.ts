@@ -4,7 +4,7 @@ import type { LookName } from '../terminal/look.js';
 import { truncate, widthOf } from '../terminal/width.js';
 import type { Arrangement, Wire } from './arrange.js';
 import type { Grid } from './grid.js';
-import { labelText } from './label-text.js';
+import { labelPadding, labelText } from './label-text.js';
 import type { Picture } from './model.js';
 import type { Network } from './network.js';
 import { paintWalls } from './paint-walls.js';
@@ -158,14 +158,17 @@ function paintLabel(grid: Grid, route: Route, scene: NetworkScene, isLit: boolea
   const sharesRow = wall === null && isSending && y === wire.y;
   const length = Math.abs(wire.portX - mouth) + 1 - (sharesRow || wall !== null ? 1 : 0);
   const cards = picture.groups.flatMap((group) => group.cards);
-  const { text, below } = labelText(route, length - 3, {
+  const room = length - 1 - labelPadding;
+  const { text, below } = labelText(route, room, {
     nameOf: (node) => cards.find((card) => card.node === node)?.name ?? '',
     isWireShared: (node) => (arrangement.cards.get(node)?.wire.nodes.length ?? 1) > 1,
     values,
   });
   // What ends at a wall has its label on the sender's wire, so it points away from the card.
   const head = wall !== null ? (isLeft ? '▸' : '◂') : state === 'lost' ? '✕' : isLeft ? '◀' : '▶';
-  const body = text === '' ? head : isLeft === (wall === null) ? `${head} ${text} ` : ` ${text} ${head}`;
+  const spaces = text === '' ? 0 : length - 1 - widthOf(text);
+  const [inner, outer] = [spaces > 0 ? ' ' : '', spaces > 1 ? ' ' : ''];
+  const body = isLeft === (wall === null) ? head + inner + text + outer : outer + text + inner + head;
   const slack = Math.max(0, length - widthOf(body));
   const offset = Math.round(slack * labelProgress(route));
   const look = lookOf(route);

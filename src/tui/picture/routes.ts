@@ -13,6 +13,10 @@ import type { Network, ShownMessage } from './network.js';
 export type Route = {
   readonly messages: readonly ShownMessage[];
   readonly label: MessageLabel;
+  /** How many the label stands for: copies of messages, or the commands or answers in them. */
+  readonly count: number;
+  /** The number of messages, at the end of the list, that are unlike the label and have no row for their own. */
+  readonly otherCount: number;
   readonly state: ShownMessage['state'];
   /** The wire that has the label: the receiver's, or the sender's if the messages end at `wall`. */
   readonly wire: Wire;
@@ -43,7 +47,8 @@ export function routesOf(
     const convoys = getOrAdd(convoysByWire, wall === null ? to : from, () => []);
     const label = labels.get(message.message) ?? picture.labelOf(message.message);
     labels.set(message.message, label);
-    convoys.push({ messages: [message], label, state: message.state, wall });
+    const count = message.copies * (label.count ?? 1);
+    convoys.push({ messages: [message], label, count, otherCount: 0, state: message.state, wall });
     sending.add(from);
   }
   return [...convoysByWire].flatMap(([wire, single]) => {
@@ -74,15 +79,18 @@ function wallBetween(
   return walls.find((wall) => (own < other ? wall.above : wall.below) === own) ?? null;
 }
 
-const unlikeLabel: MessageLabel = { name: '', detail: '', look: 'plain' };
-
 // What messages must have in common to share a label, from the most to the least.
-const isRepeated = (convoy: Convoy): string => `${convoy.messages[0]?.from} ${readsAlike(convoy)}`;
-const readsAlike = ({ label }: Convoy): string => `${label.name} ${label.detail} ${label.note}`;
-const hasSameName = ({ label }: Convoy): string => label.name;
+const isRepeated = (convoy: Convoy): string => `${convoy.messages[0]?.from} ${hasSameBallot(convoy)}`;
+const readsAlike = (convoy: Convoy): string => `${hasSameBallot(convoy)} ${convoy.label.detail}`;
+const hasSameBallot = (convoy: Convoy): string => `${hasSameVerb(convoy)} ${convoy.label.ballot}`;
+const hasSameVerb = ({ label }: Convoy): string => `${label.name} ${label.reportsVote === true}`;
+
+/** More labels stand at one card only if they differ in verb, ballot or fate. */
+const calmRowsMax = 3;
 
 /** Merges messages until there is a row for each label. The selected message keeps its own, and lost ones go first. */
 function merged(single: readonly Convoy[], rows: number, selectedKey: string | null): readonly Convoy[] {
+  if (single.length === 1) return single;
   const isSelected = ({ messages }: Convoy): boolean => messages[0]?.key === selectedKey;
   const mergedBy = (convoys: readonly Convoy[], likeness: (convoy: Convoy) => string): readonly Convoy[] => {
     const groups = new Map<string, Convoy[]>();
@@ -96,40 +104,47 @@ function merged(single: readonly Convoy[], rows: number, selectedKey: string | n
   const onTheirWay = ordered.filter(({ state }) => state !== 'lost');
   const rest = onTheirWay.length > 0 ? onTheirWay : ordered;
   // Labels beside the edges of a frame could be taken for the neighbour's, so only unlike messages stand there.
-  const innerRows = Math.max(1, rows - 2);
+  const innerRows = Math.min(calmRowsMax, Math.max(1, rows - 2));
+  const bySender = mergedBy(ordered, isRepeated);
   const attempts = [
-    [ordered, isRepeated, innerRows],
-    [ordered, readsAlike, rows],
-    [rest, readsAlike, rows],
-    [rest, hasSameName, rows],
+    [bySender, isRepeated, innerRows],
+    [bySender, readsAlike, Math.min(calmRowsMax, rows)],
+    [ordered, hasSameBallot, rows],
+    [rest, hasSameBallot, rows],
+    [rest, hasSameVerb, rows],
   ] as const;
   for (const [convoys, likeness, rowsMax] of attempts) {
     const result = mergedBy(convoys, likeness);
     if (result.length <= rowsMax) return result;
   }
-  const others = onTheirWay.filter((convoy) => !isSelected(convoy));
-  // What goes to a wall cannot share a label with what arrives.
-  const arriving = others.filter(({ wall }) => wall === null);
-  const lastOthers = arriving.length > 0 ? [joined(arriving)] : mergedBy(others, () => '');
-  const last = [...ordered.filter(isSelected), ...lastOthers];
-  return (last.length > 0 ? last : mergedBy(ordered, () => '')).slice(0, rows);
+  const weight = (convoy: Convoy): number => (isSelected(convoy) ? Number.MAX_SAFE_INTEGER : weightOf(convoy));
+  const ranked = [...mergedBy(rest, hasSameVerb)].sort((one, other) => weight(other) - weight(one));
+  const shown = ranked.slice(0, rows);
+  // What arrives and has no row is counted on the last label of what arrives, and its path stays lit.
+  const others = ranked.slice(rows).flatMap(({ wall, messages }) => (wall === null ? messages : []));
+  const last = shown.findLast((convoy) => convoy.wall === null && !isSelected(convoy));
+  return shown.map((convoy) =>
+    convoy === last ? { ...convoy, messages: [...convoy.messages, ...others], otherCount: others.length } : convoy,
+  );
 }
 
-/** One label for several convoys. It says only what is true of all. */
+const looksByWeight: readonly MessageLabel['look'][] = ['good', 'warn', 'accent', 'voted'];
+
+/** Which labels keep a row: what arrives before what ends at a wall, a reported vote, and then the later phase. */
+const weightOf = ({ label, wall }: Convoy): number =>
+  (wall === null ? 100 : 0) + (label.reportsVote === true ? 10 : 0) + looksByWeight.indexOf(label.look);
+
+/** One label for convoys with one verb and one fate. It keeps the words that all have, and lists the slots of each. */
 function joined(convoys: readonly Convoy[]): Convoy {
   const [first] = convoys;
   if (first === undefined) throw new Error('There are no messages to join.');
   if (convoys.length === 1) return first;
-  const { name, detail, note = '', look } = first.label;
-  const isSameName = convoys.every(({ label }) => label.name === name);
-  const isSame = isSameName && convoys.every(({ label }) => label.detail === detail);
-  const label = isSame
-    ? { name, detail, note: convoys.every(({ label }) => label.note === note) ? note : '', look }
-    : isSameName
-      ? { name, detail: '', look }
-      : unlikeLabel;
-  const state = convoys.every((each) => each.state === first.state) ? first.state : 'flying';
-  return { messages: convoys.flatMap(({ messages }) => messages), label, state, wall: first.wall };
+  const common = (part: 'detail' | 'note' | 'ballot'): string =>
+    convoys.every(({ label }) => label[part] === first.label[part]) ? (first.label[part] ?? '') : '';
+  const slots = convoys.flatMap(({ label }) => label.slots ?? []);
+  const label = { ...first.label, detail: common('detail'), note: common('note'), ballot: common('ballot'), slots };
+  const count = convoys.reduce((sum, each) => sum + each.count, 0);
+  return { ...first, messages: convoys.flatMap(({ messages }) => messages), label, count };
 }
 
 /** The first message whose label stands at this position; null if there is none. */

@@ -2,7 +2,6 @@
  * Decides the height of the picture: which cards stand above which, and in what form. As room gets short, timers go,
  * then clients and learners shrink to lines and cells, and only then do the other cards lose rows and frames.
  */
-import type { NodeId } from '../../paxos/ballot.js';
 import { widthOf } from '../terminal/width.js';
 import type { Card, CardGroup, PictureColumn, Picture } from './model.js';
 
@@ -86,8 +85,6 @@ type Room = {
   readonly heightMax: number;
   /** The poorest form that major groups may take. */
   readonly poorest: CardForm;
-  /** The nodes that need a row to themselves, for the cells of a log beside them. */
-  readonly rowed: readonly NodeId[];
 };
 
 /** The richest stacking that fits; null if there is none. */
@@ -109,7 +106,7 @@ const formRanks = { framed: 0, line: 1, cell: 2 };
 function stackAt(
   groups: GroupsByColumn,
   chosen: { readonly [Name in PictureColumn]: Level },
-  { widths, rowed }: Room,
+  { widths }: Room,
 ): Stacking {
   const { freeColumn, sides } = partitionOf(groups);
   const lastGroups = new Map<PictureColumn, CardGroup>();
@@ -122,8 +119,7 @@ function stackAt(
       lastGroups.set(column, group);
       const title = isFirstFree ? `${group.title} reach all sides` : hasTitle ? group.title : null;
       const size = group.isMinor ? chosen[column].minor : chosen[column].major;
-      const isRowed = size.form === 'cell' && cards.some(({ node }) => rowed.includes(node));
-      return [stackOf(group, cards, title, isRowed ? line : size, widths[column])];
+      return [stackOf(group, cards, title, size, widths[column])];
     });
   const bands = sides.map(
     (side): Band => ({

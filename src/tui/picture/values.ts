@@ -55,7 +55,7 @@ export class ValuesInSight {
 const conflicting = (value: Span): Span => ({ ...value, look: 'bad' });
 
 /** The width to which the widest must be cut, so that all fit. */
-function evenShare(widths: readonly number[], room: number): number {
+export function evenShare(widths: readonly number[], room: number): number {
   let rest = room;
   for (const [index, width] of [...widths].sort((one, other) => one - other).entries()) {
     const share = Math.floor(rest / (widths.length - index));

@@ -272,7 +272,14 @@ export const tourSteps: readonly TourStep[] = [
   },
   {
     name: 'no-op',
-    setup: { type: 'preset', name: 'skip-slot', isSimulated: true, pausesAt: 'slot-accept' },
+    setup: {
+      type: 'preset',
+      name: 'skip-slot',
+      isSimulated: true,
+      // Three replicas and the values A and B fit on 80x24. The leader dies once its first proposal has gone to all.
+      set: ['f=1', 'batch=1', 'clients=[{lanes: [[A]]}, {lanes: [[B]]}]', 'crashes.0.nth=4'],
+      pausesAt: 'slot-accept',
+    },
     task:
       'A log runs Paxos once per slot. This leader skips slot 0, and dies. Go on (Z), list the slots (4), and ' +
       'select slot 0 (g). What fills it?',
@@ -306,6 +313,8 @@ type TourSetup =
       readonly type: 'preset';
       readonly name: string;
       readonly isSimulated: boolean;
+      /** Changes to the preset, as after `--set`. */
+      readonly set?: readonly string[];
       readonly pausesAt: RuleMessageType;
     };
 

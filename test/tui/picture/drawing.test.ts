@@ -75,7 +75,7 @@ describe('without colours, the picture shows', () => {
       'the leader and the decided slots',
       'replicas',
       { untilMs: 20_000 },
-      /LEADER[\s\S]*│ +cas A 9 10 +append A 1 +delete A/,
+      /LEADER[\s\S]*│ +put A 9 +cas A 9 10 +append A 1 +delete A/,
     ],
     [
       "a dead leader's followers wait",
@@ -123,7 +123,12 @@ describe('without colours, the picture shows', () => {
       /│●─* p0→a2 a3 prepare.*[\s\S]*═ ✕ ═/,
     ],
     ['rival ballots apart', 'run2', { untilMs: 2_300 }, /(?:p\d(?:→a\d)? prepare 1\.p\d ▶.*\n.*){3}/],
-    ['the newest values of the learners', 'multicast', { untilMs: 30_000 }, /learned 200[\s\S]*✓ all learned/],
+    [
+      'the newest values of the learners',
+      'multicast',
+      { untilMs: 30_000 },
+      /200 values[\s\S]*line +187 [\s\S]*l2 +\d+ /,
+    ],
     [
       'rates, if the trace has no messages',
       'replicas',

@@ -33,7 +33,12 @@ export const textOf = (painted: Painted | null): string => painted?.rows.join('\
 /** A label as it is read. `reached` are the cards at the end of its line, and `joined` those with a line to its start. */
 export type ReadMessage = {
   readonly label: string;
+  /** What follows the names, and the rest of it in the next row. */
+  readonly words: string;
+  readonly below: string;
   readonly senders: readonly string[];
+  /** Whether the label lacks the room for its senders, or counts further messages. */
+  readonly hasUnnamed: boolean;
   readonly namedReceivers: readonly string[] | null;
   readonly reached: readonly string[];
   readonly joined: readonly string[];
@@ -43,10 +48,15 @@ export type ReadMessage = {
 /** A node's label, or a friend of the playground. */
 const name = String.raw`(?:[a-z]+\d+|Amy|Ben|Cal|Dan|Eva)`;
 const names = `${name}(?:[ -]${name}(?![.\\w]))*`;
-const labelPattern = new RegExp(`(?:^|[─┄~◀◂✕])? (${names})(?:→(${names}))?`);
+const labelPattern = new RegExp(`^[─┄~◀◂▸✕● ]*(${names})(?:→(${names}))?`);
+
+const endsPattern = new RegExp(`^${names}(?:→${names}(?:, ${names}→${names})*)? ?`);
 
 /** Of the layout, this knows only the columns at which the wires begin and end. */
-export function readMessages({ rows, arrangement: { networkX, wires, cards } }: Painted): readonly ReadMessage[] {
+export function readMessages({
+  rows,
+  arrangement: { networkX, wires, cards, captionY },
+}: Painted): readonly ReadMessage[] {
   const halves = (['left', 'right'] as const).flatMap((column) => {
     const wire = wires.find((each) => each.column === column);
     if (wire === undefined) return [];
@@ -56,7 +66,7 @@ export function readMessages({ rows, arrangement: { networkX, wires, cards } }: 
     return rows.map((row, y) => ({
       y,
       text: column === 'left' ? row.slice(portX, networkX) : row.slice(networkX + 1, portX + 1),
-      isJoined: (column === 'left' ? '─╯╮┤┴┬┼' : '─╰╭├┴┬┼').includes(row[networkX] ?? ''),
+      isJoined: y !== captionY && (column === 'left' ? '─╯╮┤┴┬┼' : '─╰╭├┴┬┼').includes(row[networkX] ?? ''),
       hasDot: row[portX] === '●',
       cards: cardsBeside(rows, y, left, right),
     }));
@@ -66,18 +76,25 @@ export function readMessages({ rows, arrangement: { networkX, wires, cards } }: 
   const parts = halves.flatMap((half) => half.text.split(/(?<=→[^,]*),(?= [^,]*→)/).map((part) => ({ half, part })));
   return parts.flatMap(({ half, part }): ReadMessage[] => {
     const [, senders, receivers] = labelPattern.exec(part) ?? [];
-    if (senders === undefined || !half.isJoined || /^[─┄~ ●▸◂]*┃/.test(half.text)) return [];
+    if ((senders === undefined && !/[▶◀✕]|\p{L}/u.test(part)) || !half.isJoined || /^[─┄~ ●▸◂]*┃|\d\/s/.test(half.text))
+      return [];
     let [top, bottom] = [half.y, half.y];
     while (leadsDown(top - 1)) top--;
     while (leadsDown(bottom)) bottom++;
     const endsAtWall = !/[▶◀✕]/.test(half.text);
     const hasCross = rows.slice(top, bottom + 1).some((row) => row[networkX] === '✕');
     const isBroken = /[┄~]/.test(half.text.replace(/ .* /, '')) && !half.text.includes('✕');
+    const next = halves[halves.indexOf(half) + 1];
+    const below = next?.y === half.y + 1 && !next.isJoined ? next.text.trim() : '';
+    const words = half.text.replace(/^[─┄~◀◂▸✕● ]+|[─┄~▶◂▸✕● ]+$/g, '').replace(endsPattern, '');
     const starts = halves.filter(({ y, isJoined, hasDot }) => y >= top && y <= bottom && isJoined && hasDot);
     return [
       {
         label: half.text,
-        senders: expanded(senders),
+        words: words.endsWith('-') ? words + below : words,
+        below,
+        senders: senders === undefined ? [] : expanded(senders),
+        hasUnnamed: senders === undefined || / \+\d/.test(half.text),
         namedReceivers: receivers === undefined ? null : expanded(receivers),
         reached: endsAtWall || isBroken ? [] : half.cards,
         joined: endsAtWall ? (hasCross && half.hasDot ? half.cards : []) : starts.flatMap((start) => start.cards),

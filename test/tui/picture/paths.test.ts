@@ -63,7 +63,11 @@ describe('while p0 asks the acceptors for promises', async () => {
     ['a path without its start', (text) => text.replace('│●', '│─'), /does not leave p0/],
     ['a gap in the network', (text) => text.replace(/(?<=^.{30,45})│/m, '┊'), /does not leave p0/],
     ['a path to the wrong card', (text) => text.replace('╭ a1 ', '╭ l4 '), /was not sent/],
-    ['a missing message', (text) => text.replace('p0 prepare', '──────────'), /is not drawn/],
+    [
+      'a missing message',
+      (text) => text.replace(/p0 prepare[^▶]*▶/, (label) => '─'.repeat(label.length)),
+      /is not drawn/,
+    ],
   ])('the comparison rejects %s', (_, change, complaint) => {
     expect(untruths(painted, moment)).toEqual([]);
     expect(untruths(changed(change), moment).join('\n')).toMatch(complaint);

@@ -35,8 +35,13 @@ describe.each([
       for (const { key, from, to, message } of state.messages) {
         const picture = painted(state, { size, key });
         const lit = readMessages(picture).filter(({ reached, joined }) => reached.length > 0 && joined.length > 0);
-        const ends = lit.map(({ senders, joined, reached }) => ({ senders, joined, reached }));
-        expect(ends, textOf(picture)).toEqual([{ senders: [from], joined: [from], reached: [to] }]);
+        const ends = lit.map(({ senders, joined, reached }) => ({
+          // Where room is short, the sender's name yields to the value.
+          others: senders.filter((sender) => sender !== from),
+          joined,
+          reached,
+        }));
+        expect(ends, textOf(picture)).toEqual([{ others: [], joined: [from], reached: [to] }]);
         seen.add(message.type);
       }
       const { deliverCommand = '', duplicateCommand = '' } = state.messages[move % 3] ?? state.messages[0] ?? {};

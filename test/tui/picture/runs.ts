@@ -24,6 +24,13 @@ import { factsOf, feedOf, stateAt } from '../scene.js';
 
 export const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
+/** What the key `b` asks for. */
+export const load: WorldRequest = {
+  type: 'load',
+  client: null,
+  workload: { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 },
+};
+
 type RunPlan = {
   readonly seed?: number;
   readonly untilMs: number;

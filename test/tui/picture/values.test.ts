@@ -43,13 +43,14 @@ test('different values never read the same, whatever room each has', () => {
 function readValues({ picture, arrangement, rows }: Painted): readonly (readonly [string, string])[] {
   const pairs: [string, string][] = [];
   if (picture.log !== null && arrangement.log !== null) {
-    const { place, cellWidth, rows: logRows } = logWindow(picture.log, arrangement.log);
+    const { place, columns, rows: logRows } = logWindow(picture.log, arrangement.log);
     for (const [row, { node, cells }] of logRows.entries()) {
-      const y = place.isBeside ? (arrangement.cards.get(node)?.wire.y ?? 0) : place.y + row;
+      const y = place.isBeside ? (arrangement.cards.get(node)?.wire.y ?? 0) : place.y + 1 + row;
       for (const [index, cell] of cells.entries()) {
-        const x = place.x + index * (cellWidth + 1);
-        const text = rows[y]?.slice(x, x + cellWidth).trim() ?? '';
-        if ('text' in cell && cell.text !== '') pairs.push([text.replace(/^\((.*)\)$/, '$1'), cell.text]);
+        const { x = 0, width = 0 } = columns[index] ?? {};
+        const text = rows[y]?.slice(x, x + width).trim() ?? '';
+        if ('text' in cell && cell.text !== '' && !/^\(?×\d+\)?$/.test(text))
+          pairs.push([text.replace(/^\((.*)\)$/, '$1'), cell.text]);
       }
     }
   }
@@ -78,7 +79,7 @@ const longClients = `clients=[${[1, 2, 3, 4].map((index) => `{value: "a value th
 test.each([
   ['run2', [longClients]],
   ['replicas', []],
-  ['multicast', ['values=3']],
+  ['multicast', [`clients=[{values: [${[1, 2, 3, 4, 5, 6].map((index) => `long value number ${index} of 6`)}]}]`]],
   ['multiple-clients-multiple-requests', []],
 ])('no two different values in sight read the same in %s', async (preset, overrides) => {
   let cutCount = 0;

@@ -1,9 +1,9 @@
 /** The picture of an atomic broadcast: a column for each role, and the newest values of each learner as cells. */
-import { ballotText, wordingIn } from '../../../views/cluster/node-cells.js';
+import { ballotText } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
-import { wholeBatchWords } from '../../../views/words/log-words.js';
 import {
   type CardContent,
+  inEdge,
   minor,
   nothing,
   progressOf,
@@ -11,14 +11,15 @@ import {
   timerRow,
   withTopic,
 } from '../../../tui/picture/cards.js';
-import { decisionSpan, type Picture, span } from '../../../tui/picture/model.js';
+import { type Picture, type Span, span } from '../../../tui/picture/model.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import {
+  batchSpan,
+  batchText,
   decidedSlotsText,
   diedAsLeader,
-  isLeading,
   lacksLeader,
-  leadingRow,
+  leadOf,
   leadingStanding,
   slotMessageLabel,
   slotQuorums,
@@ -38,32 +39,52 @@ export const broadcastPicture = (facts: RunFacts): Picture => ({
 const slotsBelow = (end: number | null | undefined): string => (end == null || end === 0 ? '' : `0..${end - 1}`);
 
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
-  const ballot = textRow(isLeading(node) ? 'ballot' : 'follows', span(ballotText(node.ballot, facts)));
-  const busy = leadingRow(node, facts) ?? timerRow(node, facts);
+  const { ballot, proposal, meter } = leadOf(node, 'value', facts);
+  const followed = node.ballot === null ? nothing : span(ballotText(node.ballot, facts));
+  const follows = ballot === '' ? textRow('follows', followed) : null;
+  const proposes = proposal && textRow('proposes', proposal);
   const slot = node.replica?.lastDecidedSlot ?? null;
   const value = slot === null ? null : progressOf(node, facts).entryAt(slot)?.value;
-  const decided = textRow(
-    'decided',
+  const decision: Span =
     value == null
-      ? span(`slot ${slot}`, 'good')
-      : decisionSpan(wholeBatchWords(value, wordingIn(facts).textOf), `slot ${slot}`),
-  );
+      ? span(slot === null ? '' : `slot ${slot}`, 'good')
+      : { ...batchSpan(batchText(value, facts), 'value'), look: 'good', decides: `slot ${slot}` };
+  const decided = textRow('decided', decision);
+  const busy = meter === null ? timerRow(node, facts) : proposes === null ? meter : inEdge('lower', meter);
+  const known = slot === null ? [] : [span(' ✓', 'dim'), decision];
   return {
     standing: leadingStanding(node, facts) ?? span('standby', 'dim'),
+    tag: ballot,
     isLeader: node.isLeader || diedAsLeader(node, facts),
-    rows: [minor(ballot), ...(busy === null ? [] : [busy]), ...(slot === null ? [] : [decided])],
-    summary: busy ?? (slot === null ? ballot : decided),
-    brief: node.ballot === null ? nothing : span(ballotText(node.ballot, facts)),
+    rows: [follows, proposes, busy, slot === null && follows !== null ? null : decided].filter((row) => row !== null),
+    summary: proposes ?? meter ?? follows ?? decided,
+    lines: [
+      follows === null
+        ? [span(ballot), ...(proposal === null ? known : [span(' '), proposal])]
+        : [span('follows ', 'dim'), followed],
+    ],
+    brief: followed,
   };
 }
 
 function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
   const slot = node.replica?.lastAcceptedSlot ?? null;
-  const promised = textRow('promised', withTopic('promise', span(ballotText(node.promisedBallot, facts))));
-  const voted = textRow('voted', withTopic(`slot ${slot}`, span(slot === null ? '' : `slot ${slot}`, 'voted')));
+  const ballot = ballotText(node.promisedBallot, facts);
+  const promise = ballot === '' ? nothing : withTopic('promise', span(ballot));
+  const vote = slot === null ? nothing : withTopic(`slot ${slot}`, span(`slot ${slot}`, 'voted'));
+  const voted = textRow('voted', vote);
+  const decided = textRow('decided', span(slotsBelow(node.replica?.decidedBelow), 'good'));
   return {
-    rows: [promised, voted, minor(textRow('decided', span(slotsBelow(node.replica?.decidedBelow), 'good')))],
-    summary: slot === null ? promised : voted,
-    brief: slot === null ? nothing : span(`(${slot})`, 'voted'),
+    rows: [inEdge('upper', textRow('promised', promise)), voted, minor(decided)],
+    summary: voted,
+    lines:
+      slot === null
+        ? [[span('promised ', 'dim'), promise], [promise]]
+        : [
+            [span('promised ', 'dim'), promise, span(' voted ', 'dim'), vote],
+            [promise, span(' voted ', 'dim'), vote],
+            [promise, span(' '), vote],
+          ],
+    brief: slot === null ? nothing : span(`(#${slot})`, 'voted'),
   };
 }

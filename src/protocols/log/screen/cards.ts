@@ -1,10 +1,9 @@
 /** The picture of a replicated log: clients, replicas, and each replica's slots as a row of cells. */
 import { maxOf } from '../../../collections/long-lists.js';
-import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { ballotText, logViewOf } from '../../../views/cluster/node-cells.js';
 import { type NodeView, slotsBehind } from '../../../views/trace/node-view.js';
-import { wholeBatchWords, wholeOperation } from '../../../views/words/log-words.js';
+import { wholeOperation } from '../../../views/words/log-words.js';
 import { plainResult } from '../../../views/words/recorded-words.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { loadCaptions } from '../../../tui/picture/load-caption.js';
@@ -19,27 +18,29 @@ import {
   timerRow,
   withTopic,
 } from '../../../tui/picture/cards.js';
-import { type LogCell, type Picture, type Span, span, decisionSpan, valueSpan } from '../../../tui/picture/model.js';
+import { type LogCell, type Picture, type Span, span, valueSpan } from '../../../tui/picture/model.js';
 import { nodeLabelIn, type RunFacts } from '../../../tui/state/facts.js';
 import { storeFootnote } from './store-rows.js';
 import { logRoleText } from '../view/cells.js';
 import {
+  batchSpan,
+  batchText,
   decidedSlotsText,
   diedAsLeader,
   isLeading,
   lacksLeader,
-  leadingRow,
+  leadOf,
   leadingStanding,
   slotMessageLabel,
   slotQuorums,
 } from '../../slots/screen/cards.js';
 import { isCatchingUp } from '../../slots/view/standing.js';
-import { storedAsText } from '../../../paxos/encoding/value-bytes.js';
 
 export function logPicture(facts: RunFacts): Picture {
   const replicas = nodesWithRole(facts, 'replica');
   const clients = nodesWithRole(facts, 'client').map((node) => cardOf(node, facts, clientContent(node, facts)));
-  const cards = replicas.map((node) => cardOf(node, facts, replicaContent(node, facts)));
+  const isUnderLoad = nodesWithRole(facts, 'client').some(({ client }) => client?.workload?.type === 'load');
+  const cards = replicas.map((node) => cardOf(node, facts, replicaContent(node, isUnderLoad, facts)));
   const tops = replicas.flatMap(({ replica }) => [replica?.lastAcceptedSlot ?? -1, replica?.lastDecidedSlot ?? -1]);
   return {
     groups: [
@@ -47,12 +48,21 @@ export function logPicture(facts: RunFacts): Picture {
         title: 'CLIENTS',
         cards: clients,
         bodyRows: 2,
-        textWidth: 12,
+        textWidth: 10,
         briefWidth: 6,
         column: 'left',
         isMinor: true,
       } as const,
-      { title: 'REPLICAS', cards, bodyRows: 3, textWidth: 22, briefWidth: 7, column: 'right', isMinor: false } as const,
+      {
+        title: 'REPLICAS',
+        cards,
+        bodyRows: 3,
+        spareRows: 1,
+        textWidth: 20,
+        briefWidth: 7,
+        column: 'right',
+        isMinor: false,
+      } as const,
     ].filter((group) => group.cards.length > 0),
     log: {
       title: 'slot',
@@ -60,6 +70,7 @@ export function logPicture(facts: RunFacts): Picture {
       nodes: replicas.map(({ node }) => node),
       end: maxOf(tops, -1) + 1,
       decidedEnd: (logViewOf(facts).lastDecidedSlot ?? -1) + 1,
+      isUnderLoad,
       cellAt: (node, slot) => slotCell(node, slot, facts),
     },
     captions: withCellLegend(loadCaptions(facts)),
@@ -77,63 +88,63 @@ const withCellLegend = (captions: Picture['captions']): Picture['captions'] => [
   ...captions,
 ];
 
-/** A batch stays in sight for many frames, in the row of each replica, and a large one is slow to read. */
-const cellTexts = new Map<string, string>();
-const cellTextsMax = 64;
-
-function cellText(batch: string): string {
-  const text = getOrAdd(cellTexts, batch, () => wholeBatchWords(batch, storedAsText));
-  keepNewest(cellTexts, cellTextsMax);
-  return text;
-}
-
 function slotCell(node: NodeId, slot: number, facts: RunFacts): LogCell {
   const replica = facts.cluster.nodes.get(node)?.replica;
   if (slot < (replica?.snapshotSlot ?? 0)) return { state: 'snapshot' };
   const entry = progressOf({ node }, facts).entryAt(slot);
-  const text = entry?.value == null ? '' : cellText(entry.value);
-  if (entry?.isDecided === true) return { state: 'decided', text: text || commonDecisionText(slot, facts) };
-  if (slot <= (replica?.lastAppliedSlot ?? -1)) return { state: 'decided', text: commonDecisionText(slot, facts) };
-  return entry === null ? { state: 'empty' } : { state: 'voted', text, ballot: ballotText(entry.ballot, facts) };
+  const read = (value: string | null | undefined) => (value == null ? { text: '' } : batchText(value, facts));
+  // A replica may execute a slot without reporting its value. Other nodes report it then.
+  const commonDecision = () => facts.slots.slotAt(slot)?.decision?.value;
+  if (entry?.isDecided === true) return { state: 'decided', ...read(entry.value ?? commonDecision()) };
+  if (slot <= (replica?.lastAppliedSlot ?? -1)) return { state: 'decided', ...read(commonDecision()) };
+  if (entry === null) return { state: 'empty' };
+  return { state: 'voted', ...read(entry.value), ballot: ballotText(entry.ballot, facts) };
 }
 
-/** The decision of a slot that a replica has executed without reporting its value, as other nodes report it. */
-function commonDecisionText(slot: number, { slots }: RunFacts): string {
-  const value = slots.slotAt(slot)?.decision?.value;
-  return value == null ? '' : cellText(value);
-}
-
-function replicaContent(node: NodeView, facts: RunFacts): CardContent {
+function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): CardContent {
   const { replica } = node;
   if (replica === null) return { rows: [], summary: textRow(''), brief: nothing };
   const { lastAppliedSlot, lastDecidedSlot } = replica;
   const lag = slotsBehind(replica, logViewOf(facts));
   const cell = lastDecidedSlot === null ? null : slotCell(node.node, lastDecidedSlot, facts);
-  const value = cell?.state === 'decided' && cell.text !== '' ? cell.text : null;
-  const decided = textRow(
-    'decided',
-    value === null
-      ? span(lastDecidedSlot === null ? '' : `slot ${lastDecidedSlot}`, 'good')
-      : decisionSpan(value, `slot ${lastDecidedSlot}`),
-  );
+  const slot = `slot ${lastDecidedSlot}`;
+  const decision: Span | null =
+    cell?.state === 'decided' && cell.text !== ''
+      ? { ...batchSpan(cell, 'command'), look: 'good', decides: slot }
+      : cell && span(slot, 'good');
+  const decided = textRow('decided', decision ?? nothing);
   const executed = textRow(
     'executed',
     span(lastAppliedSlot === null ? '' : `0..${lastAppliedSlot}`),
     span(lag > 1 ? ` lag ${formatThousands(lag)}` : '', 'warn'),
   );
   const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(' ');
-  const busy =
-    leadingRow(node, facts) ?? (awaited === '' ? timerRow(node, facts) : textRow('awaits', span(awaited, 'warn')));
+  const promise = withTopic('promise', span(ballotText(node.promisedBallot, facts)));
+  const promised = textRow('promised', promise);
+  const { ballot, proposal, meter } = leadOf(node, 'command', facts);
+  const proposes = proposal && textRow('proposes', proposal);
+  const awaits = awaited === '' ? null : textRow('awaits', span(awaited, 'warn'));
+  const known = decision === null ? [] : [span(' ✓', 'dim'), decision];
+  const own = ballot === '' ? (promise.text === '' ? nothing : promise) : span(ballot);
+  const waits = awaits ?? timerRow(node, facts);
+  // A leader's ballot stands behind its name. Under load, a follower's newest decision changes too fast to be read.
+  const rows =
+    ballot === ''
+      ? [promised, waits ?? minor(executed), ...(isUnderLoad ? [] : [decided])]
+      : [minor(promised), proposes ?? executed, meter ?? decided];
   return {
     standing: replicaStanding(node, facts),
+    tag: ballot,
     isLeader: isLeading(node) || diedAsLeader(node, facts),
-    rows: [
-      minor(textRow('promised', withTopic('promise', span(ballotText(node.promisedBallot, facts))))),
-      busy ?? executed,
-      decided,
-    ],
+    rows,
     footnote: storeFootnote(node.node, replica, facts),
-    summary: busy ?? decided,
+    summary: proposes ?? meter ?? awaits ?? (ballot === '' ? promised : decided),
+    ...(proposes === null || meter === null ? {} : { aside: meter }),
+    lines: [
+      ...(ballot === '' ? [[span('promised ', 'dim'), own, ...known]] : []),
+      ...(proposal === null ? [] : [[own, span(' proposes ', 'dim'), proposal]]),
+      [own, ...(proposal === null ? known : [span(' '), proposal])],
+    ],
     brief: lastAppliedSlot === null ? nothing : span(`0..${lastAppliedSlot}`, 'good'),
   };
 }
@@ -157,7 +168,7 @@ function clientContent(node: NodeView, facts: RunFacts): CardContent {
   if (lastOperation === '' || open > 1) {
     const done = textRow('done', span(formatThousands(answeredOperations), 'good'));
     const rows = [done, textRow('open', span(formatThousands(open), 'warn'))];
-    return { rows, summary: done, brief: span(formatThousands(answeredOperations), 'good') };
+    return { rows, summary: done, brief: span(`×${formatThousands(answeredOperations)}`, 'good') };
   }
   if (open === 0) {
     const answer = withTopic('answer', valueSpan(wholeOperation(plainResult(lastResult)), 'good'));

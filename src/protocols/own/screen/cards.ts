@@ -178,7 +178,7 @@ function messageLabel(message: Message): MessageLabel {
   const body = message.type === 'json' ? message.body : '';
   // The client's messages wrap a request or an answer, which is all that matters of them.
   const wrapped = readClientMessage(body);
-  if (wrapped?.type === 'request') return { name: '', detail: wrapped.json, look: 'plain' };
+  if (wrapped?.type === 'request') return { name: 'asks', detail: wrapped.json, look: 'plain' };
   if (wrapped?.type === 'answer') return { name: 'answer', detail: wrapped.json, look: 'good' };
   const { type, otherFields } = hostedMessageParts(body);
   return { name: type, detail: otherFields, look: 'accent' };

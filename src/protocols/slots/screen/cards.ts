@@ -1,10 +1,20 @@
 /** What the pictures of a log and a broadcast share: leaders, their quorums, and the labels of messages. */
-import { type CardRow, type MessageLabel, type Quorums, type Span, span } from '../../../tui/picture/model.js';
-import type { Message } from '../../../paxos/message.js';
+import {
+  type CardRow,
+  type MessageLabel,
+  type Quorums,
+  type Span,
+  span,
+  valueSpan,
+} from '../../../tui/picture/model.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
+import { answersOf, commandsOf, noOp } from '../../../paxos/encoding/command.js';
+import type { TextOf } from '../../../paxos/encoding/value-bytes.js';
+import { ballotOf, type Message } from '../../../paxos/message.js';
 import { type NodeView, currentConfiguration, isAlive } from '../../../views/trace/node-view.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import { wholeBatchWords, wholeOperation } from '../../../views/words/log-words.js';
-import { logViewOf, wordingIn } from '../../../views/cluster/node-cells.js';
+import { ballotText, logViewOf, wordingIn } from '../../../views/cluster/node-cells.js';
 import { formatCount } from '../../../views/words/words.js';
 import { isSlotMessage } from '../../../schema/wire/messages.js';
 import { meterRow, namedLabel, progressOf } from '../../../tui/picture/cards.js';
@@ -43,40 +53,108 @@ export function slotQuorums(facts: RunFacts): Quorums {
   return { voters: configuration?.members.map((member) => member.node) ?? log.settings.members, phase1, phase2 };
 }
 
-/** The quorum that a candidate or leader is waiting for; null if it waits for none. */
-export function leadingRow(node: NodeView, facts: RunFacts): CardRow | null {
+/** What a candidate or leader is doing. */
+export type Lead = {
+  /** Empty if the node neither leads nor wants to. */
+  readonly ballot: string;
+  /** Its newest proposal, until that is decided. */
+  readonly proposal: Span | null;
+  /** The quorum that it is waiting for. */
+  readonly meter: CardRow | null;
+};
+
+export function leadOf(node: NodeView, noun: BatchNoun, facts: RunFacts): Lead {
   const { replica, ballot } = node;
+  const idle = { ballot: isLeading(node) ? ballotText(ballot, facts) : '', proposal: null, meter: null };
+  if (!isLeading(node)) return idle;
   const { voters, phase1, phase2 } = slotQuorums(facts);
   const { promises, votes, offer } = progressOf(node, facts);
   if (replica?.state === 'scouting')
-    return meterRow('promises', promises, { decree: 0, ballot }, { voters, needed: phase1 });
-  if (replica?.state !== 'leading' || offer === null || offer.decree <= (replica.lastDecidedSlot ?? -1)) return null;
-  return meterRow('votes', votes, { decree: offer.decree, ballot }, { voters, needed: phase2 });
+    return { ...idle, meter: meterRow('promises', promises, { decree: 0, ballot }, { voters, needed: phase1 }) };
+  if (offer === null || offer.decree <= (replica?.lastDecidedSlot ?? -1)) return idle;
+  return {
+    ...idle,
+    proposal: { ...batchSpan(batchText(offer.value, facts), noun), look: 'voted', about: `slot ${offer.decree}` },
+    meter: meterRow('votes', votes, { decree: offer.decree, ballot }, { voters, needed: phase2 }),
+  };
 }
+
+/** What a batch consists of. */
+type BatchNoun = 'command' | 'value';
+
+/** A batch is its count. That is no value, so it is neither cut nor compared like one. */
+export const batchSpan = ({ text, count = 1 }: { text: string; count?: number }, noun: BatchNoun): Span =>
+  count > 1 ? span(formatCount(count, noun)) : valueSpan(text);
+
+/** A slot's value in words, and the number of its commands. */
+type BatchText = { readonly text: string; readonly count: number };
+
+/** A batch stays in sight for many frames and in many places, and a large one is slow to read. */
+const batchTexts = new Map<TextOf, Map<string, BatchText>>();
+const batchTextsMax = 64;
+
+export function batchText(batch: string, facts: RunFacts): BatchText {
+  const { textOf } = wordingIn(facts);
+  const known = getOrAdd(batchTexts, textOf, () => new Map<string, BatchText>());
+  const read = getOrAdd(known, batch, () => ({
+    text: wholeBatchWords(batch, textOf),
+    count: batch === noOp ? 0 : (commandsOf(batch)?.length ?? 1),
+  }));
+  keepNewest(known, batchTextsMax);
+  return read;
+}
+
+const slotsFrom = (first: number, count: number): readonly number[] =>
+  Array.from({ length: count }, (_, index) => first + index);
 
 export function slotMessageLabel(message: Message, facts: RunFacts): MessageLabel {
   if (!isSlotMessage(message)) return namedLabel(message, '');
-  const { ballot, value } = slotMessageParts(message, wordingIn(facts));
-  const wordsOf = (batch: string): string => wholeBatchWords(batch, wordingIn(facts).textOf);
+  const wording = wordingIn(facts);
+  const ownBallot = ballotOf(message);
+  const ballot = ownBallot === null ? '' : wording.ballotText(ownBallot);
+  /** The value of a message that carries one command; for more, their count or their slots stand. */
+  const soleCommand = ([batch, ...others]: readonly string[]): string => {
+    const read = batch === undefined || others.length > 0 ? null : batchText(batch, facts);
+    return read === null || read.count > 1 ? '' : read.text;
+  };
+  const inSlots = (first: number, count: number, detail = ''): MessageLabel => ({
+    ...namedLabel(message, detail, ballot === '' ? '' : `in ${ballot}`),
+    ballot,
+    slots: slotsFrom(first, count),
+  });
   switch (message.type) {
     case 'client-request':
-      return { name: 'asks', detail: wordsOf(message.commands), look: 'plain' };
+    case 'submit': {
+      const { count } = batchText(message.commands, facts);
+      const name = message.type === 'submit' ? 'submit' : 'asks';
+      return { name, detail: soleCommand([message.commands]), count, look: 'plain' };
+    }
     case 'read':
       return { name: 'asks', detail: wholeOperation(message.operation), look: 'plain' };
-    case 'submit':
-      return namedLabel(message, wordsOf(message.commands));
-    case 'client-reply':
-      return { name: 'answer', detail: value, look: 'good' };
+    case 'client-reply': {
+      const count = answersOf(message.answers)?.length ?? 1;
+      return { name: 'answer', detail: count > 1 ? '' : slotMessageParts(message, wording).value, count, look: 'good' };
+    }
+    case 'slot-promise': {
+      const detail = soleCommand(message.pvalues.map(({ proposal }) => proposal.value));
+      const slots = message.pvalues.map(({ slot }) => slot);
+      return { ...namedLabel(message, detail, ballot), ballot, slots, reportsVote: slots.length > 0 };
+    }
     case 'slot-accept':
-      return namedLabel(message, message.values.map(wordsOf).join(' | '), `in ${ballot}`);
-    case 'pre-vote-reply':
-      return { name: '', detail: message.hearsLeader ? 'a leader' : 'no leader', look: 'plain' };
+      return inSlots(message.first, message.values.length, soleCommand(message.values));
     case 'slot-accepted':
+      return inSlots(message.first, message.count);
     case 'broadcast-accepted':
+      return inSlots(message.first, message.digests.length);
     case 'decisions':
+      return inSlots(message.first, message.proposals.length);
+    case 'pre-vote-reply': {
+      const [answer, note] = message.hearsLeader ? ['no', '(hears a leader)'] : ['yes', '(hears no leader)'];
+      return { name: `pre-vote ${answer}`, detail: '', note, look: 'plain' };
+    }
     case 'redirect':
-      return namedLabel(message, value);
+      return namedLabel(message, slotMessageParts(message, wording).value);
     default:
-      return namedLabel(message, ballot);
+      return { ...namedLabel(message, '', ballot), ballot };
   }
 }
