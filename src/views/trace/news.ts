@@ -6,7 +6,7 @@ import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
-import type { Message } from '../../paxos/message.js';
+import { isElectionMessage, type Message } from '../../paxos/message.js';
 import type { Protocol } from '../../protocols/layouts.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
@@ -138,7 +138,9 @@ export class News {
     let best: Change | null = input.type === 'boot' ? { type: 'starts' } : null;
     if (input.type === 'message') {
       const { message, from } = input;
-      if (from !== node && isPartOfWave(message.type)) best = { type: 'receives', from, message };
+      // A node that restarts is told its role again. That must not hide what it has forgotten.
+      const isNews = from !== node && isPartOfWave(message.type) && !isElectionMessage(message.type);
+      if (isNews) best = { type: 'receives', from, message };
       if (message.type === 'request' || message.type === 'promise') this.#noteForProposer(node, from, message);
     }
     for (const effect of effects) {

@@ -233,8 +233,11 @@ describe('with acceptors that do not store their promises', () => {
     expect(row).toMatch(/^VIOLATED {2}a2 promises ballot 1\.p0/);
   });
 
-  test('a later restart says what is forgotten', () => {
-    const row = rowAfter((each) => each.kind === 'step' && each.input.type === 'boot' && each.input.incarnation === 2);
+  test('a later restart says what is forgotten, also after the node is told its role', () => {
+    const firstVote = trace.findIndex(
+      (each) => each.kind === 'step' && each.input.type === 'message' && each.input.message.type === 'accept',
+    );
+    const row = headline(factsAt(feed, firstVote));
     expect(row).toBe('VIOLATED  a3 restarts, and has forgotten its promise for 1.p1');
   });
 
