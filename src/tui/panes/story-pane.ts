@@ -35,7 +35,7 @@ export function storyRowsOf(state: State): number {
   return frameRows + Math.min(wanted, Math.floor(rows / 3) - frameRows);
 }
 
-/** The step's text, and then the facts of the violation: in the evidence, at the end, and at the step that commits it. */
+/** The step's text, then the facts of the violation: in the evidence, at the end, and at the step that commits it. */
 function storyLines(guide: Guide, { columns, evidence }: State, facts: RunFacts, room: number): readonly string[] {
   const { text = '', event = null } = guide.steps[guide.index] ?? {};
   const lines = wrapped(text, columns);

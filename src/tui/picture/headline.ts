@@ -5,6 +5,7 @@
 import { obstacleCause, shortObstacleText } from '../../checker/blocked/obstacle-text.js';
 import { isObstacle } from '../../checker/verdict/obstacle.js';
 import { unclaimedFaults, type Verdict, verdictDelayMaxMs } from '../../checker/verdict/verdict.js';
+import { pushAll } from '../../collections/long-lists.js';
 import { protocolViews } from '../../protocols/views.js';
 import type { DecisionState, Outcome, RunOutcome } from '../../views/cluster/outcome.js';
 import { typedOutcome } from '../../views/cluster/typed-outcome.js';
@@ -127,7 +128,7 @@ function isStartingUp({ cluster, verdict }: HeadlineFacts): boolean {
   );
 }
 
-/** Whether a node's records are so overdue that the user should know. Until they arrive, later events are not checked. */
+/** Whether a node's records are so overdue that the user should know. Later events are unchecked till then. */
 export const isVerdictLate = ({ pendingSinceMs }: Verdict, elapsedMs: number): boolean =>
   pendingSinceMs !== null && elapsedMs - pendingSinceMs > verdictDelayMaxMs;
 
@@ -220,7 +221,7 @@ function withNotes(spans: readonly Span[], notes: readonly Outcome[], room: numb
     const before = row.length === 0 ? [] : [gap];
     const left = room - spansWidth([...row, ...before]);
     const shown = [text, tightText].map(printable).find((each) => widthOf(each) <= left) ?? '';
-    if (shown !== '') row.push(...before, span(shown, tone));
+    if (shown !== '') pushAll(row, [...before, span(shown, tone)]);
   }
   return row;
 }

@@ -57,7 +57,7 @@ export const undecidedState = (seesAllVotes: boolean): DecisionState => ({
 });
 
 export const chosenState = (value: string): DecisionState => ({ kind: 'chosen', word: 'CHOSEN', values: [value] });
-export const decidedState = (...values: readonly string[]): DecisionState => ({
+export const decidedState = (values: readonly string[]): DecisionState => ({
   kind: 'decided',
   word: 'DECIDED',
   values,
@@ -97,7 +97,7 @@ export function decreeOutcome({ cluster }: ShownRun, seesAllVotes: boolean): Run
   if (value === undefined) return { state: undecidedState(seesAllVotes), notes: [] };
   if (values.length > 1) return { state: conflictState(values), notes: [] };
   if (decided === undefined) return { state: chosenState(value), notes: [nobodyKnows] };
-  return { state: decidedState(value), notes: [{ ...whoKnows(cluster), tone: 'plain' }] };
+  return { state: decidedState([value]), notes: [{ ...whoKnows(cluster), tone: 'plain' }] };
 }
 
 /** Names those who know while they are few. */

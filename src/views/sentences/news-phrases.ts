@@ -101,7 +101,8 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
         .sort((one, other) => compareBallots(other.ballot, one.ballot));
       if (voter === undefined)
         return [isDecree ? `${promise}, with no vote to report` : `${promise}, the highest ballot so far`];
-      return phrase`${promise}, and ${nodes.length === 1 ? '' : `${label(voter.node)} `}reports its vote for ${value(voter.value)}`;
+      const reporter = nodes.length === 1 ? '' : `${label(voter.node)} `;
+      return phrase`${promise}, and ${reporter}reports its vote for ${value(voter.value)}`;
     }
     case 'refuses':
       return [`${who('rejects', 'reject')} ${ballotText(change.ballot)}, having promised ${ballotText(change.higher)}`];
@@ -117,8 +118,9 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
     case 'adopts': {
       const { proposal, wish, report, from } = change;
       const adopted = value(proposal.value);
+      const earlier = from === null ? 'an earlier ballot' : ballotText(from);
       if (!isDecree)
-        return phrase`${node} must propose ${adopted}${inSlot(change.decree)}: it has a vote in ${from === null ? 'an earlier ballot' : ballotText(from)}`;
+        return phrase`${node} must propose ${adopted}${inSlot(change.decree)}: it has a vote in ${earlier}`;
       const instead = wish === null || wish === proposal.value ? [] : phrase`, not ${value(wish)}`;
       if (report === null) return phrase`${node} adopts ${adopted}${instead}`;
       const vote = phrase`${label(report.from)} has voted for ${value(report.vote.value)}`;
@@ -126,8 +128,10 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
         ? phrase`${node} must propose ${adopted}${instead}: ${vote}`
         : phrase`${node} adopts ${adopted}, although ${vote} in a higher ballot`;
     }
-    case 'votes':
-      return phrase`${who('votes', 'vote')} for ${value(change.proposal.value)}${inSlot(change.decree)}${isDecree ? missingVotesText(change.proposal.ballot, run) : ''}`;
+    case 'votes': {
+      const rest = isDecree ? missingVotesText(change.proposal.ballot, run) : inSlot(change.decree);
+      return phrase`${who('votes', 'vote')} for ${value(change.proposal.value)}${rest}`;
+    }
     case 'counts':
     case 'is-told': {
       const decided = phrase`${value(change.proposal.value)}${inSlot(change.decree)}`;

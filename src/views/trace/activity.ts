@@ -37,7 +37,7 @@ export class Activity {
   private older: Sample | null = null;
   private newer: Sample | null = null;
 
-  /** Steps are found in the order of time. So a view that gets records as they arrive borrows the news of one that does not. */
+  /** Steps are found in the order of time. So a view that gets records as they arrive borrows its news. */
   constructor(borrowedNews: News | null = null) {
     this.news = borrowedNews ?? new News();
     this.foldsNews = borrowedNews === null;

@@ -1,4 +1,4 @@
-/** What was voted for, chosen and decided in the latest single decrees. Unlike a node's own state, it outlasts restarts. */
+/** What was voted for, chosen and decided in the latest single decrees. Unlike a node's state, it outlasts restarts. */
 import { keepNewest } from '../../collections/update.js';
 import { compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';

@@ -38,7 +38,7 @@ export type Change = Readonly<
   | { type: 'faults'; settings: FaultSettings }
 >;
 
-/** `node` is null for a change of the whole cluster. `event` counts the records, and `sequence` those of one reporter. */
+/** `node` is null for a change of the whole cluster. `event` counts all records, `sequence` those of one node. */
 export type NewsItem = {
   readonly node: NodeId | null;
   readonly event: number;

@@ -31,7 +31,7 @@ export function logOutcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome 
     if (view === null) continue;
     const place = `slot ${formatThousands(slot)}`;
     if (view.decision !== null)
-      return { state: decidedState(...valuesOf(currentProposal(view))), place, notes: notesAbove(slot) };
+      return { state: decidedState(valuesOf(currentProposal(view))), place, notes: notesAbove(slot) };
     const [chosen] = seesAllVotes ? valuesOf(chosenProposal(view, logViewOf(run))) : [];
     if (chosen !== undefined) return { state: chosenState(chosen), place, notes: [nobodyKnows, ...notesAbove(slot)] };
   }

@@ -106,7 +106,7 @@ function outcome(run: DecidingRun): RunOutcome {
     },
     { text: hasRequests ? `${answered} of ${asked} requests answered` : '', tone: 'plain' },
   ];
-  const state = different.length > 1 ? conflictState(different) : decidedState(...different);
+  const state = different.length > 1 ? conflictState(different) : decidedState(different);
   return { state, place: decidesSlots(cluster) ? `slot ${formatThousands(slot)}` : '', notes };
 }
 
