@@ -22,6 +22,7 @@ const probes = {
   Linux: () => process.platform === 'linux',
   'a private network': () => unshares.slice(process.getuid?.() === 0 ? 0 : 1).some(canUnshare),
   python3: () => succeeds('python3', '--version'),
+  'bash 5': () => succeeds('bash', '-c', '((BASH_VERSINFO >= 5))'),
   zsh: () => succeeds('zsh', '--version'),
   fish: () => succeeds('fish', '--version'),
 };

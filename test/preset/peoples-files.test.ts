@@ -210,7 +210,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
   [
     'a file that doubles many times',
     'pkill -f python',
-    'echo x > a; for i in {1..99}; do cat a >> a; done',
+    'echo x > a; for i in {1..99}; do cat a a > b; mv b a; done',
     ':3: a script may print at most 16 MiB',
   ],
   [
@@ -230,6 +230,14 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     '3 210',
     '3\u00a0210',
     ':16: this line has a no-break space, which only looks like a normal space. Retype the spaces in this line',
+  ],
+  [
+    'a line that is not followed, and its consequence',
+    'python3 condriver.py 1 &',
+    '[[ 1 < 0 ]] || python3 condriver.py 1 &',
+    ':14: "[[ 1 < 0 ]]" is outside the subset of bash that paxos-tui follows, so the run may differ; ' +
+      'see docs/cluster-files.md\nrun.sh: as paxos-tui reads it, the script never starts process 1; ' +
+      'rewrite the lines above',
   ],
   ['a client without a value', '210 0', '', `:16: ${expectedClient} "clidriver.py 3"`],
   ['an id that is no number', '3 210', 'x 210', `:16: ${expectedClient} "clidriver.py x 210 0"`],

@@ -20,7 +20,7 @@ const cases: readonly [script: string, events: string, warnedLines?: readonly nu
   [`${nodes}(sleep 1m; C 3 a) & { sleep .5 && C 4 b; } & C 5 c &`, 'client 5 at 0, client 4 at 500, client 3 at 60000'],
   [`${nodes}sleep 2 & C 3 a & sleep 3 & wait $!; C 4 b &`, 'client 3 at 0, client 4 at 3000'],
   ['sleep 9; for i in 0 1; do N $i & sleep 1; done; C 2 a &', 'client 2 at 1000'],
-  ['for i in 0 1; do N $i &; done; C 2 a &', 'client 2 at 0'], // As zsh allows.
+  ['for i in 0 1; do N $i &; done; C 2 a &', 'client 2 at 0', [1]], // As only zsh allows.
   ['N 0 & C 2 a & sleep 1; N 1 &', 'client 2 at 0, start 1 at 1000'],
   [`${nodes}sleep 1; kill -9 #{P[1]}; sleep 1; N 1 &`, 'kill 1 at 1000, restart 1 at 2000'],
   [`${nodes}kill -STOP %3; sleep 1; kill -s SIGCONT %3; kill -0 %1`, 'pause 2 at 0, resume 2 at 1000'],
@@ -39,6 +39,33 @@ const cases: readonly [script: string, events: string, warnedLines?: readonly nu
     'client 3 at 0',
   ],
   [`[ -d logs ] || mkdir logs; [ -f venv/bin/activate ] && . venv/bin/activate\n${nodes}`, ''],
+  [`${nodes}kill #{P[0]}; Q=($(pgrep -f driver)); sleep 1; kill #{Q[0]}`, 'kill 0 at 0, kill 1 at 1000'],
+  [
+    `#!/usr/bin/env bash\nDIR="$(cd "$(dirname "#{BASH_SOURCE[0]}")" && pwd)"; cd "$DIR" || exit 1; rm -f *.log
+    stop() { for p in "#{P[@]}"; do kill $p 2> /dev/null; done; }; trap stop EXIT INT; echo -e '\\033[1mgo'
+    mkdir -p logs; for i in 0 1; do N $i > "logs/$i.log" 2>&1 & P+=($!); done; sleep 1; C 2 a & wait; cat logs/*.log`,
+    'client 2 at 1000',
+  ],
+  // Outside the subset, for reasons of time or of processes that the stubs of real-bash.ts cannot show.
+  [`#!/bin/bash -e\n${nodes}`, '', [1]],
+  [`${nodes}true\r\n`, '', [2]],
+  [`${nodes}trap 'kill #{P[1]}' EXIT`, '', [2]],
+  [`${nodes}trap 'C 3 a' EXIT\nwait`, '', [2]],
+  [`${nodes}(sleep 2; C 3 a) &\nkill $!`, 'client 3 at 2000', [3]],
+  [`${nodes}(sleep 2; C 3 a) &\npkill sleep`, 'client 3 at 2000', [3]],
+  [`kill 0\npkill -f run.sh\nkill $$\n${nodes}`, '', [1, 2, 3]],
+  [`(N 3 &)\n${nodes}kill %1`, 'kill 3 at 0', [3]],
+  [`${nodes}timeout 9 N 3 &\nkill -9 $!`, 'kill 3 at 0', [3]],
+  [`${nodes}timeout -s STOP 9 N 3 &`, 'kill 3 at 9000', [2]],
+  [`./condriver.py 0 & N 1 &\npkill -f 'python3 con.* 0'`, '', [2]],
+  [`${nodes}(sleep 2; echo a) | (read v; C 3 $v &)`, 'client 3 at 0', [2]],
+  [`for i in 0 1; do N $i & done | tee log\nC 3 a &`, 'client 3 at 0', [1]],
+  [`${nodes}echo #{P[1]} > f\n(sleep 2; kill $(cat f)) &\necho #{P[2]} > f`, 'kill 1 at 2000', [3]],
+  [`while true; do sleep 1; done\n${nodes}`, '', [1]],
+  [`(sleep $(date +%S); pkill -f 'py 1') &\n${nodes}`, '', [1]],
+  [`([ -f slow ] && sleep 2; sleep 1; pkill -f 'py 1') &\n${nodes}`, 'kill 1 at 3000', [1]],
+  [`${nodes}read\nkill #{P[0]}\nsleep 5; killall python3`, '', [3]],
+  [`echo a > hosts.txt; rm hosts.txt\n${nodes}`, '', [2]],
   // What only a run of the script could tell.
   [`${nodes}pkill python`, '', [2]],
   [`${nodes}kill 1234\nkill $(lsof -ti :10001)\nfuser -k 10001/udp`, '', [2, 3, 4]],

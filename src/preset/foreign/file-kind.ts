@@ -135,7 +135,9 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   return [
     `${file}: paxos-tui cannot open this script, but you can run the script with bash`,
     'to prepare, run "paxos-tui course-kit paxos". This creates the node programs in the folder "paxos"',
-    `to start the script, run "bash ${shellQuoted([file])} paxos 100". The course's scripts take that folder and a count of values`,
-    `for a preset of this course, which takes neither nodes nor loss from your script, run "paxos-tui ${presetOfCourseScript(file)}"`,
+    `to start the script, run "bash ${shellQuoted([file])} paxos 100". ` +
+      "The course's scripts take that folder and a count of values",
+    'for a preset of this course, which takes neither nodes nor loss from your script, ' +
+      `run "paxos-tui ${presetOfCourseScript(file)}"`,
   ].join('\n');
 }

@@ -17,12 +17,9 @@ import type { PresetInput } from '../kind.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {
   const { hostsLines, launches, faults, warnings, mistakes } = readRunScript(text);
-  // A line that was passed over may be the reason why something is missing.
+  // A line that was not followed may be the cause of a mistake, so it comes first.
   const invalid = (all: readonly Mistake[]): UncheckedPresetResult =>
-    invalidFile(file, [
-      ...all,
-      ...warnings.filter((each) => !all.some((other) => other.lineNumber === each.lineNumber)),
-    ]);
+    invalidFile(file, [...warnings.filter((each) => !all.some(({ reason }) => reason === each.reason)), ...all]);
   if (mistakes.length > 0) return invalid(mistakes);
   if (hostsLines.length === 0) {
     const reason =
@@ -32,7 +29,7 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   }
   const read = parseHostsFile(hostsLines);
   if (!read.ok) return invalid(read.mistakes);
-  const misfits = mistakesOfLaunches(launches, read.hosts);
+  const misfits = mistakesOfLaunches(launches, read.hosts, warnings.length === 0);
   if (misfits.length > 0) return invalid(misfits);
   const ofClients = launches
     .toSorted((a, b) => a.id - b.id)

@@ -5,7 +5,8 @@
 import type { Mistake } from '../shapes/problem.js';
 import type { HostsFile, HostsLine } from './hosts-file.js';
 import { type Launch, ScriptProcesses, type Signal } from './script-processes.js';
-import { interpretScript, type Moment, type Written } from './shell/interpreter.js';
+import type { Written } from './shell/files.js';
+import { interpretScript, type Moment } from './shell/interpreter.js';
 import { isKnown } from './shell/words.js';
 
 type ScriptFault = Moment & { readonly action: Signal['action'] | 'start' | 'restart'; readonly id: number };
@@ -133,8 +134,9 @@ function withoutCleanUp(
       lineNumber: last.lineNumber,
       reason: 'this line would end the cluster before it can work, so it is passed over',
     });
-  return faults.filter(({ action, atMs, waitLineNumber }) =>
-    last.waitLineNumber === null ? action !== 'kill' || atMs < last.atMs : waitLineNumber === null,
+  return faults.filter(
+    ({ action, atMs, waitLineNumber }) =>
+      action !== 'kill' || atMs < last.atMs || (waitLineNumber === null && last.waitLineNumber !== null),
   );
 }
 
@@ -172,7 +174,11 @@ function fromClusterStart(
 }
 
 /** Checks that the script starts every process that hosts.txt lists, each in the right role (client or node). */
-export function mistakesOfLaunches(launches: readonly Launch[], { processes }: HostsFile): readonly Mistake[] {
+export function mistakesOfLaunches(
+  launches: readonly Launch[],
+  { processes }: HostsFile,
+  isFollowed: boolean,
+): readonly Mistake[] {
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
     const process = processes[id];
     if (process === undefined) {
@@ -193,6 +199,11 @@ export function mistakesOfLaunches(launches: readonly Launch[], { processes }: H
     return [{ lineNumber, reason }];
   });
   if (misfits.length > 0) return misfits;
+  const missing = processes.findIndex((_, id) => !launches.some((launch) => launch.id === id));
+  if (!isFollowed && missing >= 0) {
+    const reason = `as paxos-tui reads it, the script never starts process ${missing}; rewrite the lines above`;
+    return [{ lineNumber: null, reason }];
+  }
   return processes.flatMap(({ isClient, lineNumber }, id) =>
     launches.some((launch) => launch.id === id)
       ? []

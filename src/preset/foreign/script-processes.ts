@@ -1,8 +1,9 @@
 /** The processes that a launch script starts (condriver.py, clidriver.py), and the signals that it sends them. */
+import { pushAll } from '../../collections/long-lists.js';
 import type { Mistake } from '../shapes/problem.js';
-import { firstJobId, type Invocation, type Moment, type Programs } from './shell/interpreter.js';
+import type { Invocation, Moment, Programs } from './shell/interpreter.js';
 import { guessed, matchesExpression, millisecondsOf, sure } from './shell/text-commands.js';
-import { isKnown, unknownText } from './shell/words.js';
+import { firstJobId, firstOtherId, isKnown, isProcessId, unknownText } from './shell/words.js';
 
 export type Launch = Invocation & {
   readonly id: number;
@@ -34,10 +35,19 @@ export class ScriptProcesses implements Programs {
   readonly launches: Launch[] = [];
   readonly signals: Signal[] = [];
   readonly mistakes: Mistake[] = [];
+  readonly #byPid = new Map<string, Launch>();
+  /** When each launch is killed. It is dropped once the script has passed that time, which keeps long loops quick. */
+  readonly #killsMs = new Map<Launch, number>();
+  /** A job is followed to its end at once, so its signals may lie ahead of later launches. */
+  readonly #signalsOfJobs: Signal[] = [];
+  /** A driver that is started without Python has the name that its own first line gives it. */
+  #areNamesKnown = true;
+  readonly #withTimeout = new Set<Launch>();
 
   effectCount = (): number => this.launches.length + this.signals.length;
 
-  matters = (name: string): boolean => this.launches.length > 0 || ![...signalSenders, 'sleep'].includes(name);
+  isIdle = (name: string): boolean =>
+    name === 'lsof' || (this.effectCount() === 0 && [...signalSenders, 'sleep'].includes(name));
 
   run(invocation: Invocation): Result {
     const [path = '', ...words] = invocation.words;
@@ -45,13 +55,43 @@ export class ScriptProcesses implements Programs {
     if (signalSenders.includes(name)) return this.#signal(name, words, invocation);
     if (name === 'timeout') return this.#launchWithTimeout(words, invocation);
     if (name === 'lsof') return { status: guessed(false), output: unknownText };
-    if (name === 'jobs') return { status: sure(true), output: linesOf(this.launches.flatMap(({ job }) => job ?? [])) };
+    const { job, seesAllJobs } = invocation;
+    if (name === 'jobs') {
+      const jobs = this.#runningAt(invocation).flatMap((launch) => launch.job ?? []);
+      return { status: sure(true), output: linesOf(jobs), isOutside: !seesAllJobs };
+    }
     if (name === 'pgrep' || name === 'pidof') {
-      const hits = this.launches.map(matcherOf(name, words));
-      const pids = this.launches.flatMap(({ pid }, at) => (hits[at] === false ? [] : hits[at] ? pid : unknownText));
-      return { status: guessed(pids.length > 0), output: linesOf(pids) };
+      const running = this.#runningAt(invocation);
+      const hits = running.map(matcherOf(name, words));
+      const pids = running.flatMap(({ pid }, at) => (hits[at] === false ? [] : hits[at] ? pid : unknownText));
+      const isOutside = job !== null || !this.#areNamesKnown || (name === 'pidof' && pids.length > 1);
+      return { status: guessed(pids.length > 0), output: linesOf(pids), isOutside };
     }
     return this.#launch(invocation);
+  }
+
+  #runningAt({ atMs, job }: Invocation): readonly Launch[] {
+    if (job === null) for (const [launch, killMs] of this.#killsMs) if (killMs <= atMs) this.#killsMs.delete(launch);
+    return [...this.#killsMs].flatMap(([launch, killMs]) => (launch.atMs <= atMs && atMs < killMs ? [launch] : []));
+  }
+
+  #noteKills(launches: readonly Launch[], signals: readonly Signal[]): void {
+    for (const { action, atMs, hits } of signals)
+      for (const launch of launches)
+        if (action === 'kill' && hits(launch) === true)
+          this.#killsMs.set(launch, Math.min(atMs, this.#killsMs.get(launch) ?? atMs));
+  }
+
+  /** Whether `kill` names a driver, and not another process, a job whose number is in doubt, or a `timeout`. */
+  #isDriver(target: string, signal: string, { seesAllJobs }: Invocation): boolean {
+    const number = /^%\d+$/.test(target) ? Number(target.slice(1)) : null;
+    const pid = number === null ? target : String(firstJobId - 1 + number);
+    const launch = this.#byPid.get(pid);
+    if (launch === undefined) return !isKnown(target) || target === '';
+    if (this.#withTimeout.has(launch) && !/^(?:TERM|15|)$/.test(signal)) return false;
+    if (number === null) return true;
+    const areInOrder = this.launches.slice(0, number).every((each, at) => each.pid === String(firstJobId + at));
+    return seesAllJobs && areInOrder && this.signals.every(({ launchCount }) => launchCount >= number);
   }
 
   #launch(invocation: Invocation): Result {
@@ -63,10 +103,16 @@ export class ScriptProcesses implements Programs {
     const parsed = parseDriverWords(words.slice(at));
     if (typeof parsed === 'string') this.mistakes.push({ lineNumber, reason: parsed });
     else {
-      const pid = isWholeJob && job !== null ? job : String(2 * firstJobId + this.launches.length);
-      this.launches.push({ ...invocation, ...parsed, pid });
+      const pid = isWholeJob && job !== null ? job : String(firstOtherId + this.launches.length);
+      const launch = { ...invocation, ...parsed, pid };
+      this.launches.push(launch);
+      this.#byPid.set(pid, launch);
+      this.#killsMs.set(launch, Infinity);
+      this.#areNamesKnown &&= at > 0;
+      const ahead = this.#signalsOfJobs.filter(({ atMs }) => atMs > launch.atMs);
+      this.#noteKills([launch], ahead);
     }
-    return { status: sure(true), waits: true };
+    return { status: guessed(true), waits: true, isOutside: words.some(isProcessId) };
   }
 
   /** `timeout 3 python3 ...` is a launch and a signal. */
@@ -77,6 +123,7 @@ export class ScriptProcesses implements Programs {
     const result = Number.isNaN(durationMs) ? null : this.#launch({ ...invocation, words: words.slice(at + 1) });
     const launch = this.launches[count];
     if (launch !== undefined && durationMs > 0) {
+      this.#withTimeout.add(launch);
       const hits = (other: Launch): boolean => other === launch;
       this.signals.push({
         ...invocation,
@@ -85,6 +132,7 @@ export class ScriptProcesses implements Programs {
         launchCount: count + 1,
         hits,
       });
+      this.#noteKills([launch], this.signals.slice(-1));
     }
     return result;
   }
@@ -95,20 +143,27 @@ export class ScriptProcesses implements Programs {
     const written = named >= 0 ? all[named + 1] : words.find((word) => /^-(?:\d+|[A-Za-z]{3,})$/.test(word));
     const signal = (written ?? '').toUpperCase().replace(/^-?(?:SIG)?/, '');
     if (signal === '0' || (name === 'fuser' && !words.includes('-k'))) return { status: guessed(true) };
+    const targets = words.filter((word) => word !== written);
+    const isOutside =
+      name === 'kill' ? !targets.every((target) => this.#isDriver(target, signal, invocation)) : !this.#areNamesKnown;
     // A signal before the first launch clears away an earlier run. From a job, it may still come later.
     if (this.launches.length === 0 && (invocation.job === null || invocation.atMs === 0))
-      return { status: guessed(true) };
-    const hits = matcherOf(
-      name,
-      words.filter((word) => word !== written),
-    );
+      return { status: guessed(true), isOutside: isOutside || invocation.job !== null };
+    const hits = matcherOf(name, targets);
+    const running = this.#runningAt(invocation);
     this.signals.push({
       ...invocation,
       action: actionsOfSignals.get(signal) ?? 'kill',
       launchCount: this.launches.length,
       hits,
     });
-    return { status: sure(true) };
+    this.#noteKills(running, this.signals.slice(-1));
+    if (invocation.job !== null) pushAll(this.#signalsOfJobs, this.signals.slice(-1));
+    const isRunning = (pid: string): boolean => running.some((launch) => launch.pid === pid);
+    const isSure = name === 'kill' && targets.length > 0 && targets.every(isRunning);
+    // After a wait of unknown length, a job may hit processes that start later.
+    const isUntimed = invocation.job !== null && invocation.waitLineNumber !== null;
+    return { status: isSure ? sure(true) : guessed(true), isOutside: isOutside || isUntimed };
   }
 }
 

@@ -1,4 +1,5 @@
 /** Evaluates the whole numbers of bash: `$((10000 + i))`, `((i++))` and the heading of a counting loop. */
+import { listed } from './subset.js';
 import { shellNestingMax } from './syntax.js';
 
 export type Numbers = {
@@ -17,7 +18,7 @@ const levels: readonly { readonly [operator: string]: Operation }[] = [
   { '<': (a, b) => a < b, '<=': (a, b) => a <= b, '>': (a, b) => a > b, '>=': (a, b) => a >= b },
   { '+': (a, b) => a + b, '-': (a, b) => a - b },
   { '*': (a, b) => a * b, '/': (a, b) => Math.trunc(a / b), '%': (a, b) => a % b },
-  { '**': (a, b) => a ** b },
+  { '**': (a, b) => (b < 0 ? Number.NaN : a ** b) },
 ];
 
 /** Returns null if the result is unknown, or if the expression has an operator that we lack. */
@@ -31,11 +32,12 @@ export function evaluate(text: string, numbers: Numbers): number | null {
   const closed = (value: number, closer: string): number => (take(closer) ? value : Number.NaN);
   const read = (name: string, index = 0): number => numberOf(numbers.read(name, index).trim() || '0');
   const write = (name: string, value: number): number => {
+    if (!listed.name.test(name)) return Number.NaN;
     numbers.write(name, String(isLazy ? Number.NaN : value));
-    return value;
+    return isLazy ? Number.NaN : value;
   };
   const apply = (operation: Operation | undefined, left: number, right: number): number =>
-    operation === undefined || Number.isNaN(left + right) ? Number.NaN : Number(operation(left, right));
+    operation === undefined || Number.isNaN(left + right) ? Number.NaN : exact(Number(operation(left, right)));
 
   const atom = (): number => {
     const token = tokens[next++] ?? '';
@@ -49,8 +51,8 @@ export function evaluate(text: string, numbers: Numbers): number | null {
     if (!/^[A-Za-z_]/.test(token)) return numberOf(token);
     if (take('[')) return read(token, closed(list(), ']'));
     const value = read(token);
-    if (take('++')) write(token, value + 1);
-    else if (take('--')) write(token, value - 1);
+    if (take('++')) return write(token, value + 1) - 1;
+    if (take('--')) return write(token, value - 1) + 1;
     return value;
   };
   const binary = (level: number): number => {
@@ -77,12 +79,16 @@ export function evaluate(text: string, numbers: Numbers): number | null {
   };
   const list = (): number => {
     let value = assignment();
-    while (take(',')) value = assignment();
+    while (take(',')) value = 0 * value + assignment(); // An unknown part makes the whole unknown.
     return value;
   };
   const value = list();
   return next === tokens.length && Number.isSafeInteger(value) ? value + 0 : null;
 }
 
+const exact = (value: number): number => (Number.isSafeInteger(value) ? value : Number.NaN);
+
 const numberOf = (text: string): number =>
-  /^-?(?:0|[1-9]\d*)$/.test(text) ? Number(text) : /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number.NaN;
+  exact(
+    /^-?(?:0|[1-9]\d*)$/.test(text) ? Number(text) : /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number.NaN,
+  );

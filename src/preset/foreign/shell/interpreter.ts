@@ -1,14 +1,18 @@
 /**
  * Follows a bash script without executing anything. Variables, files and the clock exist only in here. A command that
- * is not the shell's own goes to `Programs`.
+ * is not the shell's own goes to `Programs`. Whatever is outside the subset (subset.ts) is followed as well as we can,
+ * and gets a warning.
  */
 import { unreachable } from '../../../paxos/effect.js';
 import type { Mistake } from '../../shapes/problem.js';
+import { commandsIn, commandsOf, isIdle, isPrinter, isPure, nameOf } from './effects.js';
+import { type CommandContext, type ShellInput, runFileCommand, runRead, takeInput } from './file-commands.js';
+import { ScriptFiles, textOf, type Written } from './files.js';
+import { idlePrograms, isListedCommand, isOwnOfBash, outsideReason, shown } from './subset.js';
 import {
   type Assignment,
   type Block,
   type Command,
-  literalOf,
   shellNestingMax,
   type Pipeline,
   parseScript,
@@ -18,6 +22,7 @@ import {
 } from './syntax.js';
 import {
   guessed,
+  isListedOutput,
   matchesPattern,
   millisecondsOf,
   negated,
@@ -32,13 +37,16 @@ import {
   evaluateIn,
   expandText,
   expandWords,
+  firstJobId,
   type Items,
   isKnown,
+  isProcessId,
   itemsOf,
   keyOf,
   nextIndexOf,
   type Scope,
   unknownText,
+  withoutProcessIds,
 } from './words.js';
 
 /** When a command runs. After the line `waitLineNumber`, which waits for an unknown time, `atMs` is only a minimum. */
@@ -50,21 +58,26 @@ export type Invocation = Moment & {
   readonly job: string | null;
   /** Whether `$!` names this very program, and not a shell around it or the end of its pipe. */
   readonly isWholeJob: boolean;
+  /** Whether `%1`, `%2` and `jobs` would mean all jobs so far, in their order. */
+  readonly seesAllJobs: boolean;
 };
 
-type ProgramResult = { readonly status: Status; readonly output?: string; readonly waits?: boolean };
+/** `isOutside` marks a use that the words alone do not show to be outside the subset. */
+type ProgramResult = {
+  readonly status: Status;
+  readonly output?: string;
+  readonly waits?: boolean;
+  readonly isOutside?: boolean;
+};
 
 export type Programs = {
   /** Returns null for a program that it does not know. */
   run(invocation: Invocation): ProgramResult | null;
-  /** Whether a command of this name could do anything at present. */
-  matters(name: string): boolean;
+  /** Whether a command of this name can do nothing at present. */
+  isIdle(name: string): boolean;
   /** A count that grows whenever a command has an effect. */
   effectCount(): number;
 };
-
-/** Text in a file or a pipe, with the line of the script that wrote it. */
-export type Written = { readonly text: string; readonly lineNumber: number };
 
 export type ScriptRun = {
   /** The last content of the file that the caller asked for. */
@@ -78,12 +91,12 @@ export function interpretScript(text: string, watchedFile: string, programs: Pro
   const interpreter = new Interpreter(watchedFile, programs);
   let refusal: Mistake | null = null;
   try {
-    interpreter.run(parseScript(text));
+    interpreter.runScript(text);
   } catch (error) {
     if (!(error instanceof ScriptRefusal)) throw error;
     refusal = { lineNumber: error.lineNumber ?? interpreter.lineNumber, reason: error.message };
   }
-  return { written: interpreter.written, warnings: interpreter.warnings, refusal };
+  return { written: interpreter.files.written, warnings: interpreter.warnings, refusal };
 }
 
 /** What a subshell copies from its parent. */
@@ -97,21 +110,23 @@ type Shell = {
   isWholeJob: boolean;
   /** Set while commands are skipped on the way out of a loop, a function or the shell. */
   leaving: { readonly to: 'break' | 'continue' | 'return' | 'exit'; loops: number } | null;
+  /** How many loops a `break` could leave. */
+  loopCount: number;
+  isSubshell: boolean;
+  /** Whether another command waits for the output. We follow the two one after the other. */
+  isPiped: boolean;
   /** Null if the input is the keyboard. */
-  input: { text: string } | null;
+  input: ShellInput | null;
   output: Written[];
+  errors: Written[];
 };
 
-/** Programs that change neither a cluster nor its timing. What they print is unknown. */
-const harmless = new Set(
-  (
-    'set shopt cd pushd popd pwd clear reset trap ulimit umask disown hash alias date ls mkdir rmdir chmod sync tput ' +
-    'stty which type whoami hostname uname id dirname basename realpath readlink mktemp ps netstat ss grep egrep ' +
-    'head tail wc cut sort uniq tr awk sed diff cmp bc less more find deactivate pip pip3 conda printenv logger'
-  ).split(' '),
-);
 /** Words that only run the command after them. */
 const wrappers = new Set(['nohup', 'time', 'exec', 'command', 'builtin', 'env', 'setsid', 'sudo', 'nice', 'stdbuf']);
+/** After these, an assignment before the command may stay in force. */
+const keepers = /^(?:eval|let|unset)$/;
+const isDeclaration = (name: string): boolean => /^(?:export|local|declare|typeset|readonly)$/.test(name);
+const cleaners = /^(?:kill|pkill|killall|jobs|xargs|wait|sleep|rm|echo|exit|true|\[)$/;
 /** Variables that the system sets. Any other variable is empty until the script sets it. */
 const ofSystem = /^(?:[0$?-]|HOME|PWD|USER|PATH|SHELL|HOSTNAME|OSTYPE|E?UID|PPID|S?RANDOM|SECONDS|BASH\w*)$/;
 /** Keeps the text that a script writes from filling the memory. */
@@ -119,20 +134,37 @@ const writtenLengthMax = 16 * 1024 * 1024;
 
 class Interpreter {
   readonly warnings: Mistake[] = [];
-  written: readonly Written[] = [];
+  readonly files: ScriptFiles;
   lineNumber = 1;
   readonly #watchedFile: string;
+  readonly #terminal: Written[] = [];
   readonly #programs: Programs;
-  /** Null stands for a file that the script has removed. */
-  readonly #files = new Map<string, Written[] | null>();
   readonly #functions = new Map<string, Command>();
   readonly #withWordKeys = new Set<string>();
   /** When each job in the background ends, if that is known. */
   readonly #jobEndsMs = new Map<string, number | null>();
+  readonly #traps: { readonly action: string; readonly isAtExit: boolean; readonly lineNumber: number }[] = [];
   #shell: Shell = {
-    ...{ variables: new Map(), hidden: null, atMs: 0, waitLineNumber: null, job: null, isWholeJob: false },
-    ...{ leaving: null, input: null, output: [] },
+    variables: new Map([['?', itemsOf(['0'])]]),
+    hidden: null,
+    atMs: 0,
+    waitLineNumber: null,
+    job: null,
+    isWholeJob: false,
+    leaving: null,
+    loopCount: 0,
+    isSubshell: false,
+    isPiped: false,
+    input: null,
+    output: this.#terminal,
+    errors: this.#terminal,
   };
+  /** The status of the last `$(...)` in the present command, which is that of an assignment. */
+  #outputStatus = sure(true);
+  #hasJobOfSubshell = false;
+  /** After `set -x`, each command prints to the stream of errors. */
+  #isTracing = false;
+  #isSettingSeparator = false;
   #unsetName: string | null = null;
   #commandCount = 0;
   #changeCount = 0;
@@ -140,8 +172,13 @@ class Interpreter {
   #depth = 0;
 
   readonly #scope: Scope = {
-    items: (name) => this.#shell.variables.get(name) ?? (ofSystem.test(name) ? itemsOf([unknownText]) : undefined),
+    items: (name) => {
+      const items = this.#shell.variables.get(name) ?? (ofSystem.test(name) ? itemsOf([unknownText]) : undefined);
+      if (items === undefined && name !== 'IFS' && isOwnOfBash(name)) this.#outside(`$${name}`);
+      return items;
+    },
     assign: (name, key, text) => {
+      if (name !== 'IFS' || !this.#isSettingSeparator) this.#checkName(name);
       const items = this.#shell.variables.get(name);
       if (items?.get(key) !== text) this.#changeCount++;
       this.#shell.variables.set(name, new Map(items).set(key, checkedWord(text)));
@@ -149,37 +186,80 @@ class Interpreter {
     hasWordKeys: (name) => this.#withWordKeys.has(name),
     outputOf: (body) => {
       const [output, lineNumber]: [Written[], number] = [[], this.lineNumber];
-      this.#inSubshell({ output, isWholeJob: false }, () => this.run(body));
+      this.#outputStatus = this.#inSubshell({ output, isWholeJob: false, isPiped: true }, () => this.run(body));
+      this.#setStatus(this.#outputStatus);
       this.lineNumber = lineNumber;
       return textOf(output);
     },
     onUnset: (name) => {
       this.#unsetName ??= name;
     },
+    onOutside: (text) => this.#outside(text),
   };
 
   constructor(watchedFile: string, programs: Programs) {
     this.#watchedFile = watchedFile;
     this.#programs = programs;
+    this.files = new ScriptFiles(watchedFile, {
+      onOutside: this.#scope.onOutside,
+      isInJob: () => this.#shell.job !== null,
+      hasEffects: () => programs.effectCount() > 0,
+    });
+  }
+
+  runScript(text: string): void {
+    this.#runText(text);
+    // A trap is never run. That is right if it only cleans up, and not before the run has had its time.
+    for (const { action, isAtExit, lineNumber } of this.#traps) {
+      const isEarly = isAtExit && this.#shell.waitLineNumber === null;
+      if (isEarly || !this.#onlyCleansUp(action)) this.#outside(`trap '${action}'`, lineNumber);
+    }
+  }
+
+  #onlyCleansUp(action: string): boolean {
+    const commands = new Set<Command>();
+    try {
+      for (const command of commandsIn(parseScript(action, () => {}))) commands.add(command);
+    } catch {
+      return false; // The line gets its warning.
+    }
+    for (const command of commands) {
+      const body = this.#functions.get(nameOf(command));
+      if (body !== undefined) for (const inner of commandsOf(body)) commands.add(inner);
+      else if (command.type === 'simple' && !cleaners.test(nameOf(command))) return false;
+    }
+    return true;
   }
 
   run(block: Block): Status {
     let status = sure(true);
     for (const { pipelines, isBackground } of block) {
       if (this.#shell.leaving !== null) break;
-      status = isBackground ? this.#runJob(pipelines) : this.#runChain(pipelines);
-      this.#shell.variables.set('?', itemsOf([status.isSure ? String(Number(!status.holds)) : unknownText]));
+      status = this.#setStatus(isBackground ? this.#runJob(pipelines) : this.#runChain(pipelines));
     }
+    return status;
+  }
+
+  #setStatus(status: Status): Status {
+    this.#shell.variables.set('?', itemsOf([status.isSure ? String(Number(!status.holds)) : unknownText]));
     return status;
   }
 
   #runJob(pipelines: readonly Pipeline[]): Status {
     const job = String(firstJobId + this.#jobEndsMs.size);
     this.#jobEndsMs.set(job, null);
-    const { atMs, waitLineNumber } = this.#shell;
+    const { atMs, waitLineNumber, isPiped, isSubshell, input } = this.#shell;
+    if (isPiped) this.#outside('& before a | or in $(...)', pipelines[0]?.commands[0]?.lineNumber);
+    this.#hasJobOfSubshell ||= isSubshell;
     const effects = this.#programs.effectCount();
-    this.#inSubshell({ job, isWholeJob: pipelines.length === 1 }, () => this.#runChain(pipelines));
-    if (effects === this.#programs.effectCount()) this.#jobEndsMs.set(job, this.#shell.atMs);
+    // What is left of the input, and where its output lands, depends on who is faster.
+    const output = this.#shell.output;
+    const count = output.length;
+    const changes = { job, isWholeJob: pipelines.length === 1, input: input && { ...input, isUsedUp: true } };
+    this.#inSubshell(changes, () => this.#runChain(pipelines));
+    if (output !== this.#terminal && output.length > count) this.#outside('output of a job');
+    if (effects === this.#programs.effectCount() && waitLineNumber === this.#shell.waitLineNumber)
+      this.#jobEndsMs.set(job, this.#shell.atMs);
     Object.assign(this.#shell, { atMs, waitLineNumber });
     this.#shell.variables.set('!', itemsOf([job]));
     return sure(true);
@@ -195,29 +275,31 @@ class Interpreter {
         if (this.#decide(status, isAnd ? branch : [], isAnd ? [] : branch) !== isAnd) continue;
       }
       const next = this.#runPipeline(pipeline);
-      status = { holds: next.holds, isSure: next.isSure && status.isSure };
+      const isTrueEitherWay = pipeline.operator === '||' && next.holds;
+      status = this.#setStatus({ holds: next.holds, isSure: next.isSure && (status.isSure || isTrueEitherWay) });
     }
     return status;
   }
 
-  /** Chooses a branch. A guess avoids a branch that gives up, and is worth a warning only if the choice matters. */
-  #decide({ holds, isSure }: Status, yes: Block, no: Block): boolean {
+  /** Chooses a branch. A guess avoids a branch that gives up, and gets a warning unless both branches are idle. */
+  #decide({ holds, isSure }: Status, yes: Block, no: Block, others: Block = []): boolean {
     if (isSure) return holds;
     const [givesUp, otherGivesUp] = [yes, no].map((block) => commandsIn(block).some((each) => nameOf(each) === 'exit'));
     const choice = givesUp === otherGivesUp ? holds : otherGivesUp === true;
-    if (commandsIn([...yes, ...no]).some((command) => this.#matters(command)))
+    if (!this.#isIdle([...yes, ...no, ...others]))
       this.#warn(`only running the script would decide this condition, so it is taken as ${choice}`);
     return choice;
   }
 
-  #matters(command: Command): boolean {
-    const targets = command.redirections.map(({ target }) => literalOf(target));
-    if (targets.some((file) => file === null || this.#pathOf(file) === this.#watchedFile)) return true;
-    if (command.type !== 'simple') return !['group', 'subshell', 'if', 'test'].includes(command.type);
-    const name = nameOf(command);
-    if (harmless.has(name) || /^(?:echo|printf|cat|rm|touch|exit|true|false|:|\[|test|source|\.)$/.test(name))
-      return false;
-    return this.#programs.matters(name);
+  #isIdle(block: Block, alsoIdle: readonly string[] = []): boolean {
+    const isSilent = this.#shell.output === this.#terminal && this.#shell.errors === this.#terminal;
+    return isIdle(block, (name) => {
+      if (this.#functions.has(name) || !isSilent) return false;
+      if (name === 'rm') return this.files.isEmpty();
+      const isOwn = /^(?:true|false|:|\[|test|mkdir|source|\.)$/.test(name) || alsoIdle.includes(name);
+      const isBeforeCluster = this.#shell.job === null && this.#programs.isIdle(name);
+      return isOwn || isPrinter(name) || (idlePrograms.has(name) && name !== 'tail') || isBeforeCluster;
+    });
   }
 
   #runPipeline({ commands, isNegated }: Pipeline): Status {
@@ -227,19 +309,30 @@ class Interpreter {
     let endMs = startMs;
     for (const command of commands) {
       const output = command === commands.at(-1) ? this.#shell.output : [];
+      const isPiped = this.#shell.isPiped || command !== commands.at(-1);
       const run = (): Status => this.#runCommand(command);
       status =
-        commands.length === 1 ? run() : this.#inSubshell({ input, output, isWholeJob: false, atMs: startMs }, run);
+        commands.length === 1
+          ? run()
+          : this.#inSubshell({ input, output, isPiped, isWholeJob: false, atMs: startMs }, run);
       if (command !== commands.at(-1)) input = { text: textOf(output) };
       endMs = Math.max(endMs, this.#shell.atMs);
     }
     this.#shell.atMs = endMs;
+    if (isNegated && this.#shell.leaving !== null) this.#outside(`! ${this.#shell.leaving.to}`);
     return isNegated ? negated(status) : status;
   }
 
   #inSubshell(changes: Partial<Shell>, run: () => Status): Status {
     const parent = this.#shell;
-    this.#shell = { ...parent, variables: new Map(parent.variables), hidden: null, ...changes };
+    this.#shell = {
+      ...parent,
+      variables: new Map(parent.variables),
+      hidden: null,
+      loopCount: 0,
+      isSubshell: true,
+      ...changes,
+    };
     const status = run();
     const { atMs, waitLineNumber } = this.#shell;
     this.#shell = Object.assign(parent, { atMs, waitLineNumber });
@@ -253,27 +346,46 @@ class Interpreter {
     if (++this.#depth > shellNestingMax)
       throw new ScriptRefusal(`a script may be nested at most ${shellNestingMax} deep`);
     const shell = this.#shell;
-    const { input, output } = shell;
-    this.#unsetName = null;
-    const words = command.type === 'simple' ? expandWords(command.words, this.#scope) : [];
+    const { input, output, errors } = shell;
+    [this.#unsetName, this.#outputStatus] = [null, sure(true)];
+    if (this.#isTracing) this.#mayFail();
+    // What these programs do with the files of a pattern is followed, or does not matter.
+    const isShown = nameOf(command) === 'cat' && output === this.#terminal && command.redirections.length === 0;
+    const onPattern = isShown || /^(?:rm|ls|tail|chmod)$/.test(nameOf(command)) ? () => {} : this.#scope.onOutside;
+    const words = command.type === 'simple' ? expandWords(command.words, this.#scope, onPattern) : [];
     for (const redirection of command.redirections) this.#redirect(redirection);
     if (command.type !== 'simple') shell.isWholeJob = false;
     const status = this.#runBody(command, words);
-    if (words.join(' ') !== 'exec') Object.assign(shell, { input, output });
+    if (words.join(' ') !== 'exec') Object.assign(shell, { input, output, errors });
     this.#depth--;
     return status;
   }
 
   #redirect({ operator, target }: Redirection): void {
-    const text = expandText(
-      target,
-      this.#scope,
-      operator.includes('<<') ? (all) => this.#counted(all, 0) : checkedWord,
-    );
-    if (operator.includes('<<')) this.#shell.input = { text: operator.endsWith('<<<') ? `${text}\n` : text };
-    else if (operator === '<') this.#shell.input = { text: this.#contentOf(text) };
-    else if (/^1?>&$/.test(operator)) this.#shell.output = [];
-    else if (/^[1&]?>/.test(operator)) this.#shell.output = this.#open(text, operator.includes('>>'));
+    const shell = this.#shell;
+    const isText = operator.includes('<<');
+    const text = expandText(target, this.#scope, isText ? (all) => this.#counted(all, 0) : checkedWord);
+    if (!isPure(target, () => true)) this.#outside(`an assignment after ${operator}`);
+    if (isText) shell.input = { text: operator.endsWith('<<<') ? `${text}\n` : text };
+    else if (operator === '<') {
+      // Bash skips the command if the file is missing.
+      const content = this.files.read(text);
+      if (!content) this.#outside(`< ${text}`);
+      shell.input = { text: content === undefined ? unknownText : textOf(content ?? []) };
+    } else if (/^1?>&$/.test(operator)) shell.output = text === '2' ? shell.errors : [];
+    else if (operator === '2>&') shell.errors = shell.output;
+    else if (/^[12&]?>[>|]?$/.test(operator)) {
+      const content = this.#open(text, operator.includes('>>'));
+      if (!operator.startsWith('2')) shell.output = content;
+      if (/^[2&]/.test(operator)) shell.errors = content;
+    }
+  }
+
+  /** What goes to /dev/null matters as little as what goes to the terminal. */
+  #open(file: string, isAppend: boolean): Written[] {
+    if (file === '/dev/null') return this.#terminal;
+    if (this.files.isOpenAs(file, [this.#shell.output, this.#shell.errors])) this.#outside(`a second > ${file}`);
+    return this.files.open(file, isAppend);
   }
 
   #runBody(command: Command, words: readonly string[]): Status {
@@ -286,8 +398,11 @@ class Interpreter {
       case 'subshell':
         return this.#inSubshell({}, () => this.run(command.body));
       case 'if': {
-        const { condition, body, otherwise } = command;
-        return this.run(this.#decide(this.run(condition), body, otherwise) ? body : otherwise);
+        const { body, otherwise } = command;
+        const condition = this.run(command.condition);
+        if (this.#shell.leaving !== null) return condition;
+        const { holds, isSure } = this.run(this.#decide(condition, body, otherwise) ? body : otherwise);
+        return { holds, isSure: isSure && condition.isSure };
       }
       case 'while':
       case 'until': {
@@ -297,6 +412,9 @@ class Interpreter {
       }
       case 'count': {
         const part = (index: number): string => expandText(command.heading, scope).split(';')[index]?.trim() || '1';
+        const heading = command.heading.map((piece) => (piece.type === 'text' ? piece.text : '$')).join('');
+        const isPlain = command.heading.every((piece) => piece.type === 'text' || isPure([piece]));
+        if (!isPlain || heading.split(';').length !== 3) this.#outside(`for ((${heading}))`);
         this.#sumStatus(part(0));
         return this.#loop(
           command,
@@ -309,13 +427,14 @@ class Interpreter {
       case 'case':
         return this.#runCase(command);
       case 'function':
+        if (this.#shell.isSubshell || isDeclaration(command.name)) this.#outside(`${command.name}()`);
         this.#functions.set(command.name, command.body);
         return sure(true);
       case 'sum':
         return this.#sumStatus(expandText(command.expression, scope));
       case 'test':
         return this.#test(
-          command.words.map((word) => expandText(word, scope)),
+          command.words.map((word) => this.#expandPattern(word)),
           true,
         );
       default:
@@ -325,7 +444,7 @@ class Interpreter {
 
   #runFor(command: Command & { readonly type: 'for' }): Status {
     const values = command.words === null ? this.#arguments() : expandWords(command.words, this.#scope);
-    const matters = commandsIn(command.body).some((each) => this.#matters(each));
+    const matters = !this.#isIdle(command.body);
     if (matters && !values.every(isKnown)) this.#warn('only running the script would give the values of this loop');
     else if (matters) this.#warnOfUnset();
     let next = 0;
@@ -342,97 +461,183 @@ class Interpreter {
   #loop(command: Command & { readonly body: Block }, isGoingOn: () => Status, step: () => void): Status {
     const shell = this.#shell;
     const changes = (): number => this.#changeCount + this.#programs.effectCount();
-    for (;;) {
+    const { loopCount } = shell;
+    for (let status = sure(true); ; ) {
       const before = changes();
+      shell.loopCount = 0;
       const { holds, isSure } = isGoingOn();
+      shell.loopCount = loopCount;
       this.lineNumber = command.lineNumber;
-      if (!isSure && commandsIn(command.body).some((each) => nameOf(each) !== 'sleep' && this.#matters(each)))
+      const turn = [...('condition' in command ? command.condition : []), ...command.body];
+      if (!isSure && !this.#isIdle(turn, ['sleep', 'pgrep']))
         this.#warn('only running the script would tell how often this loop turns, so it is passed over');
       if (!isSure) return this.#waitFor(command.lineNumber);
-      if (!holds || shell.leaving !== null) return sure(true);
-      this.run(command.body);
+      if (shell.leaving !== null) this.#outside(`${shell.leaving.to} in the condition of a loop`);
+      if (!holds || shell.leaving !== null) return status;
+      shell.loopCount++;
+      status = this.run(command.body);
+      shell.loopCount--;
       const leaving = this.#shell.leaving;
       if (leaving !== null) {
-        if (leaving.to === 'return' || leaving.to === 'exit' || --leaving.loops > 0) return sure(true);
+        if (leaving.to === 'return' || leaving.to === 'exit' || --leaving.loops > 0) return status;
         shell.leaving = null;
-        if (leaving.to === 'break') return sure(true);
+        if (leaving.to === 'break') return status;
       }
       step();
       // A turn that changes nothing repeats for ever, as in `while true; do sleep 1; done`.
-      if (changes() === before) return this.#waitFor(command.lineNumber);
+      if (changes() === before) {
+        if (this.#programs.effectCount() === 0 || !this.#isIdle(turn, ['sleep', 'wait']))
+          this.#outside('a loop that changes no variable', command.lineNumber);
+        return this.#waitFor(command.lineNumber);
+      }
     }
   }
 
   #runCase({ word, cases }: Command & { readonly type: 'case' }): Status {
     const text = expandText(word, this.#scope);
+    const bodies = cases.flatMap(({ body }) => body);
+    let isSure = true;
     for (const { patterns, body } of cases) {
-      const matches = patterns.map((pattern: Word) => matchesPattern(text, expandText(pattern, this.#scope)));
-      const status = matches.find(({ holds }) => holds) ?? matches.find(({ isSure }) => !isSure) ?? sure(false);
-      if (this.#decide(status, body, [])) return this.run(body);
+      const matches = patterns.map((pattern) => matchesPattern(text, this.#expandPattern(pattern)));
+      const status = matches.find(({ holds }) => holds) ?? matches.find((each) => !each.isSure) ?? sure(false);
+      isSure &&= status.isSure;
+      if (!this.#decide(status, body, [], bodies)) continue;
+      const last = this.run(body);
+      return { holds: last.holds, isSure: isSure && last.isSure };
     }
-    return sure(true);
+    return { holds: true, isSure };
+  }
+
+  /** Bash expands the words of `case` and `[[ ]]` only as it needs them, and takes quoted text literally. */
+  #expandPattern(word: Word): string {
+    const texts = word.map((piece) => expandText([piece], this.#scope));
+    const hasQuotedPattern = word.some(
+      (piece, at) =>
+        (piece.isQuoted || ('operand' in piece && piece.operand.length > 0)) && /[*?[\]]/.test(texts[at] ?? ''),
+    );
+    const text = checkedWord(texts.join(''));
+    if (hasQuotedPattern || !isPure(word, (body) => this.#isIdle(body, ['seq', 'expr', 'pgrep']))) this.#outside(text);
+    return text;
   }
 
   #runSimple(assignments: readonly Assignment[], words: readonly string[]): Status {
-    const [name, ...rest] = words;
-    const { variables, hidden } = this.#shell;
-    const isDeclaration = /^(?:export|local|declare|typeset|readonly)$/.test(name ?? '');
-    const names = [...assignments.map((each) => each.name), ...(isDeclaration ? rest : [])];
-    const earlier = names.map((each) => [each, variables.get(each)] as const);
-    if (isDeclaration && rest.includes('-A')) for (const each of names) this.#withWordKeys.add(each);
-    if (name === 'local' || name === 'declare')
-      for (const [each, items] of earlier) if (hidden?.has(each) === false) hidden.set(each, items);
-    for (const assignment of assignments) this.#assign(assignment);
-    if (name === undefined || isDeclaration) return sure(true);
+    const [name] = words;
+    if (name !== undefined && isDeclaration(name)) return this.#declare(assignments, words);
+    const { variables } = this.#shell;
+    const earlier = assignments.map((each) => [each.name, variables.get(each.name)] as const);
+    for (const assignment of assignments) {
+      const assign = this.#expandAssignment(assignment);
+      this.#isSettingSeparator = name === 'read';
+      assign();
+      this.#isSettingSeparator = false;
+      const isPlain = 'word' in assignment.value && assignment.index === null && !assignment.isAppend;
+      if (name !== undefined && (!isPlain || keepers.test(name))) this.#outside(`${assignment.name}=... ${name}`);
+    }
+    if (name === undefined) return this.#outputStatus;
     const status = this.#runWords(words);
     restore(variables, earlier);
     return status;
   }
 
-  #assign({ name, index, isAppend, value }: Assignment): void {
+  #declare(assignments: readonly Assignment[], words: readonly string[]): Status {
+    const [name, ...rest] = words;
+    const { variables, hidden, isSubshell } = this.#shell;
+    const names = [...assignments.map((each) => each.name), ...rest.filter((word) => !word.startsWith('-'))];
+    const isMisplaced = hidden === null && (name === 'local' || (name === 'declare' && isSubshell));
+    const hasBraces = (word: Word): boolean =>
+      word.some((piece) => piece.type === 'text' && !piece.isQuoted && piece.text.includes('{'));
+    const isPlain = assignments.every(
+      ({ index, isAppend, value }) => index === null && !isAppend && !('word' in value && hasBraces(value.word)),
+    );
+    if (!isListedCommand(words) || names.length === 0 || isMisplaced || !isPlain) this.#outside(words.join(' '));
+    if (rest.includes('-A')) for (const each of names) this.#withWordKeys.add(each);
+    const assigns = assignments.map((assignment) => this.#expandAssignment(assignment));
+    for (const each of names) {
+      this.#checkName(each);
+      if ((name !== 'local' && name !== 'declare') || hidden?.has(each) !== false) continue;
+      hidden.set(each, variables.get(each));
+      variables.delete(each);
+    }
+    for (const assign of assigns) assign();
+    return sure(true);
+  }
+
+  #checkName(name: string): void {
+    if (isOwnOfBash(name)) this.#outside(`${name}=`);
+  }
+
+  /** Returns the function that assigns. A declaration expands all its values first. */
+  #expandAssignment({ name, index, isAppend, value }: Assignment): () => void {
     const scope = this.#scope;
     if ('word' in value) {
+      const text = expandText(value.word, scope);
       const key = index === null ? '0' : keyOf(name, expandText(index, scope), scope);
-      scope.assign(name, key, (isAppend ? (scope.items(name)?.get(key) ?? '') : '') + expandText(value.word, scope));
-      return;
+      return () => scope.assign(name, key, (isAppend ? (scope.items(name)?.get(key) ?? '') : '') + text);
     }
+    this.#checkName(name);
+    const texts = this.#countable(expandWords(value.items, scope));
     const items = new Map(isAppend ? scope.items(name) : []);
     let next = nextIndexOf(items);
-    for (const text of expandWords(value.items, scope)) {
+    for (const text of texts) {
       const [, key, item = text] = /^\[(\w+)\]=(.*)$/s.exec(text) ?? [];
+      if (key !== undefined) this.#outside(text);
       items.set(key ?? String(next++), item);
     }
     if (items.size > commandsMax) throw new ScriptRefusal(`an array may have at most ${commandsMax} items`);
-    this.#shell.variables.set(name, items);
-    this.#changeCount++;
+    return () => {
+      this.#shell.variables.set(name, items);
+      this.#changeCount++;
+    };
   }
 
-  #runWords(all: readonly string[]): Status {
+  /** Unknown text may stand for any number of words. */
+  #countable(words: readonly string[]): readonly string[] {
+    if (!words.every(isKnown)) this.#warn('only running the script would give the words of this list');
+    return words;
+  }
+
+  #runWords(all: readonly string[], mayBeFunction = true): Status {
     const [name = '', ...words] = all;
     const body = this.#functions.get(name);
-    if (body !== undefined) return this.#call(body, words);
-    if (name === 'command' && /^-[vV]$/.test(words[0] ?? '')) return this.#print(`${words[1]}\n`);
+    if (body !== undefined && mayBeFunction) return this.#call(body, this.#countable(words));
+    const { lineNumber } = this;
+    const status = this.#runOwnOrProgram(all);
+    if (!isListedCommand(all)) this.#outside(all.join(' '), lineNumber);
+    return status;
+  }
+
+  #runOwnOrProgram(all: readonly string[]): Status {
+    const [name = '', ...words] = all;
+    if (name === 'command' && /^-[vV]$/.test(words[0] ?? '')) {
+      this.#print(`${words[1]}\n`);
+      if (!/^python3?$/.test(words[1] ?? '') || this.#shell.output !== this.#terminal) return guessed(true);
+      return sure(true);
+    }
     if (wrappers.has(name)) {
       const first = words.findIndex((word) => !/^(?:-|\d+$|\w+=)/.test(word) && !wrappers.has(word));
-      return first < 0 ? sure(true) : this.#runWords(words.slice(first));
+      return first < 0 ? sure(true) : this.#runWords(words.slice(first), name === 'time');
     }
     const printer = printers.get(name);
-    if (printer !== undefined) {
-      if (this.#shell.output === this.written) this.#warnOfUnset();
-      return this.#print(printer(words));
-    }
-    return this.#runBuiltIn(name, words) ?? this.#runFileCommand(name, words) ?? this.#runProgram(all);
+    if (printer === undefined)
+      return this.#runBuiltIn(name, words) ?? runFileCommand(name, words, this.#context()) ?? this.#runProgram(all);
+    const text = printer(words);
+    const { output } = this.#shell;
+    if (output === this.files.written) this.#warnOfUnset();
+    const isExact = isListedOutput(all) && (isKnown(text) || !all.every(isKnown));
+    if (output !== this.#terminal && !isExact) this.#outside(all.join(' '));
+    this.#print(text);
+    return isExact ? sure(name !== 'expr' || text !== '0\n') : guessed(true);
   }
 
   #call(body: Command, words: readonly string[]): Status {
     const shell = this.#shell;
-    const outer = shell.hidden;
+    const { hidden: outer, loopCount } = shell;
     const hidden = new Map([['@', shell.variables.get('@')]]);
-    shell.hidden = hidden;
+    Object.assign(shell, { hidden, loopCount: 0 });
     shell.variables.set('@', itemsOf(words));
     const status = this.#runCommand(body);
     restore(shell.variables, hidden);
-    shell.hidden = outer;
+    Object.assign(shell, { hidden: outer, loopCount });
     if (shell.leaving?.to === 'return') shell.leaving = null;
     return status;
   }
@@ -449,35 +654,52 @@ class Interpreter {
       case 'continue':
       case 'return':
       case 'exit':
-        shell.leaving = { to: name, loops: Number(first) || 1 };
-        return sure(name === 'break' || name === 'continue' || Number(first) === 0);
+        return this.#leave(name, first);
       case '[':
       case 'test':
         return this.#test(name === '[' ? words.slice(0, -1) : words, false);
       case 'let':
         return words.map((word) => this.#sumStatus(word)).at(-1) ?? sure(false);
       case 'unset':
+        if (shell.hidden !== null || words.some((word) => this.#functions.has(word) || isOwnOfBash(word)))
+          this.#outside(`unset ${words.join(' ')}`);
         for (const word of words) shell.variables.delete(word);
         return sure(true);
       case 'set':
-        if (first === '--') shell.variables.set('@', itemsOf(words.slice(1)));
+        this.#isTracing ||= first === '-x';
+        if (first === '--') shell.variables.set('@', itemsOf(this.#countable(words.slice(1))));
+        return sure(true);
+      case 'trap':
+        if (shell.isSubshell) this.#outside('trap in a subshell');
+        this.#traps.push({
+          action: first,
+          isAtExit: words.some((word) => /^(?:EXIT|0)$/.test(word)),
+          lineNumber: this.lineNumber,
+        });
         return sure(true);
       case 'shift':
+        if ((Number(first) || 1) > this.#arguments().length) this.#outside('shift beyond the last argument');
         this.#changeCount++;
         shell.variables.set('@', itemsOf(this.#arguments().slice(Number(first) || 1)));
         return sure(true);
       case 'sleep':
         return this.#sleep(words);
       case 'wait': {
+        if (shell.isSubshell || (this.#hasJobOfSubshell && words.length > 0))
+          this.#outside('wait in or for a subshell');
         const endsMs = (words.length === 0 ? [...this.#jobEndsMs.keys()] : words).map((job) =>
           this.#jobEndsMs.get(job),
         );
         for (const endMs of endsMs) shell.atMs = Math.max(shell.atMs, endMs ?? 0);
-        return endsMs.every((endMs) => typeof endMs === 'number') ? sure(true) : this.#waitFor(this.lineNumber);
+        if (this.#hasJobOfSubshell || endsMs.some((endMs) => typeof endMs !== 'number')) this.#waitFor(this.lineNumber);
+        return words.length === 0 ? sure(true) : guessed(true);
       }
       case 'read':
-        return this.#read(words);
+        if (shell.input !== null && isKnown(shell.input.text)) this.#changeCount++;
+        return runRead(words, this.#context());
       case 'eval':
+        shell.isWholeJob = false;
+        if (first.startsWith('-')) this.#outside(`eval ${first}`);
         return words.every(isKnown) ? this.#runText(words.join(' ')) : null;
       case 'bash':
       case 'sh':
@@ -485,124 +707,107 @@ class Interpreter {
           ? this.#inSubshell({}, () => this.#runText(words[1] ?? ''))
           : null;
       case 'xargs': {
-        const input = (shell.input?.text ?? '').split(/\s+/).filter((word) => word !== '');
+        const input = takeInput(this.#context())
+          .split(/\s+/)
+          .filter((word) => word !== '');
         const command = words.slice(first === '-r' ? 1 : 0);
         return /^\w/.test(command[0] ?? '') && !command.includes('xargs')
-          ? this.#runWords([...command, ...input])
+          ? this.#runWords([...command, ...input], false)
           : null;
       }
       case 'source':
       case '.':
-        return /activate$|rc$|profile$/.test(first) ? sure(true) : null;
+        return /activate$|rc$|profile$/.test(first) ? guessed(true) : null;
       default:
         return null;
     }
   }
 
-  #runText = (text: string): Status => this.run(parseScript(text, this.lineNumber));
+  #leave(to: 'break' | 'continue' | 'return' | 'exit', count: string): Status {
+    const shell = this.#shell;
+    const loops = Number(count) || 1;
+    const isListed = {
+      break: loops <= shell.loopCount,
+      continue: loops <= shell.loopCount,
+      return: shell.hidden !== null,
+      exit: !shell.isSubshell || loops === 1,
+    }[to];
+    if (!isListed) this.#outside(`${to} ${count}`.trim());
+    shell.leaving = { to, loops };
+    if (to === 'break' || to === 'continue') return sure(true);
+    const code = count === '' ? (shell.variables.get('?')?.get('0') ?? '0') : count;
+    return isKnown(code) ? sure(Number(code) === 0) : guessed(true);
+  }
+
+  #runText = (text: string): Status =>
+    this.run(parseScript(text, (form, lineNumber) => this.#outside(form, lineNumber), this.lineNumber));
 
   #sleep(words: readonly string[]): Status {
     const durationMs = words.reduce((sum, word) => sum + millisecondsOf(word), 0);
     this.#warnOfUnset();
+    if (this.#shell.isPiped) this.#outside('sleep before a | or in $(...)');
     if (Number.isNaN(durationMs)) return this.#waitFor(this.lineNumber);
     this.#shell.atMs += durationMs;
     return sure(true);
   }
 
   #waitFor(lineNumber: number): Status {
-    if (this.#programs.effectCount() > 0) this.#shell.waitLineNumber ??= lineNumber;
-    return sure(true);
+    if (this.#programs.effectCount() > 0 || this.#shell.job !== null) this.#shell.waitLineNumber ??= lineNumber;
+    return guessed(true);
   }
 
-  #read(words: readonly string[]): Status {
-    const names = words.filter((word, at) => /^\w+$/.test(word) && !/^-\w*[pntd]$/.test(words[at - 1] ?? ''));
-    const { input } = this.#shell;
-    if (input === null || !isKnown(input.text) || words.some((word) => /^-\w*[adnu]/.test(word))) {
-      for (const name of names) this.#scope.assign(name, '0', unknownText);
-      if (input === null) this.#waitFor(this.lineNumber);
-      return guessed(true);
-    }
-    const end = input.text.indexOf('\n');
-    const line = end < 0 ? input.text : input.text.slice(0, end);
-    input.text = input.text.slice(line.length + 1);
-    const separators = this.#scope.items('IFS')?.get('0') ?? ' \t';
-    let rest = line;
-    for (const [at, name] of names.entries()) {
-      if (separators.includes(' ')) rest = rest.trim();
-      const cut = at === names.length - 1 ? -1 : rest.split('').findIndex((each) => separators.includes(each));
-      this.#scope.assign(name, '0', cut < 0 ? rest : rest.slice(0, cut));
-      rest = cut < 0 ? '' : rest.slice(cut + 1);
-    }
-    this.#changeCount++;
-    return sure(end >= 0);
-  }
+  #context = (): CommandContext => ({
+    files: this.files,
+    scope: this.#scope,
+    lineNumber: this.lineNumber,
+    input: this.#shell.input,
+    output: this.#shell.output,
+    isOutputIgnored: this.#shell.output === this.#terminal,
+    print: (text, output) => this.#print(text, output),
+    open: (file, isAppend) => this.#open(file, isAppend),
+    mayFail: () => this.#mayFail(),
+    waitForKeyboard: () => void this.#waitFor(this.lineNumber),
+  });
 
-  #runFileCommand(name: string, words: readonly string[]): Status | null {
-    const files = words.filter((word) => !word.startsWith('-'));
-    const input = this.#shell.input?.text ?? unknownText;
-    const [from = '', to = ''] = files;
-    switch (name) {
-      case 'cat':
-        for (const text of files.length === 0 ? [input] : files.map((file) => this.#contentOf(file))) this.#print(text);
-        return sure(true);
-      case 'tee':
-        for (const file of files)
-          this.#print(
-            input,
-            this.#open(
-              file,
-              words.some((word) => /^-+a/.test(word)),
-            ),
-          );
-        return this.#print(input);
-      case 'touch':
-        for (const file of files) this.#open(file, true);
-        return sure(true);
-      case 'rm':
-        for (const file of files) this.#files.set(this.#pathOf(file), null);
-        return sure(true);
-      case 'cp':
-      case 'mv': {
-        const content = this.#files.get(this.#pathOf(from)) ?? [{ text: unknownText, lineNumber: this.lineNumber }];
-        if (this.#pathOf(from) === this.#pathOf(to)) return sure(true);
-        const copy = this.#open(to, false);
-        for (const written of content) copy.push(written);
-        if (name === 'mv') this.#files.set(this.#pathOf(from), null);
-        return sure(true);
-      }
-      default:
-        return null;
-    }
+  /** The status of a command that may also print an error. */
+  #mayFail(): Status {
+    const { errors } = this.#shell;
+    if (errors === this.files.written) this.#outside(`2> ${this.#watchedFile}`);
+    else if (errors !== this.#terminal) this.#print(unknownText, errors);
+    return guessed(true);
   }
 
   #runProgram(words: readonly string[]): Status {
-    const { atMs, waitLineNumber, job, isWholeJob } = this.#shell;
+    const { atMs, waitLineNumber, job, isWholeJob, isSubshell, isPiped, input } = this.#shell;
     const { lineNumber } = this;
+    const [name = ''] = words;
     const effects = this.#programs.effectCount();
-    const result = this.#programs.run({ words, atMs, waitLineNumber, lineNumber, job, isWholeJob });
+    const seesAllJobs = !this.#hasJobOfSubshell && (!isSubshell || (isPiped && name === 'jobs'));
+    const result = this.#programs.run({ words, atMs, waitLineNumber, lineNumber, job, isWholeJob, seesAllJobs });
     if (this.#programs.effectCount() > effects) this.#warnOfUnset();
     if (result?.waits === true) this.#waitFor(lineNumber);
+    if (result?.waits === true && this.files.isWatchedRemoved()) this.#outside(`a start without ${this.#watchedFile}`);
+    if (result?.isOutside === true) this.#outside(words.join(' '));
     this.#print(result === null ? unknownText : (result.output ?? ''));
     if (result !== null) return result.status;
-    const [name = ''] = words;
-    const isEdit =
-      words.some((word) => /^-i/.test(word)) && words.some((word) => this.#pathOf(word) === this.#watchedFile);
-    if (name === 'tail' && words.some((word) => /^-[fF]/.test(word))) this.#waitFor(lineNumber);
-    if (!harmless.has(name) || isEdit)
-      this.#warn(
-        `paxos-tui runs no programs, so it passes over "${words.join(' ').replaceAll(unknownText, '...').slice(0, 60)}"`,
-      );
-    return /^(?:e?grep|diff|cmp|ls|ps)$/.test(name) || !harmless.has(name) ? guessed(true) : sure(true);
+    if (input !== null) input.isUsedUp = true;
+    if (name === 'tail' && words.some((word) => /^-(?:\w*[fF]|-follow)/.test(word))) this.#waitFor(lineNumber);
+    if (!isListedCommand(words) || !idlePrograms.has(name))
+      this.#warn(`paxos-tui runs no programs, so it passes over ${shown(words.join(' '))}`);
+    return this.#mayFail();
   }
 
   #test(words: readonly string[], hasPatterns: boolean): Status {
+    const onOutside = (): void => this.#outside(hasPatterns ? `[[ ${words.join(' ')} ]]` : `[ ${words.join(' ')} ]`);
     return testStatus(words, {
       hasPatterns,
-      numberOf: (word) => (hasPatterns ? evaluateIn(word, this.#scope) : /^-?\d+$/.test(word) ? Number(word) : null),
-      exists: (file) => {
-        const content = this.#files.get(this.#pathOf(file));
-        return content === undefined ? guessed(this.#pathOf(file) !== this.#watchedFile) : sure(content !== null);
+      onOutside,
+      numberOf: (word) => {
+        if (!hasPatterns) return /^-?\d{1,15}$/.test(word) ? Number(word) : null;
+        if (!/^-?\w*$/.test(word)) onOutside();
+        return evaluateIn(word, this.#scope);
       },
+      exists: (file, isFolder) => this.files.exists(file, isFolder),
     });
   }
 
@@ -613,24 +818,8 @@ class Interpreter {
 
   #arguments = (): readonly string[] => [...(this.#shell.variables.get('@')?.values() ?? [])];
 
-  /** We do not follow `cd`, so the watched file is the same in every folder. */
-  #pathOf = (file: string): string =>
-    file.endsWith(`/${this.#watchedFile}`) ? this.#watchedFile : file.replace(/^\.\//, '');
-
-  #contentOf(file: string): string {
-    const content = file === '/dev/null' ? [] : this.#files.get(this.#pathOf(file));
-    return content === undefined ? unknownText : textOf(content ?? []);
-  }
-
-  #open(file: string, isAppend: boolean): Written[] {
-    const path = this.#pathOf(file);
-    const content = (isAppend ? this.#files.get(path) : null) ?? [];
-    this.#files.set(path, content);
-    if (path === this.#watchedFile) this.written = content;
-    return content;
-  }
-
   #print(text: string, output = this.#shell.output): Status {
+    if (output === this.files.written && isProcessId(text)) this.#outside(`a process id in ${this.#watchedFile}`);
     if (text !== '') output.push({ text: this.#counted(text, text.length), lineNumber: this.lineNumber });
     return sure(true);
   }
@@ -646,32 +835,17 @@ class Interpreter {
       this.#warn(`$${this.#unsetName} is empty, since the script gets no arguments and no environment`);
   }
 
-  #warn(reason: string): void {
-    this.warnings.push({ lineNumber: this.lineNumber, reason });
+  #outside(text: string, lineNumber = this.lineNumber): void {
+    this.#warn(outsideReason(withoutProcessIds(text)), lineNumber);
+  }
+
+  #warn(reason: string, lineNumber = this.lineNumber): void {
+    this.warnings.push({ lineNumber, reason });
   }
 }
-
-/** The `$!` of the first job. It is higher than any process id that a script could name by itself. */
-export const firstJobId = 5_000_001;
-
-const textOf = (written: readonly Written[]): string => written.map(({ text }) => text).join('');
 
 function restore(variables: Map<string, Items>, earlier: Iterable<readonly [string, Items | undefined]>): void {
   for (const [name, items] of earlier)
     if (items === undefined) variables.delete(name);
     else variables.set(name, items);
 }
-
-const nameOf = (command: Command): string =>
-  command.type === 'simple' ? (literalOf(command.words[0] ?? []) ?? '') : '';
-
-/** Returns the commands of a block, with those in its groups and branches. */
-const commandsIn = (block: Block): readonly Command[] =>
-  block
-    .flatMap(({ pipelines }) => pipelines.flatMap(({ commands }) => commands))
-    .flatMap((command) => {
-      if (command.type === 'if') return [command, ...commandsIn([...command.body, ...command.otherwise])];
-      return command.type === 'group' || command.type === 'subshell'
-        ? [command, ...commandsIn(command.body)]
-        : [command];
-    });

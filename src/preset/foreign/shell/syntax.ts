@@ -1,4 +1,5 @@
 /** Parses a bash script into a tree of commands. Nothing is expanded or executed here. */
+import { isListedTest, listed } from './subset.js';
 
 export type Word = readonly WordPiece[];
 
@@ -69,8 +70,20 @@ export class ScriptRefusal extends Error {
 /** How deep commands, expansions and calls of functions may be nested. It keeps our own stack from overflowing. */
 export const shellNestingMax = 100;
 
-export const parseScript = (text: string, firstLineNumber = 1): Block =>
-  new Parser(text.replaceAll('\r\n', '\n'), firstLineNumber, 0).script();
+/** Gets the text and the line of a form that is outside the subset. */
+type OnOutsideLine = (text: string, lineNumber: number) => void;
+
+export function parseScript(text: string, onOutside: OnOutsideLine, firstLineNumber = 1): Block {
+  const [first = ''] = text.split(/\r?\n/, 1);
+  if (!listed.firstLine.test(first)) onOutside(first, firstLineNumber);
+  const control = /[^\t\n -~\x80-\uffff]/.exec(text);
+  if (control !== null)
+    onOutside(
+      JSON.stringify(control[0]).slice(1, -1),
+      firstLineNumber + text.slice(0, control.index).split('\n').length - 1,
+    );
+  return new Parser(text.replaceAll('\r\n', '\n'), firstLineNumber, 0, onOutside).script();
+}
 
 /** Returns the text of a word without expansions, and otherwise null. */
 export const literalOf = (word: Word): string | null =>
@@ -79,17 +92,20 @@ export const literalOf = (word: Word): string | null =>
 const textPiece = (text: string, isQuoted: boolean): WordPiece => ({ type: 'text', text, isQuoted });
 const wordEnd = /[ \t\n;&|<>()]/;
 const blockEnd = /(?:then|elif|else|fi|do|done|esac|\})(?![^ \t\n;&|<>()])|\)|;;/y;
+const reservedWord = /^(?:then|elif|else|fi|do|done|esac|in|select|coproc|function|[{}!]|\]\])$/;
 const declarations = ['export', 'local', 'declare', 'typeset', 'readonly'];
 
 class Parser {
   readonly #text: string;
+  readonly #onOutside: OnOutsideLine;
   #offset = 0;
   #lineNumber: number;
   #depth: number;
   #hereDocuments: { readonly redirection: Redirection; readonly lineNumber: number }[] = [];
 
-  constructor(text: string, lineNumber: number, depth: number) {
+  constructor(text: string, lineNumber: number, depth: number, onOutside: OnOutsideLine) {
     this.#text = text;
+    this.#onOutside = onOutside;
     this.#lineNumber = lineNumber;
     this.#depth = depth;
   }
@@ -97,6 +113,7 @@ class Parser {
   script(): Block {
     const block = this.#block();
     if (this.#offset < this.#text.length) this.#refuse('a command');
+    this.#readHereDocuments();
     return block;
   }
 
@@ -108,7 +125,10 @@ class Parser {
         this.#skipLines();
         pipelines.push(this.#pipeline(operator));
       }
-      statements.push({ pipelines, isBackground: this.#token(/&(?:[ \t]*;(?!;))?|;(?!;)/y)?.startsWith('&') === true });
+      const separator = this.#token(/&(?:[ \t]*;(?!;))?|;(?!;)/y);
+      const isEnded = separator === null ? this.#sees(/\n|$/y) || this.#sees(blockEnd) : separator.length === 1;
+      this.#require(isEnded, separator ?? this.#nextText());
+      statements.push({ pipelines, isBackground: separator?.startsWith('&') === true });
     }
     return statements;
   }
@@ -116,7 +136,8 @@ class Parser {
   #pipeline(operator: string): Pipeline {
     const isNegated = this.#keyword('!');
     const commands = [this.#command()];
-    while (this.#token(/\|(?!\|)&?/y) !== null) {
+    while (this.#token(/\|(?!\|)/y) !== null) {
+      this.#require(this.#take(/&/y) === null, '|&');
       this.#skipLines();
       commands.push(this.#command());
     }
@@ -128,6 +149,8 @@ class Parser {
     const redirections: Redirection[] = [];
     const body = this.#nested(() => this.#compound() ?? this.#simple(redirections));
     while (this.#redirection(redirections));
+    // After a redirection, bash takes a reserved word for a plain one.
+    this.#require(redirections.length === 0 || !this.#sees(/[\w}]/y), this.#nextText());
     return { ...body, lineNumber, redirections };
   }
 
@@ -144,19 +167,21 @@ class Parser {
     const heading = this.#token(/function[ \t]+[\w:.-]+(?:[ \t]*\(\))?|[\w:.-]+[ \t]*\([ \t]*\)/y);
     if (heading === null) return null;
     this.#skipLines();
-    return { type: 'function', name: heading.replaceAll(/^function\s|[\s()]/g, ''), body: this.#command() };
+    const body = this.#command();
+    this.#require(body.type === 'group' || body.type === 'subshell', heading);
+    return { type: 'function', name: heading.replaceAll(/^function\s|[\s()]/g, ''), body };
   }
 
   #if(): CommandBody {
     const opened = this.#lineNumber;
-    const [condition, body] = [this.#blockUntil('then'), this.#block()];
+    const [condition, body] = [this.#blockUntil('then'), this.#body()];
     const lineNumber = this.#lineNumber;
     if (this.#keyword('elif')) {
       const commands = [{ ...this.#nested(() => this.#if()), lineNumber, redirections: [] }];
       const otherwise = [{ pipelines: [{ operator: '', isNegated: false, commands }], isBackground: false }];
       return { type: 'if', condition, body, otherwise };
     }
-    const otherwise = this.#keyword('else') ? this.#block() : [];
+    const otherwise = this.#keyword('else') ? this.#body() : [];
     this.#expect('fi', opened);
     return { type: 'if', condition, body, otherwise };
   }
@@ -170,6 +195,7 @@ class Parser {
     };
     if (this.#token(/\(\(/y) !== null) return { type: 'count', heading: this.#sum(), body: body() };
     const name = this.#token(/\w+/y) ?? this.#refuse('the name of a variable');
+    this.#require(listed.name.test(name) && this.#sees(/[\s;]/y), `for ${name}`);
     return { type: 'for', name, words: this.#keyword('in') ? this.#words() : null, body: body() };
   }
 
@@ -185,17 +211,21 @@ class Parser {
       while (this.#token(/\|/y) !== null);
       this.#expect(')');
       cases.push({ patterns, body: this.#block() });
-      this.#token(/;;/y);
+      this.#require(this.#token(/;;/y) !== null || this.#sees(/esac/y), this.#nextText());
     }
     return { type: 'case', word, cases };
   }
 
   #test(): CommandBody {
     const words: Word[] = [];
+    const [start, lineNumber] = [this.#offset, this.#lineNumber];
     for (this.#skipLines(); !this.#keyword('\\]\\]'); this.#skipLines()) {
       const operator = this.#token(/&&|\|\|?|[<>()]/y);
       words.push(operator === null ? (this.#word() ?? this.#refuse('"]]"')) : [textPiece(operator, false)]);
     }
+    const written = words.map((word) => (word.some(({ isQuoted }) => isQuoted) ? '' : (literalOf(word) ?? '')));
+    const text = `[[${this.#text.slice(start, this.#offset)}`;
+    this.#require(isListedTest(written, 'double') && lineNumber === this.#lineNumber, text, lineNumber);
     return { type: 'test', words };
   }
 
@@ -214,17 +244,23 @@ class Parser {
     }
     if (assignments.length + words.length + redirections.length === 0) this.#refuse('a command');
     if (this.#sees(/\(/y)) this.#refuse('the end of the command');
+    const [first = []] = words;
+    const name = first.some(({ isQuoted }) => isQuoted) ? '' : (literalOf(first) ?? '');
+    this.#require(!reservedWord.test(name) && !/^\w+\[/.test(name), name);
     return { type: 'simple', assignments, words };
   }
 
   #assignment(): Assignment {
     const name = this.#take(/\w+/y) ?? '';
     const index = this.#index();
-    const isAppend = this.#take(/\+?=/y) === '+=';
+    const operator = this.#take(/\+?=/y);
+    const isAppend = operator === '+=';
+    this.#require(operator !== null && index?.length !== 0, `${name}[...]`);
     if (this.#take(/\(/y) === null) return { name, index, isAppend, value: { word: this.#pieces(wordEnd, false) } };
     const items: Word[] = [];
     for (this.#skipLines(); this.#token(/\)/y) === null; this.#skipLines())
       items.push(this.#word() ?? this.#refuse('")"'));
+    this.#require(index === null && this.#sees(/[\s;&|)]|$/y), `${name}=(...)${this.#nextText()}`);
     return { name, index, isAppend, value: { items } };
   }
 
@@ -235,21 +271,26 @@ class Parser {
     if (operator === null) return false;
     const redirection = { operator, target: this.#word() ?? this.#refuse(`a word after ${operator}`) };
     redirections.push(redirection);
+    const form = operator + (operator.endsWith('&') ? (literalOf(redirection.target) ?? '') : '');
+    this.#require(listed.redirection.test(form), form);
     if (/^\d*<<-?$/.test(operator)) this.#hereDocuments.push({ redirection, lineNumber: this.#lineNumber });
     return true;
   }
 
   #readHereDocuments(): void {
     for (const { redirection, lineNumber } of this.#hereDocuments.splice(0)) {
-      let text = '';
-      while (this.#offset < this.#text.length) {
+      let [text, end] = ['', ''];
+      const delimiter = literalOf(redirection.target);
+      while (this.#offset < this.#text.length && end === '') {
         const line = (this.#take(/[^\n]*\n?/y) ?? '').replace(redirection.operator.endsWith('-') ? /^\t+/ : /^/, '');
-        if (line.trimEnd() === literalOf(redirection.target)) break;
-        text += line;
+        if (line.trimEnd() === delimiter) end = line;
+        else text += line;
       }
+      const isEnded = end !== '' && end.replace('\n', '') === delimiter && !text.endsWith('\\\n');
+      this.#require(isEnded, `<<${delimiter ?? '...'} without a line of just that word`, lineNumber);
       redirection.target = redirection.target.some(({ isQuoted }) => isQuoted)
         ? [textPiece(text, true)]
-        : new Parser(text, lineNumber + 1, this.#depth).#pieces(null, true);
+        : new Parser(text, lineNumber + 1, this.#depth, this.#onOutside).#pieces(null, true);
     }
   }
 
@@ -260,7 +301,9 @@ class Parser {
   }
 
   #word(): Word | null {
-    if (this.#token(/[<>]\(/y) !== null) {
+    const opener = this.#token(/[<>]\(/y);
+    if (opener !== null) {
+      this.#require(false, `${opener}...)`);
       this.#blockUntil(')');
       return [{ type: 'unknown', isQuoted: false }];
     }
@@ -300,10 +343,14 @@ class Parser {
     if (!isQuoted && this.#sees(/\$?'/y)) {
       const quoted = this.#take(/'[^']*'|\$'(?:[^'\\]|\\.)*'/sy);
       if (quoted === null) throw new ScriptRefusal("the closing ' is missing", this.#lineNumber);
+      this.#require(!quoted.startsWith('$') || listed.escapes.test(quoted), quoted);
       return [textPiece(quoted.startsWith('$') ? unescaped(quoted.slice(2, -1)) : quoted.slice(1, -1), true)];
     }
     const expansion = this.#expansion(isQuoted);
-    return [expansion ?? textPiece(this.#take(/\w+|./sy) ?? '', isQuoted)];
+    if (expansion !== null) return [expansion];
+    const next = this.#text.slice(this.#offset, this.#offset + 2);
+    if (!(isQuoted ? listed.quotedCharacter : listed.character).test(next)) this.#require(false, this.#nextText());
+    return [textPiece(this.#take(/\w+|./sy) ?? '', isQuoted)];
   }
 
   #expansion(isQuoted: boolean): WordPiece | null {
@@ -313,18 +360,26 @@ class Parser {
     if (this.#sees(/`/y)) {
       const quoted = this.#take(/`(?:[^`\\]|\\.)*`/sy);
       if (quoted === null) throw new ScriptRefusal('the closing ` is missing', lineNumber);
+      this.#require(!quoted.includes('\\'), quoted);
       const inner = quoted.slice(1, -1).replaceAll(/\\([$`\\])/g, '$1');
-      return { type: 'output', body: new Parser(inner, lineNumber, this.#depth).script(), isQuoted };
+      return { type: 'output', body: new Parser(inner, lineNumber, this.#depth, this.#onOutside).script(), isQuoted };
     }
     const plain = { type: 'parameter', prefix: '', index: null, operator: '', operand: [], isQuoted } as const;
     const short = this.#take(/\$(?:[A-Za-z_]\w*|[\d@#?!$*-])/y);
+    this.#require(short !== '$$' && short !== '$IFS', short ?? '');
     if (short !== null) return { ...plain, name: short.slice(1) };
+    const start = this.#offset;
     if (this.#take(/\$\{/y) === null) return null;
     const prefix = this.#take(/[#!](?=\w)/y) ?? '';
     const name = this.#take(/\w+|[@#?!$*-]/y) ?? this.#refuse('the name of a variable');
     const index = this.#index();
     const operator = this.#take(/:?[-=+?]|[^}\w"'$]*/y) ?? '';
-    return { ...plain, prefix, name, index, operator, operand: this.#piecesUntil('}', isQuoted) };
+    const operand = this.#piecesUntil('}', isQuoted);
+    const brackets = index === null ? '' : `[${/^[@*]?$/.exec(literalOf(index) ?? 'i')?.[0] ?? 'i'}]`;
+    const form = `${prefix}${name}${brackets}${operator}${operand.length === 0 ? '' : ' '}`;
+    const text = this.#text.slice(start, this.#offset);
+    this.#require(listed.parameter.test(form) && name !== 'IFS' && !text.includes('\\'), text, lineNumber);
+    return { ...plain, prefix, name, index, operator, operand };
   }
 
   /** Reads what stands between `((` and `))`. */
@@ -342,10 +397,24 @@ class Parser {
 
   #blockUntil(closer: string): Block {
     const opened = this.#lineNumber;
-    const block = this.#block();
+    const block = this.#body();
     this.#expect(closer, opened);
     return block;
   }
+
+  /** A block that needs a command. */
+  #body(): Block {
+    const block = this.#block();
+    this.#require(block.length > 0, `${this.#nextText()} after no command`);
+    return block;
+  }
+
+  /** We read more than the subset, and more than bash does. */
+  #require(isListed: boolean, text: string, lineNumber = this.#lineNumber): void {
+    if (!isListed) this.#onOutside(text, lineNumber);
+  }
+
+  #nextText = (): string => /^\S?[^\s;]*/.exec(this.#text.slice(this.#offset, this.#offset + 60))?.[0] ?? '';
 
   #nested<Result>(parse: () => Result): Result {
     if (++this.#depth > shellNestingMax)

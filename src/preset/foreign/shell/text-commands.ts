@@ -1,5 +1,6 @@
-/** The commands whose result follows from their arguments alone: `echo`, `printf`, `seq`, `expr`, `sleep` and `test`. */
+/** Commands whose result follows from their arguments alone: `echo`, `printf`, `seq`, `expr`, `sleep` and `test`. */
 import { evaluate } from './arithmetic.js';
+import { isListedTest, listed } from './subset.js';
 import { unescaped } from './syntax.js';
 import { checkedWord, isKnown, numberRange, unknownText } from './words.js';
 
@@ -10,6 +11,20 @@ export const printers: ReadonlyMap<string, (words: readonly string[]) => string>
   ['seq', seq],
   ['expr', (words) => `${evaluate(words.join(' '), { read: () => unknownText, write() {} }) ?? unknownText}\n`],
 ]);
+
+/** Whether we print exactly what bash would. */
+export function isListedOutput([name, ...words]: readonly string[]): boolean {
+  const [first = '', ...values] = words;
+  if (name === 'echo')
+    return (
+      !words.some((word) => /^-[nE]*e[neE]*$/.test(word)) ||
+      words.every((word) => listed.escapes.test(word) && !/^-\w*E/.test(word))
+    );
+  if (name !== 'printf') return true;
+  const isCounted = /%-?\d/.test(first);
+  const isListedValue = (value: string): boolean => listed.countable.test(value) && !/^-/.test(value);
+  return listed.escapes.test(first) && listed.format.test(first) && (!isCounted || values.every(isListedValue));
+}
 
 function echo(words: readonly string[]): string {
   const first = words.findIndex((word) => !/^-[neE]+$/.test(word));
@@ -24,7 +39,7 @@ function printf(words: readonly string[]): string {
   const fill = (_: string, flag: string, width: string, kind: string): string => {
     if (kind === '%') return '%';
     const value = values[next++] ?? '';
-    if (!'sdib'.includes(kind) || ('di'.includes(kind) && !/^(?:-?[1-9]\d*|0|)$/.test(value))) return unknownText;
+    if (!'sdib'.includes(kind) || ('di'.includes(kind) && !/^(?:-?[1-9]\d{0,14}|0|)$/.test(value))) return unknownText;
     const shown = kind === 'b' ? unescaped(value) : kind === 's' ? value : value || '0';
     return flag === '-' ? shown.padEnd(Number(width)) : shown.padStart(Number(width), flag === '0' ? '0' : ' ');
   };
@@ -57,7 +72,8 @@ export const guessed = (holds: boolean): Status => ({ holds, isSure: false });
 export const negated = ({ holds, isSure }: Status): Status => ({ holds: !holds, isSure });
 
 export type TestContext = {
-  exists(file: string): Status;
+  exists(file: string, isFolder: boolean): Status;
+  onOutside(): void;
   numberOf(word: string): number | null;
   /** In `[[ ]]`, the right side of a comparison is a pattern. */
   readonly hasPatterns: boolean;
@@ -73,20 +89,25 @@ const comparisons: ReadonlyMap<string, (a: number, b: number) => boolean> = new 
 ]);
 
 export function testStatus(words: readonly string[], context: TestContext): Status {
+  if (!isListedTest(words, context.hasPatterns ? 'double' : 'single')) context.onOutside();
+  return statusOf(words, context);
+}
+
+function statusOf(words: readonly string[], context: TestContext): Status {
   if (words.includes('(') || words.length > 100) return guessed(true);
   const joint = [/^(?:-o|\|\|)$/, /^(?:-a|&&)$/]
     .map((pattern) => words.findIndex((word, at) => at > 0 && pattern.test(word)))
     .find((at) => at > 0);
   if (joint !== undefined) {
-    const sides = [words.slice(0, joint), words.slice(joint + 1)].map((side) => testStatus(side, context));
+    const sides = [words.slice(0, joint), words.slice(joint + 1)].map((side) => statusOf(side, context));
     const decisive = /[o|]/.test(words[joint] ?? '');
     if (sides.some(({ holds, isSure }) => isSure && holds === decisive)) return sure(decisive);
     const holds = sides.some((side) => side.holds === decisive) === decisive;
     return { holds, isSure: sides.every(({ isSure }) => isSure) };
   }
   const [first = '', second = '', third = ''] = words;
-  if (first === '!' && words.length > 1) return negated(testStatus(words.slice(1), context));
-  if (words.length === 2 && /^-[efdrwxs]$/.test(first)) return context.exists(second);
+  if (first === '!' && words.length > 1) return negated(statusOf(words.slice(1), context));
+  if (words.length === 2 && /^-[efdrwxs]$/.test(first)) return context.exists(second, first === '-d');
   if (!words.every(isKnown)) return guessed(first !== '-z');
   if (words.length <= 1) return sure(first !== '');
   if (words.length === 2) return /^-[zn]$/.test(first) ? sure((second === '') === (first === '-z')) : guessed(true);
@@ -97,6 +118,7 @@ export function testStatus(words: readonly string[], context: TestContext): Stat
   const compare = comparisons.get(second);
   if (compare === undefined) return guessed(true);
   const [left, right] = [context.numberOf(first), context.numberOf(third)];
+  if (left === null || right === null) context.onOutside();
   return sure(left !== null && right !== null && compare(left, right));
 }
 
@@ -108,7 +130,9 @@ export function matchesPattern(text: string, pattern: string): Status {
   const source = pattern.replaceAll(/\[[!^]?(?:0-9|a-z|A-Z|\d-\d|\w)+\]|\W/g, (part) =>
     part.length > 1 ? part.replace('[!', '[^') : ({ '*': '.*', '?': '.' }[part] ?? `\\${part}`),
   );
-  return matchesExpression(text, `^${source}$`);
+  const { holds, isSure } = matchesExpression(text, `^${source}$`);
+  const isListed = listed.pattern.test(pattern) && (listed.countable.test(text) || !/[*?[]/.test(pattern));
+  return { holds, isSure: isSure && isListed };
 }
 
 /** Matches a regular expression, as `pkill` does. One that could take very long, or is malformed, gives a guess. */

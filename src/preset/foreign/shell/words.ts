@@ -1,6 +1,7 @@
 /** Expands words as bash does: braces, variables, sums and the output of commands, and then splits them. */
 import { unreachable } from '../../../paxos/effect.js';
 import { evaluate } from './arithmetic.js';
+import { listed, type OnOutside } from './subset.js';
 import { type Block, type Parameter, ScriptRefusal, type Word, type WordPiece } from './syntax.js';
 
 /** Stands in for text that we cannot know without running the script, such as the output of `date`. */
@@ -11,6 +12,15 @@ export const isKnown = (text: string): boolean => !text.includes(unknownText);
 export const wordLengthMax = 10_000;
 /** The most commands that a script may run, and so also the most words in one command. */
 export const commandsMax = 20_000;
+
+/** The `$!` of the first job. It is higher than any process id that a script could name by itself. */
+export const firstJobId = 5_000_001;
+/** The `pgrep` of a process that has no job of its own counts from here. */
+export const firstOtherId = 2 * firstJobId;
+
+/** Whether a text has a number like those that we make up for processes. */
+export const isProcessId = (text: string): boolean => text !== withoutProcessIds(text);
+export const withoutProcessIds = (text: string): string => text.replaceAll(/\b(?:5|10)000(?!000)\d{3}\b/g, 'PID');
 
 /** Every variable is an array: a plain value is its item "0". The arguments of a function are the variable "@". */
 export type Items = ReadonlyMap<string, string>;
@@ -23,6 +33,7 @@ export type Scope = {
   hasWordKeys(name: string): boolean;
   outputOf(body: Block): string;
   onUnset(name: string): void;
+  readonly onOutside: OnOutside;
 };
 
 export const itemsOf = (values: readonly string[]): Items => new Map(values.map((value, at) => [String(at), value]));
@@ -36,33 +47,36 @@ function checkCount(count: number): void {
   if (count > commandsMax) throw new ScriptRefusal(`this line has more than the limit of ${commandsMax} words`);
 }
 
-/** Expands the words of a command. */
-export function expandWords(words: readonly Word[], scope: Scope): string[] {
+/** Expands the words of a command. `onPattern` gets each word that bash would match against the names of files. */
+export function expandWords(words: readonly Word[], scope: Scope, onPattern = scope.onOutside): string[] {
   const fields: string[] = [];
   let field: string | null = null;
+  let isPattern = false;
   const add = (text: string): void => {
     field = checkedWord((field ?? '') + text);
   };
   const end = (): void => {
     if (field !== null) checkCount(fields.push(field));
-    field = null;
+    if (isPattern && field !== null && field !== '[') onPattern(field);
+    [field, isPattern] = [null, false];
   };
   const separators = scope.items('IFS')?.get('0') ?? ' \t\n';
   const addPiece = (piece: WordPiece, isOperand: boolean): void => {
     const expanded = expandPiece(piece, scope);
+    if (piece.type === 'text' && !piece.isQuoted && !listed.unbraced.test(piece.text)) scope.onOutside(piece.text);
     if ('operand' in expanded) for (const inner of expanded.operand) addPiece(inner, true);
     const isWhole = piece.isQuoted || (piece.type === 'text' && !isOperand);
     if ('operand' in expanded && isWhole) add('');
     for (const [index, text] of ('texts' in expanded ? expanded.texts : []).entries()) {
       if (index > 0) end();
-      if (isWhole) add(text);
-      else
-        for (const character of text)
-          if (separators.includes(character)) end();
-          else add(character);
+      for (const part of isWhole ? [text] : text) {
+        if (!isWhole && separators.includes(part)) end();
+        else add(part);
+        isPattern ||= !piece.isQuoted && /[*?[]/.test(part);
+      }
     }
   };
-  for (const word of words.flatMap(expandBraces)) {
+  for (const word of words.flatMap((each) => expandBraces(each, scope.onOutside))) {
     for (const piece of word) addPiece(piece, false);
     end();
   }
@@ -77,17 +91,27 @@ export function expandText(word: Word, scope: Scope, check: (text: string) => st
   }, '');
 }
 
-export const evaluateIn = (text: string, scope: Scope): number | null =>
-  evaluate(text, {
-    read: (name, index) => (Number.isNaN(index) ? unknownText : (scope.items(name)?.get(String(index)) ?? '')),
+export function evaluateIn(text: string, scope: Scope): number | null {
+  const result = evaluate(text, {
+    read(name, index) {
+      const value = index >= 0 ? (scope.items(name)?.get(String(index)) ?? '') : unknownText;
+      if (isProcessId(value)) scope.onOutside(`((${text}))`);
+      return value;
+    },
     write: (name, value) => scope.assign(name, '0', value === 'NaN' ? unknownText : value),
   });
+  if (result === null || isProcessId(text)) scope.onOutside(`((${text}))`);
+  return result;
+}
 
 /** Returns the key that `[index]` names in an array. */
 export function keyOf(name: string, index: string, scope: Scope): string {
   if (scope.hasWordKeys(name)) return index;
   const number = evaluateIn(index, scope);
-  return number === null ? unknownText : String(number < 0 ? nextIndexOf(scope.items(name)) + number : number);
+  if (number === null) return unknownText;
+  const key = number < 0 ? nextIndexOf(scope.items(name)) + number : number;
+  if (key < 0 || index.trim() === '' || (number < 0 && key === 0)) scope.onOutside(`${name}[${index}]`);
+  return String(key);
 }
 
 export const nextIndexOf = (items: Items | undefined): number =>
@@ -129,6 +153,9 @@ function expandParameter(parameter: Parameter, scope: Scope): Expanded {
   const key = parameter.index === null ? index : keyOf(name, index, scope);
   const value = isKnown(key) && items?.has(unknownText) !== true ? items?.get(key) : unknownText;
   if (prefix === '!') return { texts: [value ? (scope.items(value)?.get('0') ?? unknownText) : unknownText] };
+  const isCounted = prefix === '#' && !listed.countable.test(value ?? '');
+  if (isCounted || (operator.startsWith(':') && !operator.endsWith('-') && !isKnown(value ?? '')))
+    scope.onOutside(`\${${prefix}${name}${operator}}`);
   if (prefix === '#') return { texts: [isKnown(value ?? '') ? String([...(value ?? '')].length) : unknownText] };
   const isMissing = value === undefined || (value === '' && operator.startsWith(':'));
   if (/^:?\+$/.test(operator)) return isMissing ? { texts: [''] } : { operand };
@@ -144,13 +171,17 @@ function expandParameter(parameter: Parameter, scope: Scope): Expanded {
 }
 
 /** Expands `{0..2}` and `{a,b}`. As in bash, `{0..$n}` stays as it is. */
-function expandBraces(word: Word): readonly Word[] {
+function expandBraces(word: Word, onOutside: OnOutside): readonly Word[] {
   let words: Word[] = [[]];
-  for (const piece of word) {
+  for (const [at, piece] of word.entries()) {
     const isPlain = piece.type === 'text' && !piece.isQuoted;
     const parts = isPlain ? piece.text.split(/\{(-?\d+\.\.-?\d+(?:\.\.-?\d+)?|[^{},]*,[^{}]*)\}/) : [''];
     for (const [index, part] of parts.entries()) {
       const texts = index % 2 === 0 ? [part] : part.includes(',') ? part.split(',') : braceRange(part);
+      // Bash would join the first of the texts to the name of the variable.
+      const isAfterName = index === 1 && parts[0] === '' && word[at - 1]?.type === 'parameter';
+      if (index % 2 === 1 && (isAfterName || !(part.includes(',') || listed.braceRange.test(part))))
+        onOutside(`{${part}}`);
       checkCount(Math.max(words.length * texts.length, word.length, parts.length));
       words = words.flatMap((begun) =>
         texts.map((text) => (isPlain ? (text === '' ? begun : [...begun, { ...piece, text }]) : [...begun, piece])),

@@ -1,0 +1,34 @@
+/** A script comes to the same hosts.txt, launches and signals as in a real bash, or one of its lines gets a warning. */
+import { afterAll, expect, test } from 'vitest';
+import { lacks } from '../needs.js';
+import { randomScript, scriptAround, statementsOutside } from './random-script.js';
+import { ourReading, RealBash } from './real-bash.js';
+
+const bash = new RealBash();
+afterAll(bash.close);
+
+test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn', () => {
+  const count = process.env.PAXOS_TUI_LONG === undefined ? 30 : 9_000;
+  let compared = 0;
+  for (let seed = 1; seed <= count; seed++) {
+    const script = randomScript(seed);
+    const { problemLines, ...ours } = ourReading(script);
+    if (problemLines.length > 0) continue;
+    expect(ours, `seed ${seed}:\n${script}`).toEqual(bash.read(script));
+    compared++;
+  }
+  expect(compared, 'warning of everything is no answer').toBeGreaterThan(count / 2);
+});
+
+test.each(statementsOutside)('%s gets a warning with its line', (statement) => {
+  expect(ourReading(scriptAround([statement])).problemLines).toContain(2);
+});
+
+test.skipIf(lacks('bash 5')).each(['declare -i v; v=1+2', 'python3 clidriver.py 9 {a..a} &', 'sleep 1; kill -INT $!'])(
+  'bash does something else with %s, and the comparison sees it',
+  (statement) => {
+    const script = scriptAround([statement]);
+    const { problemLines: _, ...ours } = ourReading(script);
+    expect(ours).not.toEqual(bash.read(script));
+  },
+);
