@@ -50,6 +50,8 @@ const mayStepBack: Permission = (state, facts) =>
 const hintWhileStanding: KeyRow['currentHint'] = (_state, { cluster, viewedEvent, kind }) =>
   cluster.isPaused || viewedEvent !== null || kind === 'recorded' ? null : '';
 
+const hintOutsideLessons: KeyRow['currentHint'] = ({ guide }) => (guide === null ? null : '');
+
 const mayGoToMilestone =
   (direction: Direction): Permission =>
   (state, facts) => {
@@ -114,6 +116,7 @@ export const timeKeys: KeySection = {
     {
       keys: '.',
       hint: 'next event',
+      currentHint: hintOutsideLessons,
       label: 'go one event forward. In a stopped simulation, this runs the next event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
@@ -121,6 +124,7 @@ export const timeKeys: KeySection = {
     {
       keys: ',',
       hint: 'previous event',
+      currentHint: hintOutsideLessons,
       label: 'go one event back',
       effect: stepEvents(-1),
       whyUnavailable: mayStep(-1),

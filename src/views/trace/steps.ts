@@ -19,6 +19,7 @@ import { isElectionMessage, type Message, type MessageType } from '../../paxos/m
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { messageTraits, messageTypes } from '../../schema/wire/messages.js';
 import { forkInto } from './fork.js';
+import { readEffect, type StepEvent } from './step-events.js';
 
 type StepKind = 'wave' | 'election' | 'request' | 'fault';
 
@@ -224,22 +225,24 @@ export class StepFinder {
   }
 
   #matters(effect: Effect, node: NodeId): boolean {
-    switch (effect.type) {
+    const event = readEffect(effect);
+    switch (event.type) {
       case 'send':
-        return hasNews(effect.message) && effect.to.some((to) => to !== node && !this.downNodes.has(to));
-      case 'persist':
-        return promisesAndVotes.has(effect.record.type);
+        return hasNews(event.message) && event.to.some((to) => to !== node && !this.downNodes.has(to));
       case 'snapshot':
-        return effect.installed;
+        return event.installed;
       default:
-        return !housekeepingEffects.has(effect.type);
+        return !housekeepingEvents.has(event.type);
     }
   }
 }
 
-const promisesAndVotes: ReadonlySet<string> = new Set(['promised', 'accepted', 'log-promised', 'log-accepted']);
-
-const housekeepingEffects: ReadonlySet<Effect['type']> = new Set([
+const housekeepingEvents: ReadonlySet<StepEvent['type']> = new Set([
+  'began-round',
+  'saved-decisions',
+  'saved-members',
+  'saved-snapshot',
+  'checkpoint',
   'set-timer',
   'timer-named',
   'timer-cancelled',
