@@ -34,7 +34,7 @@ export const decisionSpan = (text: string, decides: string): Span => ({ text, lo
  * 1. What is decided, who is dead, who leads. 2. Ballots, values, promises and votes. 3. The answers that a node
  * is counting. 4. What clients want, and other background. 5. Timers.
  */
-export type Rank = 1 | 2 | 3 | 4 | 5;
+type Rank = 1 | 2 | 3 | 4 | 5;
 
 /** A row of a card: a label, and a text, a quorum meter or a timer. */
 export type CardRow = {

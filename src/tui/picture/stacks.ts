@@ -43,8 +43,8 @@ const titled = (major: Size, minor: Size): Level => ({ major, minor, hasTitles: 
 const untitled = (major: Size, minor: Size): Level => ({ major, minor, hasTitles: false });
 
 /**
- * The richest first. No card grows from one level to the next while there are frames, so a taller window never shows less. Two cells side by
- * side still hold a decided value whole, which matters more than the second row of a frame.
+ * The richest first. No card grows from one level to the next while there are frames, so a taller window never shows
+ * less. Two cells side by side still hold a decided value whole, which matters more than the second row of a frame.
  */
 const levels: readonly Level[] = [
   titled(roomy, roomy),

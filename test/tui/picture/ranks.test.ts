@@ -58,11 +58,13 @@ function* factsAbout(node: NodeView, facts: RunFacts, records: readonly TraceRec
   const { roles, processState, ballot, promisedBallot, acceptedProposal: vote, decidedProposal } = node;
   const isUp = processState === 'up';
   if (processState === 'killed') yield ['dead', 'killed|✕'];
-  if (promisedBallot !== null && (roles.includes('acceptor') || roles.includes('replica')))
+  // A replica with a ballot of its own shows that, and promises it to itself.
+  const hasOwnBallot = node.replica?.state === 'scouting' || node.replica?.state === 'leading';
+  if (promisedBallot !== null && !hasOwnBallot && (roles.includes('acceptor') || roles.includes('replica')))
     yield ['promise', literal(ballotText(promisedBallot, facts))];
   if (facts.cluster.protocol !== 'decrees') {
-    if (isUp && node.isLeader)
-      yield* [['leader', 'LEADER'] as const, ['ballot', literal(ballotText(ballot, facts))] as const];
+    if (isUp && node.isLeader) yield ['leader', 'LEADER'];
+    if (isUp && hasOwnBallot) yield ['ballot', literal(ballotText(ballot, facts))];
     return;
   }
   if (isUp && decidedProposal !== null) yield ['decided', valuePattern(decidedProposal.value)];
@@ -94,6 +96,8 @@ test.each([
   ['run', ofDecrees],
   ['run2', [...ofDecrees, 'adoption']],
   ['run3', ofDecrees],
+  ['multicast', ['dead', 'promise', 'leader', 'ballot']],
+  ['replicas', ['dead', 'promise', 'leader', 'ballot']],
 ])('no card of %s lacks a fact of rank 1 or 2, live or in the past', async (preset, kinds) => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= (isLong ? 100 : 4); seed++) {
