@@ -216,16 +216,19 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
   const isForBeginners = state.columns >= 60 && (state.guide !== null || state.playView !== null);
   const isKept = ({ key, hint }: KeyHint): boolean =>
     hint === 'home' || hint === 'evidence' || (key === ']' && state.guide?.neighbours !== undefined);
-  const spare = state.columns - hintsWidth([...standing, ...needed, help]);
   const mayShowQuit = standing.length > 0 && !isForBeginners && state.columns >= 80;
-  const quit = mayShowQuit
-    ? hints.filter((each) => each.key === 'q' && keyHintWidth(each) <= spare - hintsWidth(ofWhy.map(hintOf)))
-    : [];
+  const quit = mayShowQuit ? hints.filter(({ key }) => key === 'q') : [];
+  // Of "kill" and "restart", one cannot act, and gives way to the key that quits.
+  const isCrowded =
+    quit.length > 0 && hintsWidth([...standing, ...needed, ...ofWhy.map(hintOf), ...quit, help]) > state.columns;
+  const idle = standing.findLast(({ key, isFaint }) => isFaint && (key === 'X' || key === 'r'));
+  const leading = standing.filter((each) => !isCrowded || each !== idle);
+  const spare = state.columns - hintsWidth([...leading, ...needed, ...quit, help]);
   const kept = [...(isForBeginners ? hints.filter(isKept) : []), ...quit];
   // Everybody knows what "?" does, so its word goes before a needed key does.
   const last = standing.length > 0 && spare < 0 && spare + widthOf(help.hint) + 1 >= 0 ? { ...help, hint: '' } : help;
-  const fitting = [...standing];
-  let room = state.columns - hintsWidth([...standing, ...kept, last]);
+  const fitting = [...leading];
+  let room = state.columns - hintsWidth([...leading, ...kept, last]);
   for (const each of hints) {
     if (each === help || kept.includes(each) || keyHintWidth(each) > room) continue;
     fitting.push(each);

@@ -76,7 +76,7 @@ export function describePreset(preset: keyof typeof walks): void {
         terminal.resize(columns, rows);
         await terminal.until(
           new RegExp(
-            `^(?=.{${columns}}$)╭─\\[0 Cluster\\].*╮$[\\s\\S]*\\n p propose {2}X kill \\w+ {2}r restart {2}l loss`,
+            `^(?=.{${columns}}$)╭─\\[0 Cluster\\].*╮$[\\s\\S]*\\n p propose {2}X kill \\w+ {2}(?:r restart {2})?l loss`,
             'm',
           ),
         );

@@ -6,9 +6,11 @@ import { caretOf } from '../../src/tui/footer.js';
 import { firstKeys } from '../../src/tui/help-overview.js';
 import { bindingsInScopes } from '../../src/tui/keys/keymap.js';
 import { footerRowsFor } from '../../src/tui/panes/layout.js';
+import { reduce } from '../../src/tui/reduce.js';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import { type State, withFooterNotice } from '../../src/tui/state/state.js';
-import { factsOf, feedAt, footerRows, helpRows, press, stateAt, widthOf } from './scene.js';
+import { TraceScript } from '../checker/trace-script.js';
+import { factsOf, feedAt, feedOf, footerRows, helpRows, press, stateAt, widthOf } from './scene.js';
 
 const standing = ' p propose  X kill  r restart  l loss';
 const rowsOf = (state: State, facts: RunFacts) => footerRows(state, facts).map((row) => stripVTControlCharacters(row));
@@ -21,7 +23,7 @@ describe('propose, kill, restart and loss', () => {
       for (const atMs of [1_000, 10_000]) {
         const feed = await feedAt(preset, atMs);
         const [selected = null] = feed.cluster.nodes.keys();
-        for (const columns of [60, 80, 120])
+        for (const columns of [60, 90, 120])
           for (const kind of ['live', 'simulated'] as const) {
             const [row = '', ...others] = rowsOf(stateAt(columns, 24, { selected }), factsOf(feed, { kind }));
             const named = standing.replace(
@@ -36,8 +38,8 @@ describe('propose, kill, restart and loss', () => {
     },
   );
 
-  test.each([1, 37, 38, 100])('stay in their place during a notice of %i characters', (length) => {
-    const state = withFooterNotice(stateAt(80, 24), 'x'.repeat(length), 'info');
+  test.each([1, 47, 48, 100])('stay in their place during a notice of %i characters', (length) => {
+    const state = withFooterNotice(stateAt(90, 24), 'x'.repeat(length), 'info');
     const rows = rowsOf(state, facts);
     expect(rows).toHaveLength(footerRowsFor(state));
     expect(rows.at(-1)?.slice(0, standing.length)).toBe(standing);
@@ -47,8 +49,8 @@ describe('propose, kill, restart and loss', () => {
   test('name the selected node at the key that can act on it', async () => {
     const selected = nodeId(1);
     const feed = await feedAt('run3', 9_000, [{ atMs: 8_000, request: { type: 'kill', node: selected } }]);
-    expect(rowsOf(stateAt(80, 24, { selected }), facts)[0]).toMatch(/X kill a1 {2}r restart {2}l loss {2}↑↓ select/);
-    expect(rowsOf(stateAt(80, 24, { selected }), factsOf(feed))[0]).toContain('X kill  r restart a1  l loss');
+    expect(rowsOf(stateAt(80, 24, { selected }), facts)[0]).toMatch(/X kill a1 {2}l loss {2}↑↓ select/);
+    expect(rowsOf(stateAt(80, 24, { selected }), factsOf(feed))[0]).toContain('p propose  r restart a1  l loss');
     expect(rowsOf(stateAt(80, 24, { selected, isAscii: true }), facts)[0]).toMatch(/^[ -~]*j k select[ -~]*$/);
   });
 
@@ -94,4 +96,41 @@ test.each([
 test.each(['[', ']', 'S', 'P'])('%s asks before it throws a simulation away', (key) => {
   const { state, commands } = press(stateAt(80, 24), { ...facts, kind: 'simulated', ownsProcesses: false }, key);
   expect([state.overlay?.type, commands]).toEqual(['question', []]);
+});
+
+describe('at 80x24, the footer ends with the key that quits', () => {
+  test.each(['run2', 'run3', 'replicas', 'multicast'])('in %s, running and paused', async (preset) => {
+    const feed = await feedAt(preset, 12_000);
+    for (const isPaused of [false, true]) {
+      const cluster = Object.create(feed.cluster, { isPaused: { value: isPaused } });
+      const [row] = rowsOf(stateAt(80, 24, { selected: nodeId(1) }), factsOf(feed, { cluster }));
+      expect(row).toMatch(/q quit {2}\? help$/);
+    }
+  });
+});
+
+test('under load, the footer offers to stop it', async () => {
+  const workload = { type: 'load', operations: null, outstanding: 1, bytes: 8, readsPercent: 0 } as const;
+  const feed = await feedAt('replicas', 5_000);
+  expect(rowsOf(stateAt(160, 48), factsOf(feed))[0]).toContain('b add load');
+  const header = { node: nodeId(3), incarnation: 1, sequence: 1_000, atMs: 5_000 };
+  feed.cluster.fold({ ...header, kind: 'step', input: { type: 'load', workload }, cause: null, effects: [] });
+  expect(rowsOf(stateAt(160, 48), factsOf(feed))[0]).toContain('b stop load');
+});
+
+describe('a key that comes too early says so', () => {
+  test.each(['b', 'p', 'd'])('%s before the first record', (key) => {
+    expect(press(stateAt(80, 24), factsOf(feedOf([])), key).state.notice?.text).toMatch(/^The run is still starting/);
+  });
+
+  test('p while the clients start', () => {
+    const [run] = new TraceScript().records;
+    const { notice } = press(stateAt(80, 24), factsOf(feedOf(run === undefined ? [] : [run])), 'p').state;
+    expect(notice?.text).toMatch(/one is starting\. Try again/);
+  });
+});
+
+test('the words about a run that is still starting go when it has started', () => {
+  const early = press(stateAt(80, 24), factsOf(feedOf([])), 'b').state;
+  expect(reduce(early, { type: 'nodes-known', firstNode: nodeId(0) }, facts).state.notice).toBeNull();
 });
