@@ -25,7 +25,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   terminal.press('\r');
   await terminal.until(/event \d+ of \d+/);
   terminal.press('E');
-  await terminal.until(/event (\d+) of \1 at \S+ s \(s: resume\)/);
+  await terminal.until(/event (\d+) of \1 at \S+ \(s: resume\)/);
   terminal.press('ky');
   await terminal.until(/\[Why /);
   terminal.press('\u001b');

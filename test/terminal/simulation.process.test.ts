@@ -38,12 +38,12 @@ describe('run2 --sim --seed 6', () => {
   afterAll(() => terminal.close());
 
   test('the header shows "simulation", the seed and the virtual time', () => {
-    expect(terminal.screen()[0]).toMatch(/run2 · simulation, seed 6 .*19 of 19 up .*time \d+\.\d{3} s/);
+    expect(terminal.screen()[0]).toMatch(/run2 · simulation, seed 6 .*19 of 19 up .*\d:\d\d\.\d{3}/);
   });
 
   test('s stops its clock', async () => {
     terminal.press('s');
-    await terminal.until(/event (\d+) of \1 at \d+\.\d{3} s \(s: resume\)/);
+    await terminal.until(/event (\d+) of \1 at \d:\d\d\.\d{3} \(s: resume\)/);
   });
 
   test('keys go back to past events, X is refused there, and E returns to the newest event', async () => {
@@ -59,7 +59,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('X');
     await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to rerun/);
     terminal.press('E');
-    await terminal.until(/event (\d+) of \1 at \S+ s \(s: resume\)/);
+    await terminal.until(/event (\d+) of \1 at \S+ \(s: resume\)/);
     await terminal.until(/DECIDED \d+ .* all (?:learners and clients )?know/);
   });
 
@@ -96,7 +96,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
     terminal.press('A');
-    await terminal.until(/event (6\d) of \1 at \S+ s \(s: resume\)/);
+    await terminal.until(/event (6\d) of \1 at \S+ \(s: resume\)/);
     terminal.press('X');
     await terminal.until(/p0 \S+ killed/);
     terminal.press('s');
@@ -104,7 +104,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('V');
     await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
-    await terminal.until(/event (\d{3,}) of \1 at \S+ s \(s: resume\)[\s\S]*Switched to the other branch/);
+    await terminal.until(/event (\d{3,}) of \1 at \S+ \(s: resume\)[\s\S]*Switched to the other branch/);
   });
 
   test('S starts it again from the same seed, after a question', async () => {

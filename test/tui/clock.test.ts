@@ -164,7 +164,10 @@ describe('commands', () => {
   test.each([
     ['event x', 'Type an event number after "event", as in "event 120".'],
     ['event 999999', /^There is no event 999999 to go to: choose an event from 1 to \d+\.$/],
-    ['time soon', 'Type a time after "time", as in "time 1.25s". Times count from the start of the run.'],
+    [
+      'time soon',
+      'Type a time after "time", as in "time 1.25s" or "time 1:07". Times count from the start of the run.',
+    ],
     ['step back', 'Type a number of events after "step", as in "step 100".'],
     ['stop clock', 'The clock is stopped already.'],
     ['now then', '"then" is not understood.'],
@@ -201,7 +204,7 @@ describe('the screen after an event', () => {
 
   test('a stopped simulation shows its newest event, and lists the step keys first', () => {
     const facts = seen(run, simulated);
-    expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total} at \\S+ s \\(s: resume\\)`));
+    expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total} at \\S+ \\(s: resume\\)`));
     expect(footerRows(run, facts)[0]).toMatch(/ l loss {2}→ step {2}← back/);
     expect(seen(run, running).viewedEvent).toBeNull();
   });

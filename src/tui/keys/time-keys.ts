@@ -2,6 +2,7 @@
 import { requestRejected } from '../../schema/session.js';
 import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
 import { findMoment, momentExamplesOf } from '../../views/diagram/moments.js';
+import { eventAtTypedTime } from '../state/clock.js';
 import type { RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
 import {
@@ -402,7 +403,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
   const { events } = facts;
   const examples = (): string => momentExamplesOf(events.recordsUntil(Math.min(events.total, searchedEventsMax)));
   if (text === '') return requestRejected(`After "goto", type ${examples()}.`);
-  if (/^\d+(?:\.\d+)? ?m?s$/.test(text)) return parseTime(text.replace(' ', ''), facts);
+  if (/^\d+(?:\.\d+)? ?m?s$|^\d+:\d\d(?:\.\d+)?$/.test(text)) return parseTime(text.replace(' ', ''), facts);
   if (/^event \d+$/.test(text)) return parseEvent(text.slice('event '.length), facts);
   if (events.total - events.discarded > searchedEventsMax) {
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
@@ -418,10 +419,11 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
   return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
 }
 
-function parseTime(text: string, { events }: RunFacts): ParsedCommand {
-  const [, number, unit] = /^(\d{1,7}(?:\.\d{1,6})?)(ms|s)?$/.exec(text) ?? [];
-  if (number === undefined)
-    return requestRejected('Type a time after "time", as in "time 1.25s". Times count from the start of the run.');
-  const atMs = unit === 'ms' ? Number(number) : Number(number) * 1_000;
-  return parsedEffect((state, facts) => goToEvent(state, facts, events.eventAtTime(atMs)));
+function parseTime(text: string, facts: RunFacts): ParsedCommand {
+  const event = eventAtTypedTime(facts, text);
+  if (event === null)
+    return requestRejected(
+      'Type a time after "time", as in "time 1.25s" or "time 1:07". Times count from the start of the run.',
+    );
+  return parsedEffect((state, now) => goToEvent(state, now, event));
 }

@@ -1,4 +1,4 @@
-/** The one clock of the screen: running time, in which pauses do not count. Every `atMs` here is a time of the trace. */
+/** The one clock of the screen: running time, in which pauses do not count. Each `atMs` is a time of the trace. */
 import { formatExactClock } from '../../views/words/words.js';
 import type { RunFacts } from './facts.js';
 
@@ -17,7 +17,7 @@ export const clockCell = (facts: Timed, atMs: number): string =>
 export const runningMsBetween = (facts: Timed, fromMs: number, toMs: number): number =>
   runningMsAt(facts, toMs) - runningMsAt(facts, fromMs);
 
-/** Reads "1:07.25" as the screen writes it, or "67.25s" or "250ms". Returns the event of that time; null for other text. */
+/** The event at "1:07.25", as the screen writes a time, or at "67.25s" or "250ms". Null for other text. */
 export function eventAtTypedTime({ events }: RunFacts, text: string): number | null {
   const [, minutes, number, unit] = /^(?:(\d{1,5}):)?(\d{1,7}(?:\.\d{1,6})?)(ms|s)?$/.exec(text) ?? [];
   if (number === undefined || (minutes !== undefined && unit !== undefined)) return null;
