@@ -1,6 +1,6 @@
 /** The footer. Below the thing to try, it shows the keys that work now, a message, a question, or the input line. */
 import { Box, Text } from 'ink';
-import { useMemo } from 'react';
+import { memo } from 'react';
 import { nodeOf, type RunFacts } from './state/facts.js';
 import { currentListPage, type State, type InputLine, type Notice } from './state/state.js';
 import {
@@ -42,17 +42,19 @@ type Props = { readonly state: State; readonly facts: RunFacts };
  */
 export function Footer({ state, facts }: Props) {
   const processState = nodeOf(facts, state.selected)?.processState;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `facts` is left out so that the hints stay readable.
-  return useMemo(
-    () => (
-      <>
-        {hasTryLine(state) && <Row text={paintTryLine(state)} />}
-        <FooterContent state={state} facts={facts} />
-      </>
-    ),
-    [state, processState, facts.cluster.isPaused],
-  );
+  return <SteadyFooter state={state} facts={facts} occasion={`${processState} ${facts.cluster.isPaused}`} />;
 }
+
+/** New `facts` alone do not redraw it. */
+const SteadyFooter = memo(
+  ({ state, facts }: Props & { readonly occasion: string }) => (
+    <>
+      {hasTryLine(state) && <Row text={paintTryLine(state)} />}
+      <FooterContent state={state} facts={facts} />
+    </>
+  ),
+  (before, after) => before.state === after.state && before.occasion === after.occasion,
+);
 
 /** The keys for the thing to try stand at its right end, as far as there is room. */
 function tryHints({ tries, nowMs, columns }: State): readonly PlacedHint[] {
