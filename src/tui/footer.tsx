@@ -152,7 +152,7 @@ function standingHints(state: State, facts: RunFacts, labelWidthMax = 10): reado
 /** The keys that follow the standing ones if there is room, unless the moment calls for others. */
 const preferredKeys = ['L', '4', 'b', 'B', 'o'];
 
-const firstPlayKeys = ['space', 'enter', 'x', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
+const firstPlayKeys = ['enter', 'right', 'left', 'x', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
 
 /**
  * Returns as many key hints as fit into the footer, in order of priority. Room is reserved for the standing keys
@@ -243,12 +243,12 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
 
 const selectHint = ({ isAscii }: State): KeyHint => ({ name: 'down', key: isAscii ? 'j k' : '↑↓', hint: 'select' });
 
-const keySigns: { readonly [name: string]: string } = { right: '→', backspace: '⌫' };
+const keySigns: { readonly [name: string]: string } = { right: '→', left: '←', backspace: '⌫' };
 
 /** Puts quotes around the keys that would read as punctuation between two hints. */
 function footerKeyName(name: string, { isAscii, screen }: State): string {
   if (/^[.,:]$/.test(name)) return `"${name}"`;
-  const sign = screen === 'run' ? keySigns[name] : undefined;
+  const sign = screen === 'home' ? undefined : keySigns[name];
   return sign === undefined || isAscii ? displayedKeyName(name) : sign;
 }
 
