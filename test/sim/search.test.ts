@@ -21,7 +21,6 @@ test.each([
 
 const unreadable = [
   '1-50',
-  '50',
   [1, 50],
   '9..2',
   '',

@@ -1,3 +1,4 @@
+/** The screen of a replicated log: its node table and pages, and the prompt for operations. */
 import { formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
 import { formatDigest, workloadWords } from '../../../views/words/log-words.js';
 import {

@@ -65,7 +65,8 @@ describe('any sequence of commands', () => {
         for (let count = 0; count < undone; count++) expect(playground.undo()).toBe(true);
         const kept = commands.slice(1, commands.length - undone);
         const alone = playedFreely(cluster, ...kept).state();
-        expect({ ...playground.state(), canRedo: false }).toEqual({ ...alone, canRedo: false });
+        const canRedo = undone > 0;
+        expect(playground.state()).toEqual({ ...alone, canRedo, canStep: canRedo || alone.canStep });
         for (let count = 0; count < undone; count++) expect(playground.redo()).toBe(true);
         expect(playground.state()).toEqual(whole);
       }),
