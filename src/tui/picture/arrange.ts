@@ -87,7 +87,8 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
   for (const plan of plans) {
     if (plan.log !== null && picture.log === null) continue;
     if (plan.log === 'beside' && !mayStandBeside(picture)) continue;
-    const widths = plan.wireWidth === undefined ? widthsOf(groups, plan, width) : crowdedWidths(groups, plan, width);
+    const widths =
+      plan.wireWidth === undefined ? widthsOf(groups, plan, width, picture) : crowdedWidths(groups, plan, width);
     if (widths === null) continue;
     const logRows = plan.log === 'below' ? rowsBelow(picture) : 0;
     const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest });
@@ -112,7 +113,12 @@ type Stages = readonly [number, number, number, number];
 
 const absent: Stages = [0, 0, 0, 0];
 
-function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths | null {
+/** Wires grow for a user's message types up to this width, and cards yield to them down to that one. */
+const [verbWireMax, yieldingCardMin] = [24, 20];
+
+function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number, { verbWidth = 0 }: Picture): Widths | null {
+  // Beside its verb, a label needs room for its arrowhead and a sender's dot.
+  const verbWire = Math.min(verbWireMax, verbWidth + 2);
   const cardStages = (own: readonly CardGroup[]): Stages => {
     if (own.length === 0) return absent;
     const text = Math.max(...own.map(({ textWidth }) => textWidth)) + 4;
@@ -127,7 +133,7 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths 
       ? absent
       : own.every(({ isMinor }) => isMinor)
         ? [4, 13, 17, 22]
-        : [5, enough, 23, log === 'beside' ? 32 : 48];
+        : [5, Math.max(enough, verbWire), Math.max(23, verbWire), log === 'beside' ? 32 : 48];
   const cellsWidth = widthBeside(width);
   const parts: readonly Stages[] = [
     cardStages(groups.left),
@@ -146,9 +152,17 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number): Widths 
   );
   const spare = room - left - leftWire - rightWire - right - cells;
   // What rounding has left goes to the wires that carry the most. A terminal that is wider than all parts has margins.
-  return share < 1
-    ? { margin: 0, left, leftWire, rightWire: rightWire + spare, right }
-    : { margin: cells > 0 ? 0 : spare >> 1, left, leftWire, rightWire, right };
+  if (share >= 1) return { margin: cells > 0 ? 0 : spare >> 1, left, leftWire, rightWire, right };
+  const yielded = (card: number, wire: number): number =>
+    Math.max(0, Math.min(verbWire - wire, card - yieldingCardMin));
+  const [fromLeft, fromRight] = [yielded(left, leftWire), yielded(right, rightWire + spare)];
+  return {
+    margin: 0,
+    left: left - fromLeft,
+    leftWire: leftWire + fromLeft,
+    rightWire: rightWire + spare + fromRight,
+    right: right - fromRight,
+  };
 }
 
 /** Shares the width between the columns by the room that their cells need. */
@@ -180,13 +194,14 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
     const { form, cardHeight, cardsPerRow } = each;
     const x = xs[column];
     if (each.title !== null) titles.push({ text: each.title, x: x + 1, y: top });
-    const cardWidth = Math.floor(widths[column] / cardsPerRow);
+    const stackWidth = widths[column] + (column === 'left' ? overhangOf(each, widths) : 0);
+    const cardWidth = Math.floor(stackWidth / cardsPerRow);
     const nameWidth = nameWidthOf(each.group);
     for (let first = 0; first < each.cards.length; first += cardsPerRow) {
       const y = top + (each.title === null ? 0 : 1) + (first / cardsPerRow) * pitch;
       const nodes = each.cards.slice(first, first + cardsPerRow).map(({ node }) => node);
       const rows = rowsBeside(y, cardHeight);
-      const wire = { nodes, column, y: rows[0] ?? y, portX: column === 'left' ? x + widths.left : x - 1, rows };
+      const wire = { nodes, column, y: rows[0] ?? y, portX: column === 'left' ? x + stackWidth : x - 1, rows };
       wires.push(wire);
       for (const [at, node] of nodes.entries())
         cards.set(node, {
@@ -229,6 +244,15 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
   }
   if (free !== null) placeColumn(free.stacks, free.column, 0, height);
   return { networkX, titles, cards, wires, walls };
+}
+
+/** Holds the verb of an answer, such as "decision". */
+const answerWireWidth = 11;
+
+/** What a strip of clients takes from its wire, so that each cell has room for a tick beside its value. */
+function overhangOf({ form, group, cardsPerRow }: Stack, { left, leftWire }: Widths): number {
+  if (form !== 'cell' || !group.isMinor) return 0;
+  return Math.max(0, Math.min(cardsPerRow * (cellWidthOf(group) + 1) - left, leftWire - answerWireWidth));
 }
 
 /** The rows of a card from its middle outwards, the lower one of two first. */

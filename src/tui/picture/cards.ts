@@ -72,7 +72,7 @@ export function meterRow(
   tally: Tally | null,
   about: { readonly decree: number; readonly ballot: Ballot | null },
   quorum: { readonly voters: readonly NodeId[]; readonly needed: number },
-): CardRow {
+): Extract<CardRow, { type: 'meter' }> {
   const isCurrent =
     tally !== null &&
     about.ballot !== null &&

@@ -1,12 +1,12 @@
 /**
- * The words of a message's label. The verb comes first and is never cut; then, as far as the room goes, the value, the
- * sender's name, and the rest.
+ * The words of a message's label. The verb comes first; then, as far as the room goes, the value, the sender's name, and
+ * the rest. A verb is cut only if it fits neither the wire nor two rows.
  */
 import { getOrAdd } from '../../collections/update.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { formatSlots } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
-import { widthOf } from '../terminal/width.js';
+import { suffixOf, truncate, widthOf } from '../terminal/width.js';
 import type { MessageLabel } from './model.js';
 import type { Route } from './routes.js';
 import type { ValuesInSight } from './values.js';
@@ -22,6 +22,9 @@ type Context = {
 
 /** A cut value that is shorter than this is left out. */
 const detailWidthMin = 5;
+
+/** A verb that has less room than this is an ellipsis. */
+const cutVerbWidthMin = 9;
 
 /** The spaces around a label. One yields to a name or a value, and both to the verb. */
 export const labelPadding = 2;
@@ -71,8 +74,10 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
     verbAlone ??
     tightly(verb);
   if (text !== undefined) return { text, below: '' };
-  const wrapped = hasRowBelow ? inTwoRows(verb, room) : null;
-  return wrapped ?? { text: fitting([named(senders, ''), ...nameless('')]) ?? '', below: '' };
+  const wrapped = hasRowBelow ? inTwoRows(verb, room + 1) : null;
+  if (wrapped !== null) return wrapped;
+  if (room + 1 >= cutVerbWidthMin) return { text: withoutMiddle(verb, room + 1), below: '' };
+  return { text: fitting([named(senders, '…'), '…']) ?? '', below: '' };
 }
 
 /** What may follow the verb, the longest first. A slot's number has a mark, so that it is not read as a value. */
@@ -89,6 +94,12 @@ function inTwoRows(verb: string, room: number): LabelText | null {
   const breaks = [...verb.matchAll(/(?<=[-_ ])|(?<=\p{Ll})(?=\p{Lu})/gu)].map(({ index }) => index);
   const halves = breaks.map((at) => ({ text: `${verb.slice(0, at).replace(/[- ]$/, '')}-`, below: verb.slice(at) }));
   return halves.findLast(({ text, below }) => widthOf(text) <= room && widthOf(below) <= room) ?? null;
+}
+
+/** Both ends stay, since a request and its response often differ only in the last word. */
+function withoutMiddle(verb: string, width: number): string {
+  const end = suffixOf(verb, (width - 1) >> 1);
+  return truncate(verb, width - widthOf(end)) + end;
 }
 
 /** `ends` are the names that the label needs, and `both` those that it has if there is room. */

@@ -45,8 +45,15 @@ export type CardRow = {
   readonly edge?: 'upper' | 'lower';
 } & (
   | { readonly type: 'text'; readonly spans: readonly Span[] }
-  /** One entry in `answers` for each acceptor. */
-  | { readonly type: 'meter'; readonly answers: readonly boolean[]; readonly needed: number; readonly look: LookName }
+  | {
+      readonly type: 'meter';
+      /** One entry for each acceptor. */
+      readonly answers: readonly boolean[];
+      readonly needed: number;
+      /** The ballot that is counted, if the card does not name it elsewhere. */
+      readonly ballot?: string;
+      readonly look: LookName;
+    }
   | { readonly type: 'timer'; readonly leftRatio: number; readonly leftMs: number }
 );
 
@@ -145,7 +152,13 @@ export type MessageLabel = {
 };
 
 /** The nodes that vote, and how many of them each phase needs. */
-export type Quorums = { readonly voters: readonly NodeId[]; readonly phase1: number; readonly phase2: number };
+export type Quorums = {
+  readonly voters: readonly NodeId[];
+  readonly phase1: number;
+  readonly phase2: number;
+  /** The nodes that can ask for votes. Absent if each voter can. */
+  readonly proposers?: readonly NodeId[];
+};
 
 export type Picture = {
   /** From top to bottom in their columns. */
@@ -165,5 +178,7 @@ export type Picture = {
   readonly lacksLeader?: boolean;
   /** Absent if the protocol does not tell. */
   readonly quorums?: Quorums;
+  /** The width of the longest message type so far, in a protocol whose types only the run tells. */
+  readonly verbWidth?: number;
   labelOf(message: Message): MessageLabel;
 };

@@ -139,23 +139,26 @@ function paintLine(grid: Grid, card: Card, place: CardPlace, { isSelected, value
   if (isSelected) grid.put(x, y, '›', isDead ? 'bad' : 'bold');
   grid.put(x + 1, y, card.name, isSelected ? (isDead ? 'badChip' : 'inverse') : isDead ? 'bad' : 'bold');
   const room = width - nameWidth - (form === 'line' && card.lines === undefined ? 3 : 2);
-  grid.putSpans(x + nameWidth + 2, y, lineSpans(card, form, room, values), room, isDead ? 'bad' : null);
+  const spans = lineSpans(card, form, room, values);
+  // A decided value that fills its cell has its tick in the gap behind the name.
+  if (spans[0]?.decides !== undefined) grid.put(x + nameWidth + 1, y, '✓', 'dim');
+  grid.putSpans(x + nameWidth + 2, y, spans, room, isDead ? 'bad' : null);
 }
 
-/** The longest text that fits whole. The word for a fault shrinks to a mark before a fact is left out. */
+/** The longest text that fits whole. The word for a fault shrinks to a mark before a fact is left out, or who leads. */
 function lineSpans(card: Card, form: CardPlace['form'], room: number, values: ValuesInSight): readonly Span[] {
   const { presence, trouble, standing, lines, brief } = card;
   const isUp = presence === 'up';
-  const head = trouble ?? (card.isLeader ? standing : null);
+  const lead = isUp && card.isLeader ? standing : null;
+  const head = lead ?? trouble;
   const mark = isUp ? (trouble === null ? null : span('!', 'warn')) : span(presenceMarks[presence], trouble?.look);
   const headed = (first: Span | null, spans: readonly Span[]): readonly Span[] =>
     first === null ? spans : [first, span(' '), ...spans];
   const fits = (spans: readonly Span[]): boolean => spansWidth(spans) <= room;
   const whole = (spans: readonly Span[]): readonly Span[] => values.fit(spans, Number.POSITIVE_INFINITY);
   if (form === 'line' && lines !== undefined) {
-    const least = isUp && card.isLeader ? standing : mark;
-    const texts = [head, least].flatMap((first) => lines.map((spans) => headed(first, whole(spans))));
-    const text = texts.find(fits) ?? fitted(headed(least, lines.at(-1) ?? []), room, values);
+    const texts = [trouble, mark].flatMap((fault) => lines.map((spans) => headed(lead, headed(fault, whole(spans)))));
+    const text = texts.find(fits) ?? fitted(headed(lead ?? mark, lines.at(-1) ?? []), room, values);
     const withStanding = isUp && standing !== null && !card.isLeader ? [...text, span(' '), standing] : text;
     return fits(withStanding) ? withStanding : text;
   }
@@ -168,8 +171,12 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
     if (isDecision && fits(ticked)) return ticked;
   } else {
     const marked = isDecision && mark !== null ? [headed(mark, whole([brief])), [mark, ...whole([brief])]] : [];
-    const bare = !isUp || trouble === null ? [[head]] : isDecision ? [whole([brief])] : [];
-    const fitting = [headed(head, summary), headed(head, whole([brief])), ...marked, ...bare].find(fits);
+    const bare = !isUp || lead !== null ? [[head]] : isDecision ? [whole([brief])] : [];
+    const faults = lead === null ? [null] : [trouble, mark];
+    const texts = faults.flatMap((fault) =>
+      [summary, whole([brief])].map((spans) => headed(head, headed(fault, spans))),
+    );
+    const fitting = [...texts, ...marked, ...bare].find(fits);
     if (fitting !== undefined) return fitting;
   }
   return values.fit([...(mark === null ? [] : [mark]), ...(isUp ? [brief] : [])], room);
@@ -212,10 +219,11 @@ type Meter = Extract<CardRow, { type: 'meter' }>;
 
 function meter(row: Meter, room: number): readonly Span[] {
   const dots = meterDots(row, room);
-  const need = span(` needs ${row.needed}`, 'dim');
-  return row.answers.filter(Boolean).length < row.needed && spansWidth([...dots, need]) <= room
-    ? [...dots, need]
-    : dots;
+  const count = row.answers.filter(Boolean).length;
+  const ballot = count > 0 && row.ballot !== undefined ? ` in ${row.ballot}` : '';
+  const need = count < row.needed ? ` needs ${row.needed}` : '';
+  const notes = ballot === '' ? [need] : [need === '' ? ballot : `${ballot},${need}`, ballot];
+  return [...dots, span(notes.find((note) => spansWidth(dots) + widthOf(note) <= room) ?? '', 'dim')];
 }
 
 function meterDots({ answers, look }: Meter, room: number): readonly Span[] {

@@ -1,4 +1,5 @@
 /** Draws a partition as walls across the network, with each side's count and whether it has a quorum. */
+import type { NodeId } from '../../paxos/ballot.js';
 import { formatCount } from '../../views/words/words.js';
 import { widthOf } from '../terminal/width.js';
 import type { Arrangement, Wall } from './arrange.js';
@@ -37,10 +38,13 @@ function describeSide(side: number | null, cards: readonly Card[], { quorums }: 
     const count = running.filter((card) => card.side === side).length;
     return [`${formatCount(count, 'node')} up`, `${count}`];
   }
-  const { voters, phase1, phase2 } = quorums;
-  const count = running.filter((card) => (card.side ?? side) === side && voters.includes(card.node)).length;
+  const { voters, phase1, phase2, proposers = voters } = quorums;
+  const countOf = (nodes: readonly NodeId[]): number =>
+    running.filter((card) => (card.side ?? side) === side && nodes.includes(card.node)).length;
+  const count = countOf(voters);
   const phases = [phase1, phase2].flatMap((needed, index) => (count >= needed ? [index + 1] : []));
-  const verdict = phases.length === 0 ? 'no quorum' : phases.length === 2 ? 'quorum' : `only phase ${phases[0]}`;
+  const quorum = phases.length === 2 ? 'quorum' : `only phase ${phases[0]}`;
+  const verdict = phases.length === 0 ? 'no quorum' : countOf(proposers) === 0 ? 'no proposer' : quorum;
   return [
     `${count} of ${voters.length} voters, ${verdict}`,
     `${count} of ${voters.length}, ${verdict}`,

@@ -7,6 +7,8 @@ import type { RunFacts } from '../state/facts.js';
 import { formatThousands } from '../../views/words/words.js';
 import { hostedMessageParts } from '../../views/words/json-words.js';
 import { hostedProgramCells } from '../../views/cluster/plain-cells.js';
+import { maxOf } from '../../collections/long-lists.js';
+import { widthOf } from '../terminal/width.js';
 import { loadCaptions } from './load-caption.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 
@@ -49,9 +51,17 @@ export function plainPicture(facts: RunFacts): Picture {
     log: null,
     captions: loadCaptions(facts),
     cornerText: '',
+    verbWidth: sentTypeWidth(facts),
     labelOf: programMessageLabel,
   };
 }
+
+/** The width of the longest message type that a user's nodes have sent. */
+export const sentTypeWidth = ({ cluster }: RunFacts): number =>
+  maxOf(
+    [...cluster.nodes.values()].flatMap(({ hostedNode }) => hostedNode?.sentTypes.map(widthOf) ?? []),
+    0,
+  );
 
 export function programContent(node: NodeView, facts: RunFacts): CardContent {
   const [received, sent] = [node.receivedMessages, node.sentMessages].map(formatThousands);

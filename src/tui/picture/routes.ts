@@ -88,7 +88,7 @@ const hasSameVerb = ({ label }: Convoy): string => `${label.name} ${label.report
 /** More labels stand at one card only if they differ in verb, ballot or fate. */
 const calmRowsMax = 3;
 
-/** Merges messages until there is a row for each label. The selected message keeps its own, and lost ones go first. */
+/** Merges like messages, then others until each label has a row. The selected one keeps its own; lost ones go first. */
 function merged(single: readonly Convoy[], rows: number, selectedKey: string | null): readonly Convoy[] {
   if (single.length === 1) return single;
   const isSelected = ({ messages }: Convoy): boolean => messages[0]?.key === selectedKey;
@@ -103,12 +103,8 @@ function merged(single: readonly Convoy[], rows: number, selectedKey: string | n
   const ordered = [...single].sort((one, other) => (one.messages[0]?.from ?? 0) - (other.messages[0]?.from ?? 0));
   const onTheirWay = ordered.filter(({ state }) => state !== 'lost');
   const rest = onTheirWay.length > 0 ? onTheirWay : ordered;
-  // Labels beside the edges of a frame could be taken for the neighbour's, so only unlike messages stand there.
-  const innerRows = Math.min(calmRowsMax, Math.max(1, rows - 2));
-  const bySender = mergedBy(ordered, isRepeated);
   const attempts = [
-    [bySender, isRepeated, innerRows],
-    [bySender, readsAlike, Math.min(calmRowsMax, rows)],
+    [mergedBy(ordered, isRepeated), readsAlike, Math.min(calmRowsMax, rows)],
     [ordered, hasSameBallot, rows],
     [rest, hasSameBallot, rows],
     [rest, hasSameVerb, rows],

@@ -191,7 +191,7 @@ test.each([
     ).toEqual([]);
     const hidden = [...facts.cluster.nodes.values()].filter(({ node, label }) => {
       const { x = 0, y = -1, width: cardWidth = 0 } = arrangement.cards.get(node) ?? {};
-      return !rows[y]?.slice(x, x + cardWidth).includes(` ${label} `);
+      return !new RegExp(` ${label}[ ✓]`).test(rows[y]?.slice(x, x + cardWidth) ?? '');
     });
     expect(
       hidden.map(({ label }) => label),

@@ -22,7 +22,7 @@ const plainVerbs: { readonly [Type in Message['type']]?: string } = {
   'pre-vote-reply': 'pre-vote',
 };
 
-/** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those without a word. */
+/** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut. */
 function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: boolean): readonly string[] {
   return readMessages(painted).flatMap(({ label, words, reached }) => {
     const verbs = messages
@@ -32,12 +32,12 @@ function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: bo
       .replace(/×\d+|\+\d+|\bheld\b/g, '')
       .trim()
       .split(/[ ,+]/);
-    return verbs.includes(verb) || (verb === '' && !isNeeded) ? [] : [label];
+    return verbs.includes(verb) || (verb.includes('…') && !isNeeded) ? [] : [label];
   });
 }
 
 test.each(['run2', 'run3', 'replicas', 'multicast'])(
-  'in %s, each label has a whole verb from 80x24 on, and below that a whole one or none',
+  'in %s, each label has a whole verb from 80x24 on, and below that a whole one or an ellipsis',
   async (preset) => {
     let labelCount = 0;
     for (let seed = 1; seed <= (isLong ? 40 : 1); seed++) {
@@ -126,7 +126,7 @@ test.each<[MessageLabel, number, boolean, string, string]>([
   [accept, 10, false, 'accept tea', ''],
   [accept, 10, true, 'a3 accept', 'tea'],
   [accept, 6, false, 'accept', ''],
-  [accept, 3, false, 'a3', ''],
+  [accept, 3, false, 'a3 …', ''],
   [{ ...accept, detail: '日本語のテキスト' }, 17, false, 'a3 accept 日本語…', ''],
   [{ ...accept, detail: '', slots: [27, 28] }, 16, false, 'a3 accept #27-28', ''],
   [promise, 30, false, 'a3 promise 2.p1, voted tea', ''],
@@ -138,7 +138,7 @@ test.each<[MessageLabel, number, boolean, string, string]>([
   [{ ...promise, detail: '', slots: [3, 4] }, 17, false, 'a3 promise (#3-4)', ''],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 19, false, 'AppendEntriesResponse', ''],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, true, 'AppendEntries-', 'Response'],
-  [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, false, 'a3', ''],
+  [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, false, 'AppendEn…esponse', ''],
 ])('%j in %d columns (a row below: %s) reads %j %j', (label, room, hasRowBelow, text, below) => {
   const [from, to] = [nodeId(3), nodeId(1)];
   const message = { type: 'start-query' } as const;

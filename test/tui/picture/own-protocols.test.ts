@@ -39,6 +39,23 @@ test('fixed roles group the cards, also on a small screen', () => {
   expect(lastPicture(twoPhaseCommit, 160, 40)).toMatch(/COORDINATOR[\s\S]*PARTICIPANTS/);
 });
 
+const voting = (type: string): UserProtocol => ({
+  nodes: 3,
+  create: (id) => ({
+    start: () => (id === 0 ? [{ send: { type }, to: [1, 2] }] : []),
+    message: () => [],
+  }),
+});
+
+test.each([
+  ['RequestVoteReply', /RequestVoteReply/],
+  ['RequestVoteResponse', /RequestVote(?:Response|-.*\n.*Response)/],
+  ['Averyveryverylongtypewithoutwords', /Avery\w+…\w+words/],
+])('at 80 columns, the type %s stands on its wire', (type, pattern) => {
+  const pictures = momentsOf(voting(type), 'plain').map(({ facts }) => textOf(paintedOf(facts, 78, 14)));
+  expect(pictures.join('\n')).toMatch(pattern);
+});
+
 test('roles that change group nothing', () => {
   expect(lastPicture(raft, 160, 40)).not.toContain('FOLLOWERS');
 });

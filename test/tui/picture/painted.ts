@@ -58,17 +58,18 @@ export function readMessages({
   arrangement: { networkX, wires, cards, captionY },
 }: Painted): readonly ReadMessage[] {
   const halves = (['left', 'right'] as const).flatMap((column) => {
-    const wire = wires.find((each) => each.column === column);
-    if (wire === undefined) return [];
-    const { portX } = wire;
+    const own = wires.filter((each) => each.column === column);
+    const [first] = own;
+    if (first === undefined) return [];
+    const portAt = (y: number): number => (own.find((wire) => wire.rows.includes(y)) ?? first).portX;
     const places = [...cards.values()].filter((place) => place.wire.column === column);
     const [left, right] = [Math.min(...places.map(({ x }) => x)), Math.max(...places.map(({ x, width }) => x + width))];
     return rows.map((row, y) => ({
       y,
-      text: column === 'left' ? row.slice(portX, networkX) : row.slice(networkX + 1, portX + 1),
+      text: column === 'left' ? row.slice(portAt(y), networkX) : row.slice(networkX + 1, portAt(y) + 1),
       isJoined: y !== captionY && (column === 'left' ? '─╯╮┤┴┬┼' : '─╰╭├┴┬┼').includes(row[networkX] ?? ''),
-      hasDot: row[portX] === '●',
-      cards: cardsBeside(rows, y, left, right),
+      hasDot: row[portAt(y)] === '●',
+      cards: cardsBeside(rows, y, left, column === 'left' ? portAt(y) : right),
     }));
   });
   const leadsDown = (y: number): boolean =>
@@ -109,7 +110,7 @@ function cardsBeside(rows: readonly string[], y: number, left: number, right: nu
   let top = y;
   while (top > 0 && '│┃╰┗'.includes(rows[top]?.[left] ?? '?')) top--;
   const text = rows[top]?.slice(left, right) ?? '';
-  const found = [...text.matchAll(new RegExp(`(?<=[ ›])${name}(?= )`, 'g'))].map(([each]) => each);
+  const found = [...text.matchAll(new RegExp(`(?<=[ ›])${name}(?=[ ✓])`, 'g'))].map(([each]) => each);
   return /^[╭┏]/.test(text) ? found.slice(0, 1) : found;
 }
 

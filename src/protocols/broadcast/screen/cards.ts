@@ -5,6 +5,7 @@ import {
   type CardContent,
   inEdge,
   minor,
+  nodesWithRole,
   nothing,
   progressOf,
   textRow,
@@ -23,6 +24,7 @@ import {
   leadingStanding,
   slotMessageLabel,
   slotQuorums,
+  slotsUpTo,
 } from '../../slots/screen/cards.js';
 import { broadcastGroups, checkCaptions, printedValues } from '../../../tui/picture/output-cards.js';
 
@@ -32,11 +34,11 @@ export const broadcastPicture = (facts: RunFacts): Picture => ({
   captions: checkCaptions(facts),
   cornerText: decidedSlotsText(facts),
   lacksLeader: lacksLeader(facts),
-  quorums: slotQuorums(facts),
+  quorums: { ...slotQuorums(facts), proposers: nodesWithRole(facts, 'proposer').map(({ node }) => node) },
   labelOf: (message) => slotMessageLabel(message, facts),
 });
 
-const slotsBelow = (end: number | null | undefined): string => (end == null || end === 0 ? '' : `0..${end - 1}`);
+const slotsBelow = (end: number | null | undefined): string => (end == null || end === 0 ? '' : slotsUpTo(end - 1));
 
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const { ballot, proposal, meter } = leadOf(node, 'value', facts);

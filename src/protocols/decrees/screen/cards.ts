@@ -11,6 +11,7 @@ import {
   meterRow,
   inEdge,
   minor,
+  nodesWithRole,
   nothing,
   phaseStandings,
   progressOf,
@@ -110,6 +111,7 @@ export function decreePicture(facts: RunFacts): Picture {
       voters: quorumOf(facts, 'phase1').voters,
       phase1: quorumOf(facts, 'phase1').needed,
       phase2: quorumOf(facts, 'phase2').needed,
+      proposers: nodesWithRole(facts, 'proposer').map(({ node }) => node),
     },
     captions: [],
     cornerText: `decree ${facts.cluster.decree}`,
@@ -210,7 +212,10 @@ function acceptorContent({ promisedBallot, acceptedProposal: vote }: NodeView, f
 function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const tally = progressOf(node, facts).votes;
   const about = { decree: facts.cluster.decree, ballot: tally?.ballot ?? null };
-  const votes = meterRow('votes', tally, about, quorumOf(facts, 'phase2'));
+  const votes = {
+    ...meterRow('votes', tally, about, quorumOf(facts, 'phase2')),
+    ballot: ballotText(about.ballot, facts),
+  };
   const decided = decidedRow(node, facts);
   const last = decided === null ? timerRow(node, facts) : inEdge('lower', decided);
   return {

@@ -33,6 +33,7 @@ import {
   leadingStanding,
   slotMessageLabel,
   slotQuorums,
+  slotsUpTo,
 } from '../../slots/screen/cards.js';
 import { isCatchingUp } from '../../slots/view/standing.js';
 
@@ -115,7 +116,7 @@ function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): 
   const decided = textRow('decided', decision ?? nothing);
   const executed = textRow(
     'executed',
-    span(lastAppliedSlot === null ? '' : `0..${lastAppliedSlot}`),
+    span(lastAppliedSlot === null ? '' : slotsUpTo(lastAppliedSlot)),
     span(lag > 1 ? ` lag ${formatThousands(lag)}` : '', 'warn'),
   );
   const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(' ');
@@ -145,7 +146,7 @@ function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): 
       ...(proposal === null ? [] : [[own, span(' proposes ', 'dim'), proposal]]),
       [own, ...(proposal === null ? known : [span(' '), proposal])],
     ],
-    brief: lastAppliedSlot === null ? nothing : span(`0..${lastAppliedSlot}`, 'good'),
+    brief: lastAppliedSlot === null ? nothing : span(slotsUpTo(lastAppliedSlot), 'good'),
   };
 }
 

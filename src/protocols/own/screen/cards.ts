@@ -23,6 +23,7 @@ import {
   type Span,
   span,
 } from '../../../tui/picture/model.js';
+import { sentTypeWidth } from '../../../tui/picture/plain-picture.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import { widthOf, suffixOf } from '../../../tui/terminal/width.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
@@ -58,6 +59,7 @@ export function ownPicture(facts: RunFacts): Picture {
     log: hasCells ? decisionCells(nodes, facts) : null,
     captions: clients.length > 0 ? loadCaptions(facts) : [],
     cornerText: '',
+    verbWidth: sentTypeWidth(facts),
     labelOf: messageLabel,
   };
 }

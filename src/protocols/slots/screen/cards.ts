@@ -21,8 +21,14 @@ import { meterRow, namedLabel, progressOf } from '../../../tui/picture/cards.js'
 import { slotMessageParts } from '../../../views/words/message-words.js';
 import { isCutOff, isOldLeader } from '../view/standing.js';
 
-export const decidedSlotsText = (facts: RunFacts): string =>
-  `${formatCount((logViewOf(facts).lastDecidedSlot ?? -1) + 1, 'slot')} decided`;
+/** The slots from the first to `last`. */
+export const slotsUpTo = (last: number): string => (last === 0 ? 'slot 0' : `0..${last}`);
+
+/** Names the slots, since their count would be read as the number of the next one. */
+export function decidedSlotsText(facts: RunFacts): string {
+  const last = logViewOf(facts).lastDecidedSlot ?? -1;
+  return last < 0 ? 'no slot decided' : `${last > 0 ? 'slots ' : ''}${slotsUpTo(last)} decided`;
+}
 
 /** Below the trace level `decisions`, nodes do not say who leads. */
 export const lacksLeader = ({ cluster, endReason }: RunFacts): boolean =>
