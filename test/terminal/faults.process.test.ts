@@ -40,10 +40,10 @@ describe('run3 at 80 x 24', () => {
     await command('hold promise acceptors → p0');
     await terminal.until(/promise messages from \S+ to p0 are held/);
     terminal.press('\u001b');
-    await terminal.until(/1 fault \(press B(?: for details)?\)/);
+    await terminal.until(/1 network fault \(press B(?: for details)?\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\)[\s\S]* OPEN /);
+    await terminal.until(/1 network fault \(press B(?: for details)?\) · \d+ held \(h\)[\s\S]* OPEN /);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -53,7 +53,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/^ Released: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
     await terminal.until(
-      /decree 1 [\s\S]*1 fault \(press B(?: for details)?\) [\s\S]*phase 1 [\s\S]*promises (?:● ○ ○|○ ● ○|○ ○ ●)/,
+      /decree 1 [\s\S]*1 network fault \(press B(?: for details)?\) [\s\S]*phase 1 [\s\S]*promises (?:● ○ ○|○ ● ○|○ ○ ●)/,
     );
   });
 
@@ -69,10 +69,10 @@ describe('run3 at 80 x 24', () => {
   test('U undoes the healing, and then the hold', async () => {
     terminal.press('U');
     await terminal.until(/The network faults are in force again\./);
-    await terminal.until(/1 fault \(press B(?: for details)?\)/);
+    await terminal.until(/1 network fault \(press B(?: for details)?\)/);
     terminal.press('U');
     await terminal.until(/Undone: promise messages from \S+ to p0 are held\./);
-    await terminal.untilNot(/1 fault \(press B(?: for details)?\)/);
+    await terminal.untilNot(/1 network fault \(press B(?: for details)?\)/);
   });
 
   test('q quits and restores the terminal', async () => {

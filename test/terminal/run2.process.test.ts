@@ -98,7 +98,7 @@ function obeysKeys(): void {
     terminal.press('d');
     await terminal.until(/decree 1/);
     terminal.press('p99 p1\r');
-    await terminal.until(/DECIDED 99|99 lost: /);
+    await terminal.until(/DECIDED 99|99 is not chosen: /);
   });
 
   test('the help lists the keys, and typing filters it', async () => {

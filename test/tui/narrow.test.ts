@@ -122,7 +122,7 @@ test('the hint of the input line wraps', async () => {
 test('a lost quorum is named in a header of any height', async () => {
   const kills = [1, 2].map((node) => ({ atMs: 8_000, request: { type: 'kill', node: nodeId(node) } as const }));
   const facts = factsOf(await feedAt('replicas', 20_000, kills));
-  expect(headerRows(stateAt(40, 10), facts, 1)[0]).toContain('no quorum: i');
+  expect(headerRows(stateAt(48, 10), facts, 1)[0]).toContain('no quorum: i');
   for (let columns = 70; columns <= 90; columns++)
     expect(headerRows(stateAt(columns, 24), facts, 3)[1]).toContain('no quorum: r1 and r2 are down');
 });
@@ -159,7 +159,7 @@ test.each([
 test('the header and the titles of panes end with whole words at 80x24', async () => {
   const feed = await feedAt('multicast', 12_000);
   expect(screenOf(stateAt(100, 24), feed)[0]).toMatch(/ with two clients {2,}9 of 9 up/);
-  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers… {2,}19 of 19 up/);
+  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ run2 {2,}19 of 19 up/);
   const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
   for (let columns = 60; columns <= 80; columns++) {
     const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[3 Messages]'));

@@ -93,7 +93,7 @@ test.each([
   await run.enter(keys, text);
   run.wait(5_000);
   expect(run.facts().cluster.typedValue).toMatchObject({ decree: 0, outcome: { lostReason: { kind: 'late' } } });
-  expect(run.sentence()).toContain('DECIDED 210  99 lost: 210 was already decided, and that never changes');
+  expect(run.sentence()).toContain('DECIDED 210  99 is not chosen: 210 was already decided, and that never changes');
 });
 
 test('the prompt names its decree, and Tab switches between the next and the decided one', async () => {

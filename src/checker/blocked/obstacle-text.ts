@@ -25,12 +25,15 @@ export const obstacleCause = (obstacle: Obstacle): Obstacle =>
 export function shortObstacleText(obstacle: Obstacle): string {
   if ('able' in obstacle && obstacle.unavailable.length > 0 && !isSomeSilent(obstacle.unavailable))
     return `no quorum: ${unavailableText(obstacle.unavailable)}`;
-  if ('reach' in obstacle)
-    return `no quorum: ${becauseOf(obstacle.barrier)}, nobody reaches ${obstacle.needed} of ${obstacle.total}`;
+  if ('reach' in obstacle) return `no quorum: ${becauseOf(obstacle.barrier)}, ${unreachedText(obstacle)}`;
   if (obstacle.kind === 'no-learner') return obstacleText({ ...obstacle, chosen: null });
   if (obstacle.kind === 'decision-undelivered') return `not all can learn it: ${unavailableText(obstacle.unavailable)}`;
   return obstacle.kind === 'decision-lost' ? allLostText : obstacleText(obstacle);
 }
+
+/** Only a proposer needs a quorum, so acceptors that reach each other are no help. In a log, each member may propose. */
+export const unreachedText = ({ kind, needed, total }: Extract<Obstacle, { reach: unknown }>): string =>
+  `${kind === 'members-separated' ? 'nobody' : 'no proposer'} reaches ${needed} of ${total}`;
 
 const allLostText = 'all messages are lost (loss 100 %)';
 

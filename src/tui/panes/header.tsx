@@ -58,9 +58,11 @@ type TitleRowProps = Omit<Props, 'rows'> & {
 /** The verdict and the run on the left; nodes, pace and clock on the right, as far as there is room for them. */
 function TitleRow({ state, facts, columns, glyphs, look }: TitleRowProps) {
   const verdict = verdictSegment(facts);
-  const run = [...readProgressSegments(facts), ...runSegments(state, facts), ...faultSegments(facts)];
   const verdictWidth = Math.min(columns - 1, widthOf(verdict.text));
   const room = columns - 3 - verdictWidth;
+  const progress = readProgressSegments(facts);
+  const runRoom = room - segmentsWidth(progress) - segmentGapWidth;
+  const run = [...progress, ...runSegments(state, facts, runRoom), ...faultSegments(facts)];
   const [up, pace, time] = clockSegments(facts);
   const right =
     [[up, pace, time], [up, time], [up]].find((each) => segmentsWidth(run) + segmentsWidth(each) + 4 <= room) ?? [];
@@ -68,7 +70,9 @@ function TitleRow({ state, facts, columns, glyphs, look }: TitleRowProps) {
   // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
   const { title = '' } = facts.cluster.preset ?? {};
   const titleText = title.endsWith(`: ${runName(state, facts)}`) ? '' : title;
-  const left = [...run, { text: titleText, look: looks.dim }];
+  const titled = [...run, { text: titleText, look: looks.dim }];
+  // The title is whole or absent, and stands apart from what follows.
+  const left = segmentsWidth(titled) + (right.length === 0 ? 0 : rightWidth + 2) <= room ? titled : run;
   return (
     <Box height={1}>
       <Box width={verdictWidth + 2} flexShrink={0}>
@@ -106,18 +110,22 @@ function clockSegments(facts: RunFacts): readonly [Segment, Segment, Segment] {
 const runName = ({ openedTarget }: State, { cluster }: RunFacts): string =>
   openedTarget === null || openedTarget.type === 'step' ? (cluster.preset?.name ?? '') : targetName(openedTarget);
 
-function runSegments(state: State, facts: RunFacts): readonly Segment[] {
+function runSegments(state: State, facts: RunFacts, room: number): readonly Segment[] {
   const { cluster } = facts;
   const name = runName(state, facts);
   const decree = protocolScreenOf(facts).openDecree(facts);
   // Processes, pace and time are unknown before the first record. So only the name is shown.
   if (cluster.preset === null) return [{ text: name, look: looks.bold }];
+  const named = { text: name, look: looks.bold };
+  const [pause, kind, viewed] = [pauseSegments(facts), sessionKindSegments(facts), viewedEventSegments(state, facts)];
+  const all = [...pause, ...kind, ...fastForwardSegments(facts, 'only timers: clock ')];
+  // The viewed event holds the row's only clock, so what stands before it yields.
+  const leavesRoom = (before: readonly Segment[]): boolean =>
+    viewed.length === 0 || segmentsWidth([named, ...before, ...viewed]) <= room;
   return [
-    { text: name, look: looks.bold },
-    ...pauseSegments(facts),
-    ...sessionKindSegments(facts),
-    ...fastForwardSegments(facts, 'only timers: clock '),
-    ...viewedEventSegments(state, facts),
+    named,
+    ...([all, [...pause.slice(0, 1), ...kind], kind, pause.slice(0, 1)].find(leavesRoom) ?? []),
+    ...viewed,
     ...(facts.branchComparison === null
       ? []
       : [{ text: `branched at event ${facts.branchComparison.event}`, look: looks.accent }]),
@@ -147,23 +155,21 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
   const headline = headlineOf(facts);
   const chip = stateChip(headline.state, state.columns);
   const isViolated = facts.verdict.state === 'violated';
-  const decision = [
-    { text: isViolated ? '' : chip.text, look: looks[chip.look] },
-    { text: headline.place, look: looks.plain },
-  ];
-  // So narrow a row has room for one fact, and one that asks for a key goes first.
+  const place = { text: headline.place, look: looks.plain };
+  // So narrow a row has room for one fact after the state, and one that asks for a key goes first.
   const isNarrow = state.columns < 60;
   return [
     verdictSegment(facts),
+    { text: isViolated ? '' : chip.text, look: looks[chip.look] },
+    ...(isNarrow ? [] : [place]),
     ...readProgressSegments(facts),
-    ...(isNarrow ? [] : decision),
     ...viewedEventSegments(state, facts),
-    name,
+    ...(isNarrow ? [] : [name]),
     ...pauseSegments(facts),
     ...fastForwardSegments(facts, ''),
     ...(isViolated || headline.trouble === null ? [] : stuckSegments(facts)),
     ...faultSegments(facts),
-    ...(isNarrow ? decision : []),
+    ...(isNarrow ? [name, place] : []),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...headline.notes.map(({ text, tightText = text, tone }) => ({ text: tightText, look: looks[tone] })),
     { text: runningNodesText(facts), look: looks.plain },
@@ -225,8 +231,12 @@ function viewedEventSegments(
 function faultSegments(facts: RunFacts): readonly Segment[] {
   const { lossRatio } = facts.cluster;
   const loss = lossRatio > 0 ? [`loss ${formatRatio(lossRatio)}`] : [];
-  const others = faultsInForce(facts).length - loss.length;
-  const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'other fault' : 'fault')] : loss;
+  const inForce = faultsInForce(facts);
+  const others = inForce.length - loss.length;
+  // Dead nodes are not among these faults, so the noun says what is.
+  const networkCount = inForce.filter(({ type }) => type === 'links' || type === 'partition').length;
+  const noun = loss.length > 0 ? 'other fault' : networkCount === others ? 'network fault' : 'fault';
+  const faults = others > 0 ? [...loss, formatQuantity(others, noun)] : loss;
   const held = facts.heldMessages.length;
   return [
     ...(faults.length > 0 ? [{ text: `${faults.join(', ')} (press B)`, look: looks.warn }] : []),

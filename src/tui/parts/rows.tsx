@@ -55,8 +55,6 @@ export const Row = memo(function Row({ text }: { readonly text: string }) {
 
 export type Segment = {
   readonly text: string;
-  /** Replaces `text` in the header if the row is too wide. */
-  readonly tightText?: string;
   readonly look: Look;
 };
 

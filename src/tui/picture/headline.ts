@@ -13,6 +13,7 @@ import { newestStepOf, newsPhrase } from '../../views/sentences/news-phrases.js'
 import { hasFaults, type NewsItem } from '../../views/trace/news.js';
 import type { Phrase } from '../../views/words/phrase.js';
 import { printable } from '../../views/words/printable.js';
+import { formatThousands } from '../../views/words/words.js';
 import type { RunFacts } from '../state/facts.js';
 import type { LookName } from '../terminal/look.js';
 import { shorten, truncate, widthOf } from '../terminal/width.js';
@@ -40,21 +41,24 @@ type Sentence = Pick<Headline, 'sentence' | 'trouble'>;
 
 export function headlineOf(facts: HeadlineFacts): Headline {
   const { verdict } = facts;
-  const { state, place = '', notes } = outcomeOf(facts);
+  const { state, slot, notes } = outcomeOf(facts);
+  const place = placeText(slot);
   // A lesson may keep a violation from the student, and a sentence could give away the bug that they look for.
   const { playState = null } = facts;
   if (playState !== null && playState.verdict.state !== 'violated') {
-    const sentence = playState.hiddenBug === '' ? phraseSpans(newsPhrase(newestStepOf(facts), facts)) : [];
+    const sentence = playState.hiddenBug === '' ? phraseSpans(newsPhrase(newestStepOf(facts), facts, slot)) : [];
     return { state, place, sentence, trouble: null, notes };
   }
   const step = newestStepOf(facts);
   const violated = violationHeadline(facts, state, step);
   if (violated !== null) return violated;
   const sentence =
-    endSentence(facts) ?? obstacleSentence(facts, step) ?? doubtSentence(facts) ?? stepSentence(facts, step);
+    endSentence(facts) ?? obstacleSentence(facts, step) ?? doubtSentence(facts) ?? stepSentence(facts, step, slot);
   const unwatched: Outcome = { text: verdict.isOnlyUnwatched ? 'earlier events are unknown (i)' : '', tone: 'dim' };
   return { state, place, ...sentence, notes: [...notes, unwatched] };
 }
+
+const placeText = (slot: number | undefined): string => (slot === undefined ? '' : `slot ${formatThousands(slot)}`);
 
 export function outcomeOf(facts: HeadlineFacts): RunOutcome {
   const { verdict, cluster } = facts;
@@ -66,8 +70,8 @@ export function outcomeOf(facts: HeadlineFacts): RunOutcome {
 
 /** The state and its notes without a sentence, to compare two runs. */
 export function outcomeText(facts: HeadlineFacts): string {
-  const { state, place = '', notes } = outcomeOf(facts);
-  const texts = [[state.word, ...state.values].join(' '), place, ...notes.map(({ text }) => text)];
+  const { state, slot, notes } = outcomeOf(facts);
+  const texts = [[state.word, ...state.values].join(' '), placeText(slot), ...notes.map(({ text }) => text)];
   return texts.filter((text) => text !== '').join(', ');
 }
 
@@ -141,7 +145,7 @@ function doubtSentence({ verdict, elapsedMs }: HeadlineFacts): Sentence | null {
 }
 
 /** What became of a typed request stays until the next fault. Under load, single commands pass too fast to be read. */
-function stepSentence(facts: HeadlineFacts, step: readonly NewsItem[]): Sentence {
+function stepSentence(facts: HeadlineFacts, step: readonly NewsItem[], slot: number | undefined): Sentence {
   const { cluster, verdict, viewedEvent = null } = facts;
   const isRunning = viewedEvent === null && !cluster.isPaused && cluster.endReason === null;
   const isBlurred = isRunning && isUnderLoad(facts) && step.every(isOfOneCommand);
@@ -149,14 +153,15 @@ function stepSentence(facts: HeadlineFacts, step: readonly NewsItem[]): Sentence
   if (typed !== null && (typed.isUnderWay !== true || typed.isStuck === true || isBlurred))
     return { sentence: [span(typed.text, typed.tone)], trouble: typed.text };
   if (verdict.leftAssumptions !== undefined) return troubleSentence(verdict.leftAssumptions);
-  return { sentence: isBlurred ? [] : phraseSpans(newsPhrase(step, facts)), trouble: null };
+  return { sentence: isBlurred ? [] : phraseSpans(newsPhrase(step, facts, slot)), trouble: null };
 }
 
 const isUnderLoad = ({ cluster }: HeadlineFacts): boolean =>
   [...cluster.nodes.values()].some(({ client }) => client?.workload != null && client.workload.type !== 'lanes');
 
 const isOfOneCommand = ({ change }: NewsItem): boolean =>
-  ['receives', 'asks', 'proposes', 'votes', 'counts', 'is-told', 'is-answered', 'serves-read'].includes(change.type);
+  'message' in change ||
+  ['asks', 'proposes', 'votes', 'counts', 'is-told', 'is-answered', 'serves-read'].includes(change.type);
 
 const phraseSpans = (words: Phrase): readonly Span[] =>
   words.flatMap((each) =>
@@ -210,7 +215,9 @@ function fitHeadline({ state, place, sentence, trouble, notes }: Headline, width
   const room = width - widthOf(chip.text) - 1;
   const placed = withNotes([], [{ text: place, tone: 'plain' }], room);
   const said = fitSentence(sentence, room - (placed.length === 0 ? 0 : spansWidth([...placed, gap])), trouble !== null);
-  const rest = withNotes([...placed, ...(placed.length > 0 && said.length > 0 ? [gap] : []), ...said], notes, room);
+  const isCut = spansWidth(said) < spansWidth(sentence);
+  const told = [...placed, ...(placed.length > 0 && said.length > 0 ? [gap] : []), ...said];
+  const rest = withNotes(told, isCut ? [] : notes, room);
   return rest.length === 0 ? [chip] : [chip, span(' '), ...rest];
 }
 

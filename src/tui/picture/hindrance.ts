@@ -1,4 +1,5 @@
 /** A few words for the picture's frame on what holds the cluster up. The header has the whole sentence. */
+import { unreachedText } from '../../checker/blocked/obstacle-text.js';
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
 import { formatRatio } from '../../faults/grammar/fault-grammar.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
@@ -19,5 +20,5 @@ export function hindrances(facts: RunFacts, { lacksLeader = false }: Picture): r
 function quorumWords(obstacle: Obstacle): string | null {
   if (obstacle.kind === 'chosen-unlearned') return quorumWords(obstacle.cause);
   if ('able' in obstacle) return `no quorum: has ${obstacle.able} of ${obstacle.total}, needs ${obstacle.needed}`;
-  return 'reach' in obstacle ? `no quorum: nobody reaches ${obstacle.needed} of ${obstacle.total}` : null;
+  return 'reach' in obstacle ? `no quorum: ${unreachedText(obstacle)}` : null;
 }

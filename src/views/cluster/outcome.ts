@@ -43,8 +43,8 @@ export type DecisionState = {
 
 export type RunOutcome = {
   readonly state: DecisionState;
-  /** The slot that the state is about, as in "slot 27". */
-  readonly place?: string;
+  /** The slot that the state is about. */
+  readonly slot?: number;
   /** The most important first. */
   readonly notes: readonly Outcome[];
 };

@@ -1,7 +1,7 @@
 /** Says in one sentence what the newest step has changed, and why. */
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { Message } from '../../paxos/message.js';
+import { isLogMessage, type Message } from '../../paxos/message.js';
 import { protocolLayouts } from '../../protocols/layouts.js';
 import { formatBallotIn, type ShownRun, wordingIn } from '../cluster/node-cells.js';
 import { labelIn } from '../cluster/outcome.js';
@@ -11,7 +11,8 @@ import { briefBatchWords, shortOperation } from '../words/log-words.js';
 import { messageName } from '../words/message-words.js';
 import { listPhrase, type Phrase, phrase } from '../words/phrase.js';
 import { plainResult, withMemberNames } from '../words/recorded-words.js';
-import { formatNodes } from '../words/words.js';
+import { formatNodes, formatQuantity } from '../words/words.js';
+import { arrivalText } from './arrival-phrases.js';
 import { faultsSentence } from './process-sentences.js';
 
 /** The changes that the sentence tells of; empty if nothing has happened, or the trace has no steps. */
@@ -24,7 +25,8 @@ export const newestStepOf = ({ cluster }: ShownRun): readonly NewsItem[] =>
 const namedMax = 3;
 const namedValuesMax = 4;
 
-export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
+/** `namedSlot` is the slot that the row names before the sentence, which does not repeat it. */
+export function newsPhrase(step: readonly NewsItem[], run: ShownRun, namedSlot?: number): Phrase {
   const last = step.at(-1);
   if (last === undefined) return [];
   const { change } = last;
@@ -39,7 +41,7 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
   const isDecree = cluster.protocol === 'decrees';
   const value = (stored: string): Phrase => [{ value: valueText(stored, run) }];
   const inSlot = (slot: number): string =>
-    isDecree || (cluster.logView === null && slot === 0) ? '' : ` in slot ${slot}`;
+    isDecree || slot === namedSlot || (cluster.logView === null && slot === 0) ? '' : ` in slot ${slot}`;
   switch (change.type) {
     case 'starts':
       return ['the nodes start'];
@@ -52,21 +54,30 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
     case 'receives': {
       const senders = new Set(alike.flatMap((item) => (item.change.type === 'receives' ? [item.change.from] : [])));
       const from = senders.size > namedMax ? `${senders.size} nodes` : formatNodes(senders, label);
+      const meaning = arrivalText(change, { receivers: nodes, senderCount: senders.size, names, from, inSlot }, run);
+      if (meaning !== null) return [meaning];
       const receives = who('receives', 'receive');
       const { count = 0, needed = 0 } = (nodes.length === 1 ? tallyOf(last, run) : null) ?? {};
       if (needed > 0 && count >= needed) return [`${receives} a late "${nameOf(change.message)}"`];
       const lack = needed === 0 ? '' : `, and has ${count} of the ${needed} that it needs`;
       return [`${receives} "${nameOf(change.message)}" from ${from}${lack}`];
     }
+    case 'resends':
+      return [
+        `${who('times', 'time')} out, and ${nodes.length === 1 ? 'sends' : 'send'} "${nameOf(change.message)}" again`,
+      ];
     case 'submits': {
       const values = new Set(
         step
           .toSorted((one, other) => (one.node ?? 0) - (other.node ?? 0))
           .flatMap((item) => (item.change.type === 'submits' ? [item.change.value] : [])),
       );
-      if (nodes.length === 1) return phrase`${node} asks ${label(change.proposer)} for ${value(change.value)}`;
-      if (values.size > namedValuesMax) return [`${nodes.length} clients want ${values.size} different values`];
-      return phrase`${nodes.length} clients want ${listPhrase([...values].map(value))}`;
+      const earlier = change.clientCount - nodes.length;
+      const others = earlier > 0 ? `; ${formatQuantity(earlier, 'other client')} asked before` : '';
+      if (nodes.length === 1) return phrase`${node} asks ${label(change.proposer)} for ${value(change.value)}${others}`;
+      if (values.size > namedValuesMax)
+        return [`${nodes.length} clients want ${values.size} different values${others}`];
+      return phrase`${nodes.length} clients want ${listPhrase([...values].map(value))}${others}`;
     }
     case 'asks':
       return phrase`${node} submits ${[{ value: operationText(change.operation, run) }]}`;
@@ -86,8 +97,16 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
     case 'prepares': {
       const asks = `asks for promises for ballot ${ballotText(change.ballot)}`;
       const rivals = new Set(step.flatMap((item) => item.node ?? []));
+      const isRetry = step.every((item) => item.change.type === 'prepares' && item.change.beatenBy !== null);
+      if (rivals.size > 1 && isRetry) return [`${formatNodes(rivals, label)} try again: higher ballots beat theirs`];
       if (rivals.size > 1) return [`${formatNodes(rivals, label)} ask for promises, each for its own ballot`];
-      if (!isDecree) return [`${node} wants to lead, and ${asks}`];
+      if (!isDecree) return [`${node} wants to lead, and asks for promises for ${ballotText(change.ballot)}`];
+      if (change.beatenBy !== null) {
+        const retries = `tries ${ballotText(change.ballot)}: the higher ${ballotText(change.beatenBy)} beat its last ballot`;
+        return change.wish === null
+          ? [`${node} ${retries}`]
+          : phrase`${node} wants ${value(change.wish)}, and ${retries}`;
+      }
       return change.wish === null
         ? [`${node} ${asks}`]
         : phrase`${node} wants ${value(change.wish)}, and first ${asks}`;
@@ -118,9 +137,12 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
     case 'adopts': {
       const { proposal, wish, report, from } = change;
       const adopted = value(proposal.value);
-      const earlier = from === null ? 'an earlier ballot' : ballotText(from);
-      if (!isDecree)
-        return phrase`${node} must propose ${adopted}${inSlot(change.decree)}: it has a vote in ${earlier}`;
+      if (!isDecree) {
+        // A narrow row has room for the slot or for the ballot.
+        const slot = inSlot(change.decree);
+        const ballot = from === null || slot !== '' ? '' : ` in ${ballotText(from)}`;
+        return phrase`${node} must propose ${adopted}${slot}: it has a vote${ballot}`;
+      }
       const instead = wish === null || wish === proposal.value ? [] : phrase`, not ${value(wish)}`;
       if (report === null) return phrase`${node} adopts ${adopted}${instead}`;
       const vote = phrase`${label(report.from)} has voted for ${value(report.vote.value)}`;
@@ -137,9 +159,10 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun): Phrase {
       const decided = phrase`${value(change.proposal.value)}${inSlot(change.decree)}`;
       if (protocolLayouts[cluster.protocol].isHosted === true || cluster.protocol === 'own')
         return phrase`${who('decides', 'decide')} ${decided}`;
+      const isNamed = isDecree || change.decree === namedSlot;
       if (change.type === 'counts')
-        return [`${who('counts', 'count')} a quorum of votes${isDecree ? '' : ` for slot ${change.decree}`}`];
-      return [`${who('is', 'are')} told ${isDecree ? 'the decision' : `that slot ${change.decree} is decided`}`];
+        return [`${who('counts', 'count')} a quorum of votes${isNamed ? '' : ` for slot ${change.decree}`}`];
+      return [`${who('is', 'are')} told ${isNamed ? 'the decision' : `that slot ${change.decree} is decided`}`];
     }
     case 'leads': {
       const promised = change.promises.length === 0 ? '' : `: ${formatNodes(change.promises, label)} promised it`;
@@ -171,7 +194,9 @@ function isAlike({ change, node }: NewsItem, last: NewsItem, run: ShownRun): boo
 }
 
 function subjectOf(change: Change, run: ShownRun): string {
-  if (change.type === 'receives') return nameOf(change.message);
+  if (change.type === 'receives')
+    return `${gistOf(change.message, run)} ${isSlotRun(run) && change.sent && gistOf(change.sent, run)}`;
+  if (change.type === 'resends') return nameOf(change.message);
   if (change.type === 'gives-up') return `${change.peer} ${change.next}`;
   if (change.type === 'restarts') return `${change.hasDisk} ${change.forgotten === null}`;
   if ('higher' in change) return [change.ballot, change.higher].map((each) => formatBallotIn(run, each)).join();
@@ -179,6 +204,18 @@ function subjectOf(change: Change, run: ShownRun): string {
   if (!('proposal' in change)) return '';
   const { decree, proposal } = change;
   return `${decree} ${change.type === 'votes' ? formatBallotIn(run, proposal.ballot) : ''} ${proposal.value}`;
+}
+
+/** The parts of a message that a sentence may tell. */
+function gistOf(message: Message, run: ShownRun): string {
+  const parts = [
+    'leader' in message && message.leader,
+    'hearsLeader' in message && message.hearsLeader,
+    'first' in message && message.type !== 'submit' && message.first,
+    'part' in message && message.part,
+    isLogMessage(message) && 'ballot' in message && formatBallotIn(run, message.ballot),
+  ];
+  return [nameOf(message), ...parts].join();
 }
 
 const nameOf = (message: Message): string =>
@@ -210,6 +247,8 @@ const valueText = (stored: string, run: ShownRun): string =>
   run.cluster.logView === null
     ? stored
     : briefBatchWords(stored, wordingIn(run).textOf, run.cluster.learnedValues === null ? 'command' : 'value');
+
+const isSlotRun = ({ cluster }: ShownRun): boolean => cluster.logView !== null;
 
 const isHostedRun = ({ cluster }: ShownRun): boolean => cluster.protocol === 'guests';
 

@@ -5,7 +5,7 @@
 import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import type { Effect } from '../../paxos/effect.js';
+import type { Effect, Timer } from '../../paxos/effect.js';
 import { isElectionMessage, type Message } from '../../paxos/message.js';
 import type { Protocol } from '../../protocols/layouts.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
@@ -19,16 +19,20 @@ type Valued = { readonly decree: number; readonly proposal: Proposal };
 /** The highest vote that the promises for a ballot have reported. */
 type Report = { readonly from: NodeId; readonly vote: Proposal };
 
+/** `sent` is the first message that the receiver sends because of it. */
+export type Arrival = { readonly from: NodeId; readonly message: Message; readonly sent: Message | null };
+
 export type Change = Readonly<
   | { type: 'starts' | 'elects' | 'elected' | 'misses-leader' | 'ends' | 'paused' | 'resumed' }
-  | { type: 'receives'; from: NodeId; message: Message }
+  | ({ type: 'receives' } & Arrival)
+  | { type: 'resends'; message: Message }
   | { type: 'opens'; decree: number }
-  | { type: 'submits'; decree: number; value: string; proposer: NodeId }
+  | { type: 'submits'; decree: number; value: string; proposer: NodeId; clientCount: number }
   | { type: 'asks'; operation: string }
   | { type: 'is-answered'; result: string }
   | { type: 'serves-read' }
   | { type: 'gives-up'; peer: NodeId; next: NodeId | null }
-  | { type: 'prepares'; decree?: number; ballot: Ballot; wish: string | null }
+  | { type: 'prepares'; decree?: number; ballot: Ballot; wish: string | null; beatenBy: Ballot | null }
   | { type: 'promises'; decree?: number; ballot: Ballot; vote: Proposal | null }
   | { type: 'refuses' | 'backs-off'; decree?: number; ballot: Ballot; higher: Ballot }
   | ({ type: 'proposes' | 'adopts'; wish: string | null; report: Report | null; from: Ballot | null } & Valued)
@@ -49,9 +53,9 @@ export type NewsItem = {
 /** Of all that one step changes, the last of these tells most. */
 // biome-ignore format: a list in one order reads best as a paragraph.
 const typesByRank: readonly Change['type'][] = [
-  'receives', 'starts', 'elects', 'elected', 'opens', 'is-told', 'asks', 'submits', 'is-answered', 'serves-read',
-  'misses-leader', 'prepares', 'refuses', 'promises', 'backs-off', 'gives-up', 'proposes', 'votes', 'counts', 'leads',
-  'adopts', 'faults', 'resumed', 'paused', 'ends', 'restarts',
+  'resends', 'receives', 'starts', 'elects', 'elected', 'opens', 'is-told', 'asks', 'submits', 'is-answered',
+  'serves-read', 'misses-leader', 'prepares', 'refuses', 'promises', 'backs-off', 'gives-up', 'proposes', 'votes',
+  'counts', 'leads', 'adopts', 'faults', 'resumed', 'paused', 'ends', 'restarts',
 ];
 const ranks = new Map(typesByRank.map((type, rank) => [type, rank]));
 const rankOf = ({ type }: Change): number => ranks.get(type) ?? 0;
@@ -60,6 +64,13 @@ const rankOf = ({ type }: Change): number => ranks.get(type) ?? 0;
 const isFromOutside = (change: Change): boolean => rankOf(change) >= (ranks.get('faults') ?? 0);
 
 const isTurn = ({ type }: Change): boolean => type === 'leads' || type === 'adopts';
+
+/** The timers on which a node repeats a message that has found no answer. */
+// biome-ignore format: a list reads best as a paragraph.
+const resendTimers: ReadonlySet<Timer['type']> = new Set([
+  'request-retry', 'phase-resend', 'decision-resend', 'scout-resend', 'commander-resend', 'snapshot-resend',
+  'operation-retry', 'submit-resend', 'lead',
+] as const);
 
 /** More than one wave brings in the largest preset. */
 const itemsMax = 48;
@@ -70,6 +81,8 @@ type Proposing = {
   readonly wish: string | null;
   readonly ballot: Ballot | null;
   readonly report: Report | null;
+  /** The ballot for which it has given up its newest one. */
+  readonly beatenBy: Ballot | null;
 };
 
 export type Voter = { readonly promisedBallot: Ballot | null; readonly acceptedProposal: Proposal | null };
@@ -92,6 +105,8 @@ export class News {
   private readonly steps = new StepFinder();
   private event = 0;
   private readonly proposing = new Map<NodeId, Proposing>();
+  /** The clients that have submitted a value for the decree of the newest submission. */
+  private submitted: { readonly decree: number; readonly clients: readonly NodeId[] } = { decree: 0, clients: [] };
 
   fork(): News {
     return forkInto(new News(), this);
@@ -118,7 +133,7 @@ export class News {
     if (best !== undefined && best.event >= first) {
       const order = rankOf(item.change) - rankOf(best.change);
       // Without delays, as in a scenario, messages come in no waves. So a change yields only to a new leader or value.
-      const mayYield = pace !== 'full' || item.change.type === 'receives' || isTurn(best.change);
+      const mayYield = pace !== 'full' || 'message' in item.change || isTurn(best.change);
       if (order < 0 && mayYield && !isFromOutside(item.change)) return;
       if (order === 0) {
         while ((this.items[0]?.event ?? first) < first || this.items.length >= itemsMax) this.items.shift();
@@ -140,8 +155,11 @@ export class News {
       const { message, from } = input;
       // A node that restarts is told its role again. That must not hide what it has forgotten.
       const isNews = from !== node && isPartOfWave(message.type) && !isElectionMessage(message.type);
-      if (isNews) best = { type: 'receives', from, message };
+      if (isNews) best = { type: 'receives', from, message, sent: messagesOf(effects)[0] ?? null };
       if (message.type === 'request' || message.type === 'promise') this.#noteForProposer(node, from, message);
+    } else if (input.type === 'timer' && resendTimers.has(input.timer.type)) {
+      const message = messagesOf(effects).find(({ type }) => isPartOfWave(type));
+      if (message !== undefined) best = { type: 'resends', message };
     }
     for (const effect of effects) {
       const change = this.#changeOfEffect(effect, record, cluster);
@@ -166,9 +184,14 @@ export class News {
     this.proposing.set(node, { ...known, ballot, report: isHigher ? { from, vote } : report });
   }
 
+  #noteBeaten(node: NodeId, decree: number, beatenBy: Ballot | null): void {
+    if (decree >= (this.proposing.get(node)?.decree ?? 0))
+      this.proposing.set(node, { ...this.#proposingOf(node, decree), beatenBy });
+  }
+
   #proposingOf(node: NodeId, decree: number): Proposing {
     const known = this.proposing.get(node);
-    return known?.decree === decree ? known : { decree, wish: null, ballot: null, report: null };
+    return known?.decree === decree ? known : { decree, wish: null, ballot: null, report: null, beatenBy: null };
   }
 
   #changeOfEffect(effect: Effect, record: StepRecord, cluster: NewsCluster): Change | null {
@@ -180,7 +203,9 @@ export class News {
         const event = readEffect(effect);
         if (event.type === 'began-round' && event.decree !== null) {
           const { decree, round } = event;
-          return { type: 'prepares', decree, ballot: { round, node }, wish: this.#proposingOf(node, decree).wish };
+          const { wish, beatenBy } = this.#proposingOf(node, decree);
+          this.#noteBeaten(node, decree, null);
+          return { type: 'prepares', decree, ballot: { round, node }, wish, beatenBy };
         }
         // Votes and promises of single decrees count when they are sent: a broken acceptor may skip the write.
         if (cluster.protocol === 'decrees' || !isAnswerToOther(record)) return null;
@@ -202,10 +227,15 @@ export class News {
         return { type: effect.counted ? 'counts' : 'is-told', decree: effect.decree, proposal: effect.proposal };
       case 'preempted': {
         const { decree, ballot, by: higher } = effect;
+        if (cluster.protocol === 'decrees') this.#noteBeaten(node, decree, higher);
         return { type: 'backs-off', decree, ballot, higher };
       }
-      case 'submit':
-        return { type: 'submits', decree: effect.decree, value: effect.value, proposer: effect.proposer };
+      case 'submit': {
+        const { decree, value, proposer } = effect;
+        const others = this.submitted.decree === decree ? this.submitted.clients.filter((each) => each !== node) : [];
+        this.submitted = { decree, clients: [...others, node] };
+        return { type: 'submits', decree, value, proposer, clientCount: others.length + 1 };
+      }
       case 'failover':
         return { type: 'gives-up', peer: effect.from, next: effect.to };
       case 'suspect':
@@ -213,7 +243,7 @@ export class News {
       case 'elected':
         return { type: 'elected' };
       case 'scout':
-        return { type: 'prepares', ballot: effect.ballot, wish: null };
+        return { type: 'prepares', ballot: effect.ballot, wish: null, beatenBy: null };
       case 'adopted':
         return { type: 'leads', ballot: effect.ballot, promises: effect.promises };
       case 'invoke':
@@ -232,6 +262,9 @@ export class News {
 }
 
 type ProposerMessage = Extract<Message, { type: 'request' | 'promise' }>;
+
+const messagesOf = (effects: readonly Effect[]): readonly Message[] =>
+  effects.filter((effect) => effect.type === 'send').map(({ message }) => message);
 
 /** A leader's promise and vote for its own ballot go without saying. */
 const isAnswerToOther = ({ node, input }: StepRecord): boolean => input.type === 'message' && input.from !== node;
@@ -302,6 +335,6 @@ const hasTypedRequestEnded = ({ typedValue, typedCommand }: NewsCluster): boolea
 
 /** The decree or slot that a change is about, if it is about one. */
 export function decreeOf(change: Change): number | undefined {
-  const subject = change.type === 'receives' ? change.message : change;
+  const subject = 'message' in change ? change.message : change;
   return 'decree' in subject ? subject.decree : undefined;
 }

@@ -28,7 +28,7 @@ export function valueOutcome(typed: TypedValue, run: ShownRun): TypedOutcome | n
   const ballot = formatBallotIn(run, winner.ballot);
   if (lostReason === null) return null;
   const why = lostReasonText(lostReason, quotedValue(winner.value), ballot, run);
-  return { text: `${value} lost: ${why}`, tone: 'warn' };
+  return { text: `${value} is not chosen: ${why}`, tone: 'warn' };
 }
 
 function isRunning({ cluster }: ShownRun, id: NodeId): boolean {

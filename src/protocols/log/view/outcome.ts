@@ -29,11 +29,10 @@ export function logOutcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome 
   for (let slot = last; slot >= slots.firstSlot; slot--) {
     const view = slots.slotAt(slot);
     if (view === null) continue;
-    const place = `slot ${formatThousands(slot)}`;
     if (view.decision !== null)
-      return { state: decidedState(valuesOf(currentProposal(view))), place, notes: notesAbove(slot) };
+      return { state: decidedState(valuesOf(currentProposal(view))), slot, notes: notesAbove(slot) };
     const [chosen] = seesAllVotes ? valuesOf(chosenProposal(view, logViewOf(run))) : [];
-    if (chosen !== undefined) return { state: chosenState(chosen), place, notes: [nobodyKnows, ...notesAbove(slot)] };
+    if (chosen !== undefined) return { state: chosenState(chosen), slot, notes: [nobodyKnows, ...notesAbove(slot)] };
   }
   return { state: undecidedState(seesAllVotes), notes: [...leadershipOutcomes(run), rateOutcome(run)] };
 }

@@ -107,7 +107,7 @@ function outcome(run: DecidingRun): RunOutcome {
     { text: hasRequests ? `${answered} of ${asked} requests answered` : '', tone: 'plain' },
   ];
   const state = different.length > 1 ? conflictState(different) : decidedState(different);
-  return { state, place: decidesSlots(cluster) ? `slot ${formatThousands(slot)}` : '', notes };
+  return decidesSlots(cluster) ? { state, slot, notes } : { state, notes };
 }
 
 function typedOutcome(run: ShownRun): TypedOutcome | null {
