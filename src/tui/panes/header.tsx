@@ -158,12 +158,18 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
   const place = { text: headline.place, look: looks.plain };
   // So narrow a row has room for one fact after the state, and one that asks for a key goes first.
   const isNarrow = state.columns < 60;
+  // The share that is read limits the verdict, and so stands beside it.
+  const isPartlyRead = (facts.readShare?.() ?? 1) < 1;
+  const [progress, viewed] = [readProgressSegments(facts), viewedEventSegments(state, facts)];
+  const verdict = verdictSegment(facts);
   return [
-    verdictSegment(facts),
+    // That there is nothing to check says less than the viewed event.
+    ...(isNarrow && viewed.length > 0 && verdict.look === looks.dim ? [] : [verdict]),
+    ...(isPartlyRead ? progress : []),
     { text: isViolated ? '' : chip.text, look: looks[chip.look] },
     ...(isNarrow ? [] : [place]),
-    ...readProgressSegments(facts),
-    ...viewedEventSegments(state, facts),
+    ...(isPartlyRead ? [] : progress),
+    ...viewed.map((each) => (isNarrow ? { ...each, text: ` event ${facts.viewedEvent?.event} ` } : each)),
     ...(isNarrow ? [] : [name]),
     ...pauseSegments(facts),
     ...fastForwardSegments(facts, ''),

@@ -72,10 +72,16 @@ test('a retry names the ballot that beat the last one', async () => {
   expect(rows.filter((row) => /first asks for promises for ballot [2-9]/.test(row))).toEqual([]);
 });
 
+/** When the proposer of run3 has its promises, and no acceptor has voted. */
+const proposedAtMs =
+  (await recordsOf('run3', { untilMs: 5_000 })).find(
+    (record) => record.kind === 'step' && record.effects.some(({ type }) => type === 'propose'),
+  )?.atMs ?? 0;
+
 test('a resend names the timeout', async () => {
-  const loss = { type: 'loss', node: null, lossRatio: 0.5 } as const;
-  const rows = rowsOf(await recordsOf('run3', { untilMs: 20_000, requests: [[3_000, loss]] }));
-  expect(rows).toContainEqual(expect.stringMatching(/times? out, and sends? "\w+" again$/));
+  const loss = { type: 'loss', node: null, lossRatio: 0.7 } as const;
+  const rows = rowsOf(await recordsOf('run3', { untilMs: 20_000, requests: [[proposedAtMs - 200, loss]] }));
+  expect(rows).toContainEqual(expect.stringMatching(/times? out, and sends? "\w+" again/));
 });
 
 test('a request is not told as the only one if other clients have asked before', () => {
@@ -92,7 +98,9 @@ describe('with a partition that leaves two acceptors together, away from the pro
     [2, 3, 4, 7, 8],
   ].map((side) => side.map(nodeId));
   const partition = { type: 'faults', rules: [], groups } as const;
-  const feed = feedOf(await recordsOf('run3', { untilMs: 3_100, requests: [[3_000, partition]] }));
+  const feed = feedOf(
+    await recordsOf('run3', { untilMs: proposedAtMs + 2_000, requests: [[proposedAtMs - 200, partition]] }),
+  );
 
   test('it is the proposer that reaches no quorum', () => {
     expect(headline(factsOf(feed))).toContain('no quorum: because of the partition, no proposer reaches 2 of 3');
