@@ -191,7 +191,7 @@ describe('the screen after an event', () => {
       const screen = pastScreenOf(state, feed, seen(state));
       expect(screen.length).toBe(rows);
       expect(screen.filter((row) => row.length > columns)).toEqual([]);
-      expect(screen.join('\n')).toContain(columns < 60 ? ` event ${event} ` : `event ${event} of ${total}`);
+      expect(screen.join('\n')).toMatch(new RegExp(`event ${event}${columns < 60 ? '' : ` of ${total}`}\\b`));
     }
   });
 
