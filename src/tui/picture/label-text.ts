@@ -23,7 +23,7 @@ type Context = {
 /** A cut value that is shorter than this is left out. */
 const detailWidthMin = 5;
 
-/** A verb that has less room than this is an ellipsis. */
+/** A verb that has less room than this is an ellipsis behind the sender's name. */
 const cutVerbWidthMin = 9;
 
 /** The spaces around a label. One yields to a name or a value, and both to the verb. */
@@ -77,7 +77,7 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
   const wrapped = hasRowBelow ? inTwoRows(verb, room + 1) : null;
   if (wrapped !== null) return wrapped;
   if (room + 1 >= cutVerbWidthMin) return { text: withoutMiddle(verb, room + 1), below: '' };
-  return { text: fitting([named(senders, '…'), '…']) ?? '', below: '' };
+  return { text: fitting([named(senders, '…'), named(senders, ''), '…']) ?? '', below: '' };
 }
 
 /** What may follow the verb, the longest first. A slot's number has a mark, so that it is not read as a value. */

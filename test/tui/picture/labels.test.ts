@@ -22,7 +22,7 @@ const plainVerbs: { readonly [Type in Message['type']]?: string } = {
   'pre-vote-reply': 'pre-vote',
 };
 
-/** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut. */
+/** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut or left out. */
 function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: boolean): readonly string[] {
   return readMessages(painted).flatMap(({ label, words, reached }) => {
     const verbs = messages
@@ -32,12 +32,12 @@ function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: bo
       .replace(/×\d+|\+\d+|\bheld\b/g, '')
       .trim()
       .split(/[ ,+]/);
-    return verbs.includes(verb) || (verb.includes('…') && !isNeeded) ? [] : [label];
+    return verbs.includes(verb) || ((verb === '' || verb.includes('…')) && !isNeeded) ? [] : [label];
   });
 }
 
 test.each(['run2', 'run3', 'replicas', 'multicast'])(
-  'in %s, each label has a whole verb from 80x24 on, and below that a whole one or an ellipsis',
+  'in %s, each label has a whole verb from 80x24 on, and below that none is cut without an ellipsis',
   async (preset) => {
     let labelCount = 0;
     for (let seed = 1; seed <= (isLong ? 40 : 1); seed++) {
@@ -127,6 +127,7 @@ test.each<[MessageLabel, number, boolean, string, string]>([
   [accept, 10, true, 'a3 accept', 'tea'],
   [accept, 6, false, 'accept', ''],
   [accept, 3, false, 'a3 …', ''],
+  [accept, 2, false, 'a3', ''],
   [{ ...accept, detail: '日本語のテキスト' }, 17, false, 'a3 accept 日本語…', ''],
   [{ ...accept, detail: '', slots: [27, 28] }, 16, false, 'a3 accept #27-28', ''],
   [promise, 30, false, 'a3 promise 2.p1, voted tea', ''],
