@@ -52,6 +52,16 @@ function open(words, columns, rows) {
       await sleep(350);
     }
   };
+  const press = async (key, restMs = 1_500) => {
+    child.write(key);
+    await sleep(restMs);
+  };
+  const pressUntil = async (key, pattern, restMs) => {
+    for (let presses = 0; !pattern.test(text()); presses++) {
+      if (presses === 30) throw new Error(`the screen did not come to show ${pattern}:\n${text()}`);
+      await press(key, restMs);
+    }
+  };
   /** Keeps a frame at a fixed rate, until the returned function is called. That returns the frames. */
   const film = () => {
     const frames = [{ atMs: 0, elements: frameOf(terminal) }];
@@ -69,7 +79,7 @@ function open(words, columns, rows) {
     child.write('qy');
     return ended;
   };
-  return { terminal, child, shows, type, film, quit };
+  return { terminal, child, shows, type, press, pressUntil, film, quit };
 }
 
 function save(name, svg) {
@@ -83,28 +93,24 @@ setTimeout(() => {
   throw new Error('a screen did not show the text that this script waits for');
 }, 180_000).unref();
 
-// The README's moving picture: the user pauses the cluster, kills an acceptor and steps on; a value is still chosen.
-// Then the user's own value is decided, despite loss.
-const [right, down] = ['\u001b[C', '\u001b[B'];
-const run = open(['run3', '--seed', '1'], 116, 32);
-await run.shows(/9 of 9 up/);
-const stopFilm = run.film();
-await run.shows(/p0 accept \d+/);
-run.child.write('Z');
+// The README's moving picture is the experiment of run2. Only a3 votes for tea, and its proposer dies. The user proposes
+// milk, and the next proposer must adopt tea.
+const [right, down, backspace] = ['\u001b[C', '\u001b[B', '\u007f'];
+const run = open(['run2', '--seed', '1'], 116, 34);
+await run.shows(/DECIDED.*all (?:learners and clients )?know/);
+await run.type('JZ');
 await run.shows(/PAUSED/);
-await sleep(1_200);
-for (const key of [down, down, down, down, 'X', right, right]) {
-  await run.type([key]);
-  await sleep(key === down ? 300 : 1_200);
-}
-await run.type('Z');
-await run.shows(/known to all/);
-await sleep(1_000);
-await run.type('jl30\r');
-await sleep(700);
-await run.type('p99\r');
-await run.shows(/decided 99, known to (?:all|5 of 5)/);
-await sleep(1_500);
+const stopFilm = run.film();
+await run.type('ptea\r');
+await run.pressUntil(right, /proposes tea/);
+await run.pressUntil(down, /Enter deliver/, 300);
+for (const key of ['\r', backspace, backspace, 'X']) await run.press(key);
+await run.pressUntil(down, /X kill a5/, 300);
+await run.press('X');
+await run.type('pmilk\r');
+await run.pressUntil(right, /must propose tea, not milk/);
+await sleep(3_000);
+await run.pressUntil(right, /CHOSEN tea/);
 const frames = stopFilm();
 save('./screen.svg', svgOf(run.terminal, frames, frames.at(-1).atMs + 2_500));
 await run.quit();
@@ -112,7 +118,7 @@ await run.quit();
 const play = open(['play', 'case-1'], 120, 34);
 for (let step = 1; step <= 16; step++) {
   await play.shows(new RegExp(`step ${step} of`));
-  play.child.write('\r');
+  play.child.write(right);
 }
 await play.shows(/step 17 of/);
 // The messages of the last move come to rest.
