@@ -48,7 +48,7 @@ describe.each([
     terminal.press('r');
     await terminal.until(/Eva restarts\. The disk still holds the promise for ballot 1\.Eva/);
     terminal.resize(100, 30);
-    await terminal.until(/^ +SAFE +· play case-1 [\s\S]* help$/);
+    await terminal.until(/^ +SAFE +· play case-1\b[\s\S]* help$/);
     terminal.resize(size.columns, size.rows);
     terminal.press('p');
     await terminal.until(/Eva proposes: Barbie/);

@@ -86,7 +86,7 @@ describe('run2 --sim --seed 6', () => {
 
   test('X kills a node while the clock is stopped, and s resumes from there', async () => {
     terminal.press('X');
-    await terminal.until(/┏ p0 ━+ killed ┓/);
+    await terminal.until(/┏ p0 (?:\d+\.p0 )?━+ killed ┓/);
     terminal.press('s');
     await terminal.untilNot(/\(s: resume\)/);
     await terminal.until(/18 of 19 up/);
@@ -98,7 +98,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('A');
     await terminal.until(/event (6\d) of \1 at \S+ \(s: resume\)/);
     terminal.press('X');
-    await terminal.until(/p0 \S+ killed/);
+    await terminal.until(/p0 (?:\d+\.p0 )?\S+ killed/);
     terminal.press('s');
     await terminal.until(/branched at event 6\d[\s\S]*DECIDED \d+/);
     terminal.press('V');
