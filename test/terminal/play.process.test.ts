@@ -28,6 +28,7 @@ describe.each([
 ])('case-1 at $columns x $rows', (size) => {
   const terminal = opened(openInShell(`cd ${folder} && PAXOS_TUI play case-1; echo "left with $?"; read _`, size));
   const name = `played-${size.columns}.txt`;
+  const header = () => terminal.screen().slice(0, 2).join();
 
   test('is played step by step to the end', async () => {
     await terminal.until(/next › Amy submits "Oppenheimer"/);
@@ -37,7 +38,7 @@ describe.each([
     await terminal.until(/CHOSEN forever/);
     await terminal.until(/CHOSEN Oppenheimer .* nobody knows/);
     terminal.press(' '.repeat(19));
-    await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));
+    await terminal.until(/The scenario ends here/, () => /all (?:learners and clients )?know/.test(header()));
   });
 
   test('is undone by several steps, and then continued freely', async () => {
