@@ -120,7 +120,7 @@ const pictureOf = (screen: readonly string[]): readonly string[] =>
     screen.findIndex((row) => row.startsWith('╰')),
   );
 
-/** What the picture says about a node: the rows of its card with what stands beside them, or the text after its name. */
+/** What the picture says about a node: its card and its cells, or the text after its name. */
 function partsOf(picture: readonly string[], label: string): readonly string[] {
   const corner = new RegExp(`[╭┏] ${label} `);
   const top = picture.findIndex((row) => corner.test(row));
@@ -128,5 +128,6 @@ function partsOf(picture: readonly string[], label: string): readonly string[] {
   if (top < 0) return picture.flatMap((row) => row.match(afterName) ?? []);
   const left = picture[top]?.search(corner) ?? 0;
   const bottom = picture.findIndex((row, index) => index > top && /[╰┗]/.test(row.charAt(left)));
-  return picture.slice(top, bottom + 1).flatMap((row) => row.slice(left).match(/^..*?[│┃╮┓╯┛][^│┃╭┏╰┗]*/) ?? []);
+  const card = picture.slice(top, bottom + 1).flatMap((row) => row.slice(left).match(/^..*?[│┃╮┓╯┛][^│┃╭┏╰┗]*/) ?? []);
+  return [...card, ...picture.filter((row) => row.startsWith(`│ ${label} `))];
 }

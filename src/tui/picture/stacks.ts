@@ -45,6 +45,7 @@ const untitled = (major: Size, minor: Size): Level => ({ major, minor, hasTitles
 /**
  * The richest first. No card grows from one level to the next while there are frames, so a taller window never shows
  * less. Two cells side by side still hold a decided value whole, which matters more than the second row of a frame.
+ * The titles name the roles, and so outlast the frames.
  */
 const levels: readonly Level[] = [
   titled(roomy, roomy),
@@ -58,7 +59,6 @@ const levels: readonly Level[] = [
   titled(framed(1), cells(2)),
   titled(framed(1), cells(3)),
   titled(framed(1), cells()),
-  untitled(framed(1), cells()),
   titled(line, cells(2)),
   titled(line, cells()),
   untitled(line, cells()),
