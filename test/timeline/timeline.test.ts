@@ -6,7 +6,7 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
-import { packInMemory } from '../../src/system/packed-data.js';
+import { createPack } from '../../src/system/packed-data.js';
 import { MemoryRecords, type Pack } from '../../src/timeline/past.js';
 import { nextLineId, type PastMoment, Timeline } from '../../src/timeline/timeline.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
@@ -179,7 +179,7 @@ describe('the state after an event', () => {
 describe('memory limits', () => {
   test.each([
     ['plain', null],
-    ['packed', packInMemory],
+    ['packed', createPack()],
   ])('a bounded, %s timeline drops its oldest events, and is exact for the remaining ones', (_, pack) => {
     const timeline = timelineOf(troubled, 100, 500, pack);
     expect(timeline.total).toBe(troubled.length);
@@ -195,7 +195,7 @@ describe('memory limits', () => {
     const records = swarm(9).slice(0, 300);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(records.length - 1), fc.nat(), (pageEvents, dropped, at) => {
-        const kept = new MemoryRecords(packInMemory, pageEvents);
+        const kept = new MemoryRecords(createPack(1_000), pageEvents);
         for (const record of records) kept.add(record);
         kept.discardUpTo(dropped, [1]);
         const expected = records.map((record, index) => (index < dropped ? null : record));
@@ -211,7 +211,7 @@ describe('memory limits', () => {
   });
 
   test('only the newest records and a few that were read stay in the heap', () => {
-    const kept = new MemoryRecords(packInMemory, 10);
+    const kept = new MemoryRecords(createPack(1_000), 10);
     const records = troubled.slice(0, 400);
     for (const record of records) kept.add(record);
     const first = kept.recordAt(1);
