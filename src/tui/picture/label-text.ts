@@ -1,6 +1,6 @@
 /**
- * The words of a message's label. The verb comes first; then, as far as the room goes, the value, the sender's name, and
- * the rest. A verb is cut only if it fits neither the wire nor two rows.
+ * The words of a message's label. The verb comes first; then, as far as the room goes, the value, the sender's name,
+ * and the rest. A verb is cut only if it fits neither the wire nor two rows.
  */
 import { getOrAdd } from '../../collections/update.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -102,7 +102,8 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun, namedSlot?:
       if (rivals.size > 1) return [`${formatNodes(rivals, label)} ask for promises, each for its own ballot`];
       if (!isDecree) return [`${node} wants to lead, and asks for promises for ${ballotText(change.ballot)}`];
       if (change.beatenBy !== null) {
-        const retries = `tries ${ballotText(change.ballot)}: the higher ${ballotText(change.beatenBy)} beat its last ballot`;
+        const higher = ballotText(change.beatenBy);
+        const retries = `tries ${ballotText(change.ballot)}: the higher ${higher} beat its last ballot`;
         return change.wish === null
           ? [`${node} ${retries}`]
           : phrase`${node} wants ${value(change.wish)}, and ${retries}`;
