@@ -77,6 +77,7 @@ export const logBugNames = [
   'executes-again',
   'reads-below-decided',
   'reads-unconfirmed',
+  'follower-answers-reads',
   'snapshot-without-clients',
   'answers-end-once',
   'trusts-its-session-id',

@@ -19,7 +19,7 @@ export type LogMessage =
   | { readonly type: 'read'; readonly session: number; readonly sequence: number; readonly operation: string }
   /** Replica to client: results (see command.ts). */
   | { readonly type: 'client-reply'; readonly session: number; readonly answers: string }
-  /** Replica to client: this replica is not the leader. `leader` names the leader, or is null if none is known. */
+  /** Replica to client: `leader` names the leader, or is null if none is known. A newly elected leader names itself. */
   | { readonly type: 'redirect'; readonly session: number; readonly leader: NodeId | null }
   /**
    * Phase 1a, for slot `from` and all later slots. In an atomic broadcast, only the acceptors in `configuration`

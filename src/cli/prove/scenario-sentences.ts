@@ -14,6 +14,11 @@ export function summaryOf(replay: Replay, { passes, differences, skipped, otherO
   if (otherOutcome !== null) return `${otherOutcomeText(otherOutcome)}; use --write to save the new output`;
   const different = differences.length + skipped.length;
   if (!passes) return `${different} of ${all} gave unexpected output; use --write to save the new output`;
+  if (different > 0 && replay.statesFormat)
+    return (
+      `${different} of ${all} went differently, because an earlier release elected leaders and resent requests at ` +
+      'other times. The file is right for that release, so this is no failure; use --write to bring it up to date'
+    );
   if (different > 0)
     return (
       `the decided values and the verdicts are as expected, but ${different} of ${all} went differently. The file ` +

@@ -1,6 +1,7 @@
 /**
  * Compares a replay with what its file expects. A file that states its format must match line by line. An older file
- * passes if its outcome is the same: the decided values, and the kinds that `verdict` and `obstacle` report.
+ * passes if its outcome is the same: the decided values, and the kinds that `verdict` and `obstacle` report. A file
+ * that matches the nodes of an earlier release line by line passes if its verdicts are the same.
  */
 import { type DifferenceLine, diffLines } from './line-diff.js';
 import { isSameObstacle, isSameStall, verdictKinds } from './released/findings.js';
@@ -12,7 +13,7 @@ export type Comparison = {
   /** The played commands whose output differs. In an older file, wording and the order of lines do not count. */
   readonly differences: readonly AnswerDifference[];
   readonly skipped: readonly CommandBlock[];
-  /** Why an older file fails. Always null for a file that states its format. */
+  /** Why an older file fails. Null for a file that must match line by line. */
   readonly otherOutcome: OtherOutcome | null;
 };
 
@@ -29,7 +30,18 @@ export type OtherOutcome = { readonly line: number } & (
   | ({ readonly kind: 'not-decided' | 'also-decided' } & ReportedDecision)
 );
 
-export function compareReplay({ blocks, statesFormat, names }: Replay): Comparison {
+export function compareReplay(replay: Replay): Comparison {
+  const comparison = compareAsWritten(replay);
+  const { blocks, statesFormat, names, replayEarlier } = replay;
+  if (comparison.passes || !statesFormat || names === null) return comparison;
+  const earlier = replayEarlier?.();
+  if (earlier?.ok !== true || !compareAsWritten(earlier).passes) return comparison;
+  const verdicts = blocks.filter((block) => findingOf(block) === 'verdict');
+  const otherOutcome = verdicts.flatMap((block) => otherFinding(block, names) ?? [])[0] ?? null;
+  return { ...comparison, passes: otherOutcome === null, otherOutcome };
+}
+
+function compareAsWritten({ blocks, statesFormat, names }: Replay): Comparison {
   const skipped = blocks.filter(({ skipReason }) => skipReason !== null);
   const played = blocks.filter(({ skipReason }) => skipReason === null);
   if (statesFormat || names === null) {

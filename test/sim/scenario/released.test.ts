@@ -34,6 +34,16 @@ test.each([
   expect(compared(fileText(name))).toMatchObject({ passes: true, otherOutcome: null });
 });
 
+test.each(readdirSync(folder).filter((name) => name.startsWith('31cd1346f-')))(
+  '%s passes although it goes differently, but not with a wrong answer',
+  (name) => {
+    const text = fileText(name);
+    expect(differences(text)).not.toEqual([]);
+    expect(compared(text).passes).toBe(true);
+    expect(compared(text.replace(/(?<=\nc\d gets )/, 'not ')).passes).toBe(false);
+  },
+);
+
 const decided = (value: string): readonly string[] => [
   'cluster proposers=1 acceptors=1 learners=1 clients=1',
   'propose c3 value=x',

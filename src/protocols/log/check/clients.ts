@@ -53,6 +53,8 @@ const requestText = (session: number, sequence: number): string => `session ${se
 export class ClientChecker {
   readonly #realTime: RealTimeOrder;
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
+  /** The highest sequence number that each session has used. */
+  readonly #lastSequences = new Map<number, number>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
   /** Reads that we cannot check until our replay of the log reaches the slot at which they were served. */
@@ -105,6 +107,7 @@ export class ClientChecker {
   recordCall(client: NodeId, session: number, sequence: number, operation: string, origin: EvidenceRecord): void {
     const ofSession = getOrAdd(this.#sessions, session, () => new Map());
     if (ofSession.has(sequence)) return;
+    if (sequence > (this.#lastSequences.get(session) ?? 0)) this.#lastSequences.set(session, sequence);
     const answer = null;
     ofSession.set(sequence, {
       session,
@@ -155,7 +158,7 @@ export class ClientChecker {
     const asked = this.#sessions.get(session)?.get(sequence);
     if (asked === undefined || asked.answer !== null) return;
     asked.answer = { result, origin, followsLostStep: this.violations.followsLostStep(origin) };
-    if (asked.executedCommand === null) this.#unplacedAnswers.add(asked);
+    if (asked.executedCommand === null || asked.servedReads !== null) this.#unplacedAnswers.add(asked);
     this.#judgeAnswer(asked, false);
   }
 
@@ -221,6 +224,9 @@ export class ClientChecker {
       // No replica has reported applying this command, so no client can have seen its effect. There is nothing to
       // check.
       if (!executed.isReported) return;
+      // A read that was resent as a command may reach the log after the leader has answered it.
+      const wasCalled = command.sequence <= (this.#lastSequences.get(command.session) ?? 0);
+      if (wasCalled && this.replay.isReadOperation(command.operation)) return;
       // We normally see a client's request before its command is executed. If a killed process lost a trace record in
       // between, we may see the request later. So the command may have to wait.
       const mayWait =
@@ -239,6 +245,10 @@ export class ClientChecker {
       this.violations.addViolation('validity', text, first, this.#appliedEvidence(executed));
     }
     asked.executedCommand = executed;
+    if (asked.answer !== null) {
+      this.#readsAhead.delete(asked);
+      this.#lostReads.stopWaiting(asked);
+    }
     this.#judgeAnswer(asked, false);
   }
 
@@ -251,9 +261,27 @@ export class ClientChecker {
   #judgeAnswer(asked: ClientOperation, isOver: boolean): void {
     const { answer, executedCommand, servedReads } = asked;
     if (answer === null) return;
-    if (executedCommand !== null) this.#judgeResult(asked, executedCommand, answer);
+    if (executedCommand !== null && !this.#hasBypassedLog(asked, executedCommand, answer))
+      this.#judgeResult(asked, executedCommand, answer);
     else if (servedReads !== null) this.#judgeRead(asked, servedReads, answer, isOver);
     else this.#judgeUnplaced(asked, answer, isOver);
+  }
+
+  /**
+   * A read that was resent as a command can have two correct answers: the leader's, and the one in the log. Returns
+   * whether to judge it as the leader's. If the two are equal, the earlier one counts, since the later one may have
+   * been computed after the client had its answer.
+   */
+  #hasBypassedLog(
+    { operation, servedReads }: ClientOperation,
+    executed: ReplayedCommand,
+    answer: ReceivedAnswer,
+  ): boolean {
+    if ((servedReads === null && !answer.followsLostStep) || !this.replay.isReadOperation(operation)) return false;
+    if (executed.result !== answer.result) return true;
+    return (servedReads ?? []).some(
+      ({ slot }) => slot <= executed.slot && this.replay.readStateBelow(slot, operation) === answer.result,
+    );
   }
 
   #isAhead = ({ servedReads }: ClientOperation): boolean =>
@@ -263,7 +291,10 @@ export class ClientChecker {
     this.#unplacedAnswers.delete(asked);
     const ofSession = this.#sessions.get(asked.session);
     ofSession?.delete(asked.sequence);
-    if (this.#inferred.delete(asked) && ofSession?.size === 0) this.#sessions.delete(asked.session);
+    if (this.#inferred.delete(asked) && ofSession?.size === 0) {
+      this.#sessions.delete(asked.session);
+      this.#lastSequences.delete(asked.session);
+    }
   }
 
   #judgeResult(asked: ClientOperation, executed: ReplayedCommand, answer: ReceivedAnswer): void {
@@ -543,6 +574,10 @@ export class ReadsOfKilledReplicas {
   /** Returns a copy, since judging a read changes the set. */
   waitingReads(): readonly ClientOperation[] {
     return this.#waiting.size === 0 ? noOperations : [...this.#waiting];
+  }
+
+  stopWaiting(asked: ClientOperation): void {
+    this.#waiting.delete(asked);
   }
 
   /**

@@ -6,7 +6,8 @@
  *    stay as they are.
  * 3. Campaign: with grants from a phase-1 quorum, the replica sends a prepare with a higher ballot (Raft: RequestVote).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
- * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
+ * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout, or if the replies come
+ *    but the votes do not.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot follows that ballot's owner.
  * 7. Suspended leader (not in Raft): a leader that stepped down in step 5 remembers its ballot and proposals. If nobody
  *    else is elected, it may resume without a new phase 1 (see `resumeIfUnopposed`).
@@ -41,7 +42,8 @@ import {
   hasPromisesFor,
   currentAndLaterConfigurations,
 } from './state.js';
-import { electionTimeoutAt, logTimerWaits, prepareSendsAt, prepareSendsMax } from './timing.js';
+import { lacksVotes, recordGivingWay } from './missing-votes.js';
+import { electionTimeoutAt, logTimerWaits, prepareSendsAt, prepareSendsMax, waitingClientTicksMax } from './timing.js';
 import { update } from '../../../collections/update.js';
 
 // Election step 1: following a leader, and the election timeout.
@@ -56,6 +58,28 @@ export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effec
 }
 
 /**
+ * Handles an accept of another replica as a sign of life. A new timer for each accept would slow down every command, so
+ * we only take a note for `isLeaderAlive`.
+ */
+export function followAccept(replica: Replica, ballot: Ballot, effects: Effect[]): void {
+  const { leadership } = replica;
+  if (!isSameBallot(leadership.leaderBallot, ballot)) {
+    followLeader(replica, ballot, effects);
+    return;
+  }
+  leadership.preVote = null;
+  leadership.hasHeardAccept = true;
+}
+
+/**
+ * Whether to wait for another election timeout, although no heartbeat has come. An accept counts only if it is recent.
+ * Otherwise a leader that dies just after an accept would be replaced after two timeouts. A replica has no clock, so
+ * the catch-up timer tells what is recent.
+ */
+const isLeaderAlive = ({ leadership }: Replica): boolean =>
+  leadership.hasHeardCandidate || (leadership.hasHeardAccept && leadership.isTickShort);
+
+/**
  * Treats the owner of `ballot` as a live leader. The owner may still be a candidate, whose ballot we have just
  * promised. We then wait one election timeout, which gives the candidate time to win.
  */
@@ -68,7 +92,7 @@ export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]
     effects.push({ type: 'leader-changed', ballot });
     resetElectionTimer(replica, effects);
   } else {
-    leadership.hasHeardLeader = true;
+    leadership.hasHeardCandidate = true;
   }
 }
 
@@ -78,7 +102,8 @@ export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]
  */
 export function resetElectionTimer({ leadership }: Replica, effects: Effect[]): void {
   leadership.electionTimerNumber++;
-  leadership.hasHeardLeader = false;
+  leadership.hasHeardCandidate = false;
+  leadership.hasHeardAccept = false;
   const timer = { type: 'election-timeout', heard: leadership.electionTimerNumber } as const;
   effects.push({ type: 'set-timer', timer, ...electionTimeoutAt(leadership.electionBackoff) });
 }
@@ -88,7 +113,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
   if (heard !== leadership.electionTimerNumber) return;
   if (leader !== null) {
     checkQuorum(replica, leader, effects);
-  } else if (leadership.hasHeardLeader) {
+  } else if (isLeaderAlive(replica)) {
     resetElectionTimer(replica, effects);
   } else if (replica.scout === null) {
     forgetLeader(replica, effects);
@@ -363,6 +388,16 @@ function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void
   resetElectionTimer(replica, effects);
   sendHeartbeats(replica, leader, effects);
   effects.push(setTimer({ type: 'heartbeat', ballot }, logTimerWaits.heartbeat, 0));
+  // The first leader of a cluster replaces nobody, so no client is stuck with its predecessor.
+  if (ballot.round > 1) tellWaitingClients(replica, effects);
+}
+
+/** Tells the clients that have lately asked in vain who leads, so that they need not wait for their timers. */
+function tellWaitingClients({ redirectedClients: { clients, tick }, self }: Replica, effects: Effect[]): void {
+  for (const [session, { client, lastRedirectTick }] of clients) {
+    if (tick - lastRedirectTick <= waitingClientTicksMax)
+      effects.push(send([client], { type: 'redirect', session, leader: self }));
+  }
 }
 
 /**
@@ -395,8 +430,10 @@ export function recordHeartbeatReply(
 }
 
 /**
- * Check-quorum. The leader steps down in three cases, so that better connected replicas can elect another leader:
- * - No phase-2 quorum has replied since the last check.
+ * Check-quorum. The leader steps down in four cases, so that better connected replicas can elect another leader:
+ * - No phase-2 quorum has replied since the last check. If slots were decided meanwhile, the replies were probably lost
+ *   by chance. That excuses one check, but not two in a row, because reads and membership changes need the replies.
+ * - A phase-2 quorum replies to heartbeats, but does not vote (missing-votes.ts).
  * - After a membership change, two checks in a row find that no phase-1 quorum of the new members has promised.
  * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
  */
@@ -405,17 +442,22 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
   const { ackedRound, ackedRoundAtLastCheck, unpromisedConfigurationNumber } = leader;
   leader.ackedRoundAtLastCheck = new Map(ackedRound);
   leader.unpromisedConfigurationNumber = null;
+  const hasDecided = replica.learner.appliedBelow > (leader.appliedAtLastCheck ?? replica.learner.appliedBelow);
   const isStuck = isStuckWithoutSnapshot(replica, leader);
   if (configuration !== null) {
     // A member is active if it has answered a new heartbeat since the previous check. The first check treats all
     // members as active, because replies to a new leader may still be on their way.
     const isActive = ({ seat }: Member): boolean =>
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
-    const active = configuration.members.filter(isActive);
+    const lacksReplies = configuration.members.filter(isActive).length < configuration.quorums.phase2;
+    const isCutOff = lacksReplies && (leader.lackedRepliesAtLastCheck || !hasDecided);
+    leader.lackedRepliesAtLastCheck = lacksReplies;
     const isPromised = replica.scout !== null && hasPhase1Quorum(replica.scout, configuration);
     if (!isPromised) leader.unpromisedConfigurationNumber = configuration.number;
     const lacksPromises = !isPromised && unpromisedConfigurationNumber === configuration.number;
-    if (active.length < configuration.quorums.phase2 || lacksPromises || isStuck) {
+    const givesWay = lacksVotes(replica, leader);
+    if (givesWay) recordGivingWay(replica, leader);
+    if (isCutOff || givesWay || lacksPromises || isStuck) {
       if (isPromised && !isStuck) suspendLeadership(replica, leader);
       else stepDown(replica);
       forgetLeader(replica, effects);
@@ -566,6 +608,7 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
+  leader.voteWait = null;
   // Before proposing a membership change, a leader checks by heartbeat that the new members are running. A check that
   // began before we stepped down is out of date. So we drop the pending change, and its client will resend it.
   leader.pendingChange = null;

@@ -35,8 +35,10 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     incompleteChanges: [],
     lastMissingLogReport: '',
     ackedRoundAtLastCheck: null,
+    lackedRepliesAtLastCheck: false,
     unpromisedConfigurationNumber: null,
     appliedAtLastCheck: null,
+    voteWait: null,
     skippedSlot: null,
     isFirstLeader: nextSlot === 0 && scout.endSlot === 0,
     holeAtLastHeartbeat: null,
@@ -209,6 +211,11 @@ export function resendAccepts(replica: Replica, leader: Leader, attempt: number,
   sendAccepts(replica, leader, due, resentDatagramsMax, effects);
   const next = due.length === 0 ? 0 : attempt + 1;
   effects.push(setTimer({ type: 'commander-resend', ballot, attempt: next }, logTimerWaits.commanderResend, next));
+}
+
+/** Resends the accept of one slot, to the members that have not voted. */
+export function resendAccept(replica: Replica, leader: Leader, commander: Commander, effects: Effect[]): void {
+  sendAccepts(replica, leader, [commander], 1, effects);
 }
 
 function sendAccepts(

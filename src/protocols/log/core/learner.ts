@@ -286,6 +286,7 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     }
     next = attempt + 1;
   }
+  update(replica.leadership, { hasHeardAccept: false, isTickShort: next === 0 });
   effects.push(setTimer({ type: 'catch-up', attempt: next }, logTimerWaits.catchUp, next));
 }
 

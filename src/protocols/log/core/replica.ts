@@ -69,6 +69,7 @@ import {
   handlePrepareTimer,
   recordLatePromise,
   sendPrepare,
+  followAccept,
   followLeader,
   handleHeartbeat,
   handlePreVote,
@@ -80,6 +81,7 @@ import {
   tryBecomeLeader,
   recordPromisePart,
 } from './election.js';
+import { recordLateVote, watchVotes } from './missing-votes.js';
 import { dumpReplicaState, pendingWorkOfReplica, recoverReplica } from './recovery.js';
 import { isLogMessage, stateVersionsPerStart, type LogMessage } from '../../../paxos/message.js';
 import { createReplica, hasMembers, ownsBallot, type Replica } from './state.js';
@@ -113,12 +115,13 @@ export const logNodeFunctions: LogNodeFunctions = {
 export function createReplicaMachine(
   { configuration, self, client, bugs = noBugs }: MachineOptions,
   log = logSettingsOf(configuration),
+  { stepReplica, stepClient } = { stepReplica: step, stepClient: stepLogClient },
 ): Machine {
   const replicas = replicasOf(log);
   if (replicas.includes(self)) {
     const node = logNodeFunctions.create(self, log, bugs);
     return {
-      step: (input) => step(node, input),
+      step: (input) => stepReplica(node, input),
       dumpState: () => dumpReplicaState(node.replica, node.bootstrap),
       pendingWork: () => pendingWorkOfReplica(node.replica),
     };
@@ -126,7 +129,7 @@ export function createReplicaMachine(
   const { app, batchMax } = log;
   const { workload = null, afterMs: startDelayMs = 0 } = client ?? {};
   const logClient = createLogClient({ self, replicas, app, workload, startDelayMs, batchMax, bugs });
-  return { step: (input) => stepLogClient(logClient, input), pendingWork: () => pendingWorkOfClient(logClient) };
+  return { step: (input) => stepClient(logClient, input), pendingWork: () => pendingWorkOfClient(logClient) };
 }
 
 function step(node: LogNode, input: Input): Effect[] {
@@ -216,6 +219,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
     case 'heartbeat':
       if (leader === null || !isSameBallot(leader.ballot, timer.ballot)) break;
       fillHole(replica, effects);
+      watchVotes(replica, leader, effects);
       leader.heartbeatsSent++; // Counts only periodic heartbeats, not the extra ones for reads.
       sendHeartbeats(replica, leader, effects);
       effects.push(setTimer(timer, logTimerWaits.heartbeat, 0));
@@ -272,8 +276,11 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
     // Messages of leader election, phase 1 and phase 2:
     case 'slot-prepare':
       // After it promises another replica's ballot, this replica steps down and gives that candidate time to win.
-      if (handlePrepare(replica, from, disk, message, effects))
-        followBallot(replica, message.ballot, message.from, effects);
+      if (
+        handlePrepare(replica, from, disk, message, effects) &&
+        yieldTo(replica, message.ballot, message.from, effects)
+      )
+        followLeader(replica, message.ballot, effects);
       break;
     case 'slot-promise':
       handlePromise(replica, from, disk, message, effects);
@@ -401,7 +408,7 @@ function handleAccept(
   const isForgotten = first < replica.acceptor.compactedBelow;
   const outcome = acceptProposal(replica, from, disk, message, effects);
   if (outcome === 'accepted') {
-    followBallot(replica, ballot, first, effects);
+    if (yieldTo(replica, ballot, first, effects)) followAccept(replica, ballot, effects);
     learnDecisionsBelow(replica, ballot, decided, effects);
     decideLateAcceptedSlots(replica, ballot, first, values.length, effects);
     applyAndPropose(replica, effects);
@@ -423,6 +430,7 @@ function handleAccepted(
 ): void {
   const { leader } = replica;
   const isOld = leader === null || !isSameBallot(leader.ballot, message.ballot);
+  if (isOld) recordLateVote(replica, message.ballot);
   if (leader === null || (isOld && !replica.bugs.has('counts-votes-of-other-ballots'))) return;
   if (countVotes(replica, leader, from, disk, message, effects)) applyAndPropose(replica, effects);
 }
@@ -442,11 +450,11 @@ function handleRejected(
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) stepDownIfPreempted(replica, promised, slot, effects);
 }
 
-/** Follows the owner of `ballot`, a ballot that this replica has just promised. Does nothing if the ballot is ours. */
-function followBallot(replica: Replica, ballot: Ballot, slot: Slot, effects: Effect[]): void {
-  if (isSameBallot(replica.scout?.ballot ?? null, ballot)) return;
+/** Steps down for `ballot`, which this replica has just promised. Returns false if the ballot is ours. */
+function yieldTo(replica: Replica, ballot: Ballot, slot: Slot, effects: Effect[]): boolean {
+  if (isSameBallot(replica.scout?.ballot ?? null, ballot)) return false;
   stepDownIfPreempted(replica, ballot, slot, effects);
-  followLeader(replica, ballot, effects);
+  return true;
 }
 
 function handleLeaderHeartbeat(

@@ -7,7 +7,7 @@
 import { addNumber } from '../../slots/core/ranges.js';
 import { type Ballot, isSameBallot, maxSlot, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import { type Effect, send } from '../../../paxos/effect.js';
-import { batchLengthMax, type CommandArrays, parseCommands } from '../../../paxos/encoding/command.js';
+import { batchLengthMax, type CommandArrays, formatAnswer, parseCommands } from '../../../paxos/encoding/command.js';
 import {
   isRead,
   readState,
@@ -291,8 +291,10 @@ export function redirectOrForward(
   const canForward = leader !== null && leader !== replica.self;
   const ballot = canForward ? replica.leadership.leaderBallot : null;
   const { askedTickCount, redirectTickCount } = countRequest(replica, message.session, from, ballot);
-  const mayAnswer = message.type === 'client-request' && askedTickCount > redirectTicksBeforeForward;
-  if (mayAnswer && answerApplied(replica, from, message, effects)) return;
+  const mayAnswer = askedTickCount > redirectTicksBeforeForward;
+  if (mayAnswer && message.type === 'client-request' && answerApplied(replica, from, message, effects)) return;
+  if (mayAnswer && message.type === 'read' && replica.bugs.has('follower-answers-reads'))
+    answerFromOwnState(replica, from, message, effects);
   sendRedirect(from, message.session, leader, effects);
   if (canForward && redirectTickCount > redirectTicksBeforeForward) effects.push(send([leader], message));
 }
@@ -351,6 +353,19 @@ function answerApplied(
   }
   sendAnswers(new Map([[session, { clientNode: client }]]), answers, effects);
   return answeredCount === commands.count;
+}
+
+/** Used only for the deliberate bug 'follower-answers-reads'. A follower may have missed a write. */
+function answerFromOwnState(
+  { learner: { executor, appliedBelow } }: Replica,
+  client: NodeId,
+  { session, sequence, operation }: LogMessage & { type: 'read' },
+  effects: Effect[],
+): void {
+  if (sequence === sessionCheckSequence) return;
+  const answers = formatAnswer(sequence, readState(executor, operation));
+  effects.push({ type: 'read-served', session, sequence, index: appliedBelow });
+  effects.push(send([client], { type: 'client-reply', session, answers }));
 }
 
 function sendRedirect(to: NodeId, session: number, leader: NodeId | null, effects: Effect[]): void {

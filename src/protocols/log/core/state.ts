@@ -145,8 +145,12 @@ type Leadership = {
   leaderBallot: Ballot | null;
   /** The number of the latest election timer. Earlier timers are ignored when they fire. */
   electionTimerNumber: number;
-  /** Whether this replica has received a message from the leader since the election timer was set. */
-  hasHeardLeader: boolean;
+  /** Whether the owner of `leaderBallot` has repeated its prepare since the election timer was set. */
+  hasHeardCandidate: boolean;
+  /** Whether the leader has sent an accept since the election timer was set, and since the catch-up timer fired. */
+  hasHeardAccept: boolean;
+  /** Whether the catch-up timer runs without back-off. An accept since it last fired is then at most 250 ms old. */
+  isTickShort: boolean;
   preVote: PreVote | null;
   /**
    * The leader state that this replica saved when it stepped down for lack of heartbeat replies. It lets the replica
@@ -162,6 +166,12 @@ type Leadership = {
   electionBackoff: number;
   /** The latest campaign that this replica gave up for lack of promises, and its `electionBackoff` at that time. */
   abandonedCampaign: { readonly ballot: Ballot; readonly electionBackoff: number } | null;
+  /** The latest ballot with which this replica gave way for lack of votes, until a late vote arrives. */
+  ballotWithoutVotes: Ballot | null;
+  /** The slot in which this replica last gave way for lack of votes, and how often it has done so there. */
+  gaveWay: { readonly slot: Slot; readonly count: number } | null;
+  /** Number of times that the wait for votes was doubled, because votes arrived too late. */
+  voteBackoff: number;
 };
 
 /** The state that a leader keeps when it steps down for lack of replies, so that it can resume without an election. */
@@ -194,12 +204,17 @@ function createLeadership(): Leadership {
   return {
     leaderBallot: null,
     electionTimerNumber: 0,
-    hasHeardLeader: false,
+    hasHeardCandidate: false,
+    hasHeardAccept: false,
+    isTickShort: true,
     preVote: null,
     suspendedLeader: null,
     preVoteNonce: 0,
     electionBackoff: 0,
     abandonedCampaign: null,
+    ballotWithoutVotes: null,
+    gaveWay: null,
+    voteBackoff: 0,
   };
 }
 
@@ -270,6 +285,8 @@ export type Leader = {
   lastMissingLogReport: string;
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
+  /** Whether the previous run of `checkQuorum` found too few replies. */
+  lackedRepliesAtLastCheck: boolean;
   /**
    * After a membership change, the leader needs a quorum of promises from the new members. If the last `checkQuorum`
    * found no such quorum, this field is the configuration's `number`; otherwise null. The leader steps down after two
@@ -278,6 +295,8 @@ export type Leader = {
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
   appliedAtLastCheck: Slot | null;
+  /** Null if the first unapplied slot was not in flight at the last heartbeat. */
+  voteWait: VoteWait | null;
   /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
   /** Whether the log looked empty when this leader was elected. Only such a leader obeys the setting `skipSlot`. */
@@ -287,6 +306,15 @@ export type Leader = {
    * at the next heartbeat, the leader proposes a batch or a no-op there.
    */
   holeAtLastHeartbeat: Slot | null;
+};
+
+/** How long a slot has waited for its votes; see missing-votes.ts. */
+type VoteWait = {
+  readonly slot: Slot;
+  /** Only replies to heartbeats after this one count. */
+  nonce: number;
+  /** Number of times that a phase-2 quorum was found to have answered a newer heartbeat. */
+  heartbeatCount: number;
 };
 
 export type Commander = {

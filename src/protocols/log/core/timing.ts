@@ -20,7 +20,7 @@ export const logTimerWaits = {
 } as const satisfies { readonly [name: string]: TimerWait };
 
 /** The election timeout reaches its ceiling at this back-off. Only replies that are later still raise it further. */
-const backoffAtCeiling = 7;
+export const backoffAtCeiling = 7;
 
 export const electionTimeoutAt = (backoff: number): { readonly minMs: number; readonly maxMs: number } =>
   patientRangeOf(logTimerWaits.electionTimeout, backoff, backoffAtCeiling);
@@ -36,6 +36,19 @@ export function prepareSendsAt(backoff: number): number {
   const grownMs = electionTimeoutAt(backoff).maxMs - logTimerWaits.electionTimeout.maxMs;
   return prepareSendsMax + Math.ceil((2 * grownMs) / logTimerWaits.scoutResend.ceilingMs);
 }
+
+/**
+ * A leader counts the heartbeats that a quorum answers while a slot waits for votes. From the first count on, it
+ * resends the accept with every heartbeat. At the second, after about three seconds, it gives way.
+ */
+export const heartbeatsBeforeUrging = 20;
+export const heartbeatsBeforeGivingWay = 60;
+
+/** After giving way, a replica waits for longer than any normal election timeout, so that another replica wins. */
+export const backoffAfterGivingWay = 2;
+
+/** A client that has asked within this many ticks of the catch-up timer may still wait: it resends once a second. */
+export const waitingClientTicksMax = 8;
 
 /** Maximum number of reads that wait at a leader. Further reads are dropped, and clients resend them. */
 export const pendingReadsMax = 20_000;

@@ -110,6 +110,11 @@ const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
     'Bug: a leader answers reads without waiting for a quorum to confirm that it is still the leader. So a leader ' +
       'that was replaced returns outdated values.',
   ),
+  'follower-answers-reads': describeBug(
+    'linearizability',
+    'A client cannot reach the leader, and keeps asking a follower. Bug: the follower answers a read from its own ' +
+      'data, although the read did not go through the log. So the answer may miss a completed write.',
+  ),
   'snapshot-without-clients': describeBug(
     'executed-once',
     'To detect duplicates, replicas keep a list of the commands that they have executed. Bug: snapshots leave out ' +

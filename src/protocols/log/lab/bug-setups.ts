@@ -126,6 +126,7 @@ const logSetupsByBug: { readonly [name in LogBugName]?: Partial<LogBugSetup> } =
   'executes-again': { logProfile: lostReplies },
   'reads-below-decided': { logProfile: lossyPhase2 },
   'reads-unconfirmed': { readOnlyClients: 2, workloadRepeats: 8, logProfile: partitionedClients },
+  'follower-answers-reads': { readOnlyClients: 2, workloadRepeats: 8, logProfile: partitionedClients },
   'snapshot-without-clients': { logProfile: { ...lostReplies, snapshotEveryChoices: [2, 3] } },
   'counts-old-members': { joiners: 2, logProfile: changingMembers },
   'changes-at-once': { joiners: 2, logProfile: changingMembers },

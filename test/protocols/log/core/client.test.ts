@@ -70,7 +70,7 @@ test('the client limits its requests when replicas redirect it to each other', (
   expect(stand.sent.length).toBeLessThan(60);
 });
 
-test('without a reply, the client retries the leader, reports a failover to the next replica, then asks all', () => {
+test('without a reply, the client asks all replicas, and reports a failover to the next one', () => {
   const stand = new ClientStand({});
   stand.user('get a');
   stand.run();
@@ -81,12 +81,7 @@ test('without a reply, the client retries the leader, reports a failover to the 
   stand.leader = null;
   stand.user('put a 1');
   stand.run(startMs + 1_500);
-  expect(typesOf(stand).slice(0, 4)).toEqual([
-    'client-request to 0',
-    'client-request to 0',
-    'client-request to 1',
-    'client-request to 1',
-  ]);
+  expect(typesOf(stand).slice(0, 4)).toEqual([0, 0, 1, 2].map((replica) => `client-request to ${replica}`));
   expect(stand.effects.find(({ type }) => type === 'failover')).toEqual({
     type: 'failover',
     decree: 0,

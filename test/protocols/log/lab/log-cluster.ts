@@ -30,7 +30,7 @@ export type Cluster = {
 
 const firstClient = 10;
 
-function presetOf({ log = {}, lanes, pauseMs = 5, afterMs = 0, ...given }: ClusterOptions): Preset {
+export function presetOf({ log = {}, lanes, pauseMs = 5, afterMs = 0, ...given }: ClusterOptions): Preset {
   const settings: LogSettings = {
     members: [1, 2, 3].map(nodeId),
     joiners: [],

@@ -15,7 +15,7 @@ const shownBy: Readonly<Record<string, number>> = {
   'one-part-is-a-promise': 14,
   'snapshot-lowers-promise': 19,
   'adopts-lowest-pvalue': 51,
-  'counts-refusals': 119,
+  'counts-refusals': 10_099,
   'counts-votes-of-other-ballots': 129,
   'decides-across-ballots': 71,
   'reads-below-decided': 27,

@@ -18,8 +18,16 @@ const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125,
 const ticksBeforeResend = 2;
 /** The client tries the next replica after this many rounds of resends. */
 const roundsBeforeFailover = 2;
-/** After this many rounds of resends without any result, the client resends to all replicas. */
+/**
+ * After this many rounds of resends without any result, the client resends everything to all replicas. Before that,
+ * only the first datagram of a round goes to all, so that a new leader knows who is waiting.
+ */
 const roundsBeforeBroadcast = 4;
+/**
+ * From this resend on, every second resend of a read is a command. Only the leader can answer a read, but any replica
+ * can answer a command that it has applied. So the read gets through wherever a write does.
+ */
+const resendsBeforeReadAsCommand = 4;
 /** Maximum number of datagrams in one round of resends. The limit protects a slow leader from overload. */
 const resentDatagramsPerRound = 8;
 /**
@@ -167,7 +175,7 @@ export function recordCheckReply(
 
 /**
  * Handles a redirect: the replica `from` says that `leader` leads. Returns the operations that the caller should resend
- * to `leader`, if any.
+ * to `leader`, if any. A replica that names itself has just been elected, and gets all unanswered operations.
  */
 export function followRedirect(
   connection: Connection,
@@ -176,11 +184,12 @@ export function followRedirect(
   outstanding: OutstandingOperations,
 ): Operation[] {
   if (leader === null) recordNoLeader(connection, from, outstanding);
-  if (leader === null || leader === from || !connection.replicas.includes(leader)) return [];
-  if (connection.leader === from) connection.leader = leader;
+  if (leader === null || !connection.replicas.includes(leader)) return [];
+  const isElected = leader === from;
+  if (isElected || connection.leader === from) connection.leader = leader;
   connection.isLeaderKnown = true;
   if (connection.redirectsInTick >= redirectsPerTickMax) return [];
-  const moved = [...unansweredOperations(outstanding)].filter(({ sentTo }) => sentTo === from);
+  const moved = [...unansweredOperations(outstanding)].filter(({ sentTo }) => isElected || sentTo === from);
   if (moved.length === 0) return [];
   connection.redirectsInTick++;
   for (const operation of moved) setReceiver(operation, leader, connection.tick);
@@ -219,11 +228,17 @@ export function resendUnanswered(
     if (sessionCheck?.read === null && ++sessionCheck.silentRounds >= roundsBeforeSkippingCheck)
       connection.sessionCheck = null;
     if (connection.unansweredRounds % roundsBeforeFailover === 0) tryNextReplica(connection, effects);
-    for (const operation of overdue) setReceiver(operation, connection.leader, connection.tick);
+    for (const operation of overdue) {
+      setReceiver(operation, connection.leader, connection.tick);
+      operation.resendCount++;
+    }
     const again: Effect[] = [];
-    sendOperations(connection, session, outstanding.answeredUpTo, overdue, again);
+    sendOperations(connection, session, outstanding.answeredUpTo, overdue.map(asResent), again);
     const asksAll = connection.unansweredRounds >= roundsBeforeBroadcast || !connection.isLeaderKnown;
-    pushAll(effects, asksAll ? again.map((effect) => sendToAll(connection, effect)) : again);
+    pushAll(
+      effects,
+      again.map((effect, index) => (asksAll || index === 0 ? sendToAll(connection, effect) : effect)),
+    );
   }
   startRetryTimer(connection, effects);
   return effects;
@@ -240,6 +255,13 @@ function overdueOperations(connection: Connection, outstanding: OutstandingOpera
     overdue.push(operation);
   }
   return overdue;
+}
+
+/** Returns the operation in the form in which it is resent this time. */
+function asResent(operation: Operation): Operation {
+  const { isRead, resendCount } = operation;
+  const isCommandNow = isRead && resendCount >= resendsBeforeReadAsCommand && resendCount % 2 === 0;
+  return isCommandNow ? { ...operation, isRead: false } : operation;
 }
 
 const sendToAll = (connection: Connection, effect: Effect): Effect =>
@@ -273,6 +295,8 @@ export type Operation = {
   /** The replica to which the operation was last sent. */
   sentTo: NodeId;
   sentInTick: number;
+  /** How often the resend timer has sent the operation again. */
+  resendCount: number;
 };
 
 export type OutstandingOperations = {
@@ -323,6 +347,7 @@ export function addOperation(
     requester,
     sentTo,
     sentInTick,
+    resendCount: 0,
   };
   outstanding.operationRing[added.sequence & (outstanding.operationRing.length - 1)] = added;
   outstanding.unansweredCount++;

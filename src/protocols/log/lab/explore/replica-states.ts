@@ -417,6 +417,8 @@ const ignoredFields: ReadonlySet<string> = new Set<ReplicaField>([
   'isResending',
   'appliedAtLastTick',
   'appliedAtLastCheck',
+  'lackedRepliesAtLastCheck',
+  'voteWait',
   'isCatchingUp',
   'peersDecidedBelow',
   'endSlot',

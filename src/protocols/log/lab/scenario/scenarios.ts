@@ -19,6 +19,7 @@ import { logNotation } from '../../../slots/lab/scenario/notation.js';
 import { bootstrapCluster } from './bootstrap.js';
 import { parseLogLayout } from './cluster.js';
 import { appliedSlotLines, collideCommand } from './commands.js';
+import { createEarlierMachine } from './earlier-timing.js';
 import { logElectionSteps } from './election.js';
 
 export const logScenarios: ProtocolScenarios = {
@@ -43,6 +44,7 @@ export const logScenarios: ProtocolScenarios = {
     expected: (name) => expectedSyntax(logMessageSyntaxes, name),
     namesDisks: true,
   },
+  createEarlierMachine,
 };
 
 /** Bootstraps the cluster of a replicated log, unless the scenario starts one of the initial members later. */

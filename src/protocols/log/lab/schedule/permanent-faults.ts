@@ -41,6 +41,8 @@ export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNo
         slowAllLinks,
         cutClientFromLeader,
         limitClientToLeader,
+        limitClientToMutedFollower,
+        keepVotesFromLeader,
       ])(logFaultContext, healthyNodes, random)
     : null;
 
@@ -211,6 +213,45 @@ const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, rand
   proposeOperations(logFaultContext, healthyNodes, random);
   advanceTime(logFaultContext, random.between(0, 8000));
   setRules(logFaultContext, [...rules, ...mute.filter(({ from }) => from !== leader)]);
+  return healthyNodes;
+};
+
+/**
+ * Lets a client hear only one follower, whose messages do not reach the leader. This follower cannot forward requests.
+ * It can only answer what it finds in the log.
+ */
+const limitClientToMutedFollower: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress, logSettings, preset } = logFaultContext;
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const followers = replicasOf(logSettings).filter((node) => healthyNodes.has(node) && node !== leader);
+  if (leader === null || followers.length === 0) return null;
+  const follower = pick(random, followers);
+  const remains = (node: NodeId): boolean => healthyNodes.has(node) && node !== follower;
+  if (!canFormQuorums(world, configurationsInUse(world, progress), remains)) return null;
+  const client = pick(
+    random,
+    preset.configuration.clients.filter((node) => healthyNodes.has(node)),
+  );
+  const cuts = replicasOf(logSettings).map(
+    (from): FaultRule => ({ ...noFault, from, to: from === follower ? leader : client, lossRatio: 1 }),
+  );
+  setRules(logFaultContext, [...logFaultContext.rules, ...cuts]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return healthyNodes;
+};
+
+/** Loses the leader's accepts, or the votes for it. Its heartbeats are still answered. */
+const keepVotesFromLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress } = logFaultContext;
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const remains = (node: NodeId): boolean => healthyNodes.has(node) && node !== leader;
+  if (leader === null || !canFormQuorums(world, configurationsInUse(world, progress), remains)) return null;
+  const lost = pick<FaultRule>(random, [
+    { ...noFault, from: leader, types: ['slot-accept'], lossRatio: 1 },
+    { ...noFault, to: leader, types: ['slot-accepted'], lossRatio: 1 },
+  ]);
+  setRules(logFaultContext, [...logFaultContext.rules, lost]);
+  proposeOperations(logFaultContext, healthyNodes, random);
   return healthyNodes;
 };
 

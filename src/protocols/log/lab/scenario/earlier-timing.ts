@@ -1,0 +1,39 @@
+/**
+ * The nodes of a log with the elections and resends of release 31cd1346f. A scenario of that release has the same
+ * format as a later one. So only a replay with these nodes can tell a file that is out of date from one that is wrong.
+ */
+import type { Effect, Input } from '../../../../paxos/effect.js';
+import type { CreateMachine } from '../../../../paxos/machine-options.js';
+import { update } from '../../../../collections/update.js';
+import { type LogClient, stepLogClient } from '../../core/client/client.js';
+import { createReplicaMachine, type LogNode, logNodeFunctions } from '../../core/replica.js';
+
+export const createEarlierMachine: CreateMachine = (options) =>
+  createReplicaMachine(options, undefined, { stepReplica, stepClient });
+
+/**
+ * Any accept defers the election timeout. A leader waits for votes forever, but steps down at the first check without
+ * replies. A new leader tells no client.
+ */
+function stepReplica(node: LogNode, input: Input): Effect[] {
+  const { leadership, self } = node.replica;
+  const { hasHeardAccept } = leadership;
+  const effects = logNodeFunctions.step(node, input);
+  if (input.type === 'timer' && input.timer.type === 'catch-up')
+    update(leadership, { hasHeardAccept, isTickShort: true });
+  if (node.replica.leader === null) return effects;
+  update(node.replica.leader, { voteWait: null, lackedRepliesAtLastCheck: true });
+  return effects.filter(
+    (effect) => effect.type !== 'send' || effect.message.type !== 'redirect' || effect.message.leader !== self,
+  );
+}
+
+/** A read is never resent as a command, and the first three rounds of resends go only to a known leader. */
+function stepClient(client: LogClient, input: Input): Effect[] {
+  const { connection, outstanding } = client;
+  const effects = stepLogClient(client, input);
+  if (input.type !== 'timer' || input.timer.type !== 'operation-retry') return effects;
+  for (const operation of outstanding.operationRing) if (operation !== null) operation.resendCount = 0;
+  if (connection.unansweredRounds >= 4 || !connection.isLeaderKnown) return effects;
+  return effects.map((effect) => (effect.type === 'send' ? { ...effect, to: [connection.leader] } : effect));
+}

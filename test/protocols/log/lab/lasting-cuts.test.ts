@@ -1,0 +1,21 @@
+/** A cluster that can serve does serve, whichever links are cut for good. */
+import { expect, test } from 'vitest';
+import { createEarlierMachine } from '../../../../src/protocols/log/lab/scenario/earlier-timing.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { runLastingCuts } from './lasting-cuts.js';
+
+const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 8 : 2000 }, (_, index) => index + 1);
+
+test('no client waits that can be served', () => {
+  const outcomes = seeds.map((seed) => runLastingCuts(seed, createMachine));
+  expect(outcomes.flatMap(({ faults }) => faults)).toEqual([]);
+  expect(outcomes.filter(({ isOwed }) => isOwed).length).toBeGreaterThan(seeds.length / 2);
+});
+
+test.each([
+  ['a leader that stays in office without votes', 16, 'nothing is decided'],
+  ['a read that only the leader answers', 35, 'a read is not'],
+])('%s is caught', (_, seed, fault) => {
+  expect(runLastingCuts(seed, createEarlierMachine).faults).toEqual([expect.stringContaining(fault)]);
+  expect(runLastingCuts(seed, createMachine).faults).toEqual([]);
+});
