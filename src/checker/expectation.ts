@@ -15,7 +15,10 @@ import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ExpectationState } from './verdict/verdict.js';
 import { formatQuantity, formatList } from '../views/words/words.js';
 import { timeLimitText, unmetExpectation } from './verdict/time-limit.js';
-import { protocolChecksOf } from '../protocols/checkers.js';
+import { protocolChecksOf, workOf } from '../protocols/checkers.js';
+import { ProgressJudge } from './progress/progress-judge.js';
+import { waitText } from './progress/progress-text.js';
+import { labelInView } from './blocked/obstacles.js';
 import type { AnswerTracker } from './protocol-checks.js';
 
 /** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
@@ -37,6 +40,8 @@ export type ExpectationFold = {
 export function createExpectation(): ExpectationFold {
   const view = createClusterView();
   let answers: AnswerTracker | null = null;
+  // The learners' output does not show whether the clients have their answers. Other outcomes cover all of the work.
+  const progress = new ProgressJudge((run) => (run.preset.expect.outcome === 'learned' ? workOf(run) : null));
   let isDecided = false;
   return {
     fold(record) {
@@ -44,6 +49,7 @@ export function createExpectation(): ExpectationFold {
       if (record.kind === 'run')
         answers ??= protocolChecksOf(record.preset.configuration).createAnswerTracker?.() ?? null;
       answers?.fold(record);
+      progress.fold(record);
       isDecided ||=
         view.chosenProposal !== null ||
         view.logView?.lastDecidedSlot != null ||
@@ -52,7 +58,12 @@ export function createExpectation(): ExpectationFold {
     state(elapsedMs) {
       if (view.preset === null) return { state: 'open', text: 'no node has started yet' };
       const { outcome, withinMs } = view.preset.expect;
-      if (outcome === 'learned') return learnedExpectationState(view, elapsedMs, withinMs);
+      if (outcome === 'learned') {
+        const learned = learnedExpectationState(view, elapsedMs, withinMs);
+        const [left] = learned.state === 'held' ? progress.unfinished() : [];
+        if (left === undefined) return learned;
+        return unmetExpectation(waitText([labelInView(view, left.node)], left), elapsedMs, withinMs);
+      }
       if (outcome === 'answered' && answers !== null) return answers.state(view, view.preset, elapsedMs, withinMs);
       if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
       return decidedExpectationState(view, elapsedMs, withinMs);

@@ -13,6 +13,7 @@ export function toVerdict(verdict: CheckerVerdict, nameOf: (node: NodeId) => str
   return {
     holds: state === 'holds',
     text: `${cause}${state === 'unknown' ? `unknown: ${unknown[0]}` : found}${assumed.join('')}`,
+    progress: progressOf(verdict),
     ...(assumptions === undefined ? {} : { assumptions }),
     ...(leftAssumptions === undefined ? {} : { leftAssumptions }),
     violations: violations.map(({ evidence, ...violation }) => ({
@@ -24,4 +25,12 @@ export function toVerdict(verdict: CheckerVerdict, nameOf: (node: NodeId) => str
       })),
     })),
   };
+}
+
+function progressOf({ violations, progress, unknown }: CheckerVerdict): Verdict['progress'] {
+  const stall = violations.find(({ property }) => property === 'progress');
+  if (stall !== undefined) return { state: 'violated', text: stall.text };
+  if (progress !== undefined && progress.state !== 'holds') return progress;
+  if (progress !== undefined && unknown.length === 0) return { state: 'holds', text: 'all that was asked for was done' };
+  return { state: 'not judged', text: unknown[0] ?? 'the run has no goal, or its trace has too little detail' };
 }

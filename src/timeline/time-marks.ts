@@ -1,5 +1,5 @@
 /** When a run had decisions, new leaders and faults. The memory is fixed: as the run grows, its periods get longer. */
-import type { ProcessEvent, TraceRecord } from '../schema/trace.js';
+import { isShutdown, type ProcessEvent, type TraceRecord } from '../schema/trace.js';
 import { RunningTime } from '../views/trace/running-time.js';
 import { type ReportedEvent, readEffect, readFact } from '../views/trace/step-events.js';
 
@@ -11,9 +11,6 @@ export type TimeMark = { readonly kind: TimeMarkKind; readonly atMs: number; rea
 
 /** At least half of the periods are in use, which is more than any terminal has columns. */
 export const periodsMax = 1_024;
-
-/** The stops within this time before the end of a run belong to its end, and are no faults. */
-const shutdownMs = 2_000;
 
 export class TimeMarks {
   /** The marks are in running time, so that a pause of the cluster takes no room. */
@@ -27,7 +24,7 @@ export class TimeMarks {
   #highestDecided = -1;
   /** The first record of fault settings is the initial state, and a change of pace repeats it. */
   #networkFaults: string | null = null;
-  #lastStops: readonly Omit<TimeMark, 'kind'>[] = [];
+  #isShuttingDown = false;
 
   get marks(): Iterable<TimeMark> {
     return this.#byPeriod.values();
@@ -36,27 +33,16 @@ export class TimeMarks {
   fold(record: TraceRecord, event: number): void {
     const { atMs } = this.runningTime.retime(record);
     this.endMs = Math.max(this.endMs, atMs);
+    this.#isShuttingDown ||= isShutdown(record);
     if (record.kind === 'step') for (const effect of record.effects) this.#foldEvent(readEffect(effect), atMs, event);
     else if (record.kind === 'facts') for (const fact of record.facts) this.#foldEvent(readFact(fact), atMs, event);
-    else if (record.kind === 'process' && isNodeFault(record.event)) {
+    else if (record.kind === 'process' && isNodeFault(record.event) && !this.#isShuttingDown)
       this.add({ kind: 'node-fault', atMs, event });
-      const isStop = record.event.type === 'exited' && record.event.expected && record.event.signal !== 'SIGKILL';
-      if (isStop)
-        this.#lastStops = [...this.#lastStops.filter((stop) => atMs - stop.atMs < shutdownMs), { atMs, event }];
-    } else if (record.kind === 'end') this.#unmarkShutdown(atMs);
     else if (record.kind === 'faults') {
       const faults = JSON.stringify([record.settings.rules, record.settings.groups]);
       if (faults !== (this.#networkFaults ?? faults)) this.add({ kind: 'network-fault', atMs, event });
       this.#networkFaults = faults;
     }
-  }
-
-  #unmarkShutdown(endMs: number): void {
-    for (const { atMs, event } of this.#lastStops) {
-      const period = Math.floor(atMs / this.#periodMs);
-      if (endMs - atMs < shutdownMs && this.#byPeriod.get(period)?.event === event) this.#byPeriod.delete(period);
-    }
-    this.version++;
   }
 
   #foldEvent(reported: ReportedEvent, atMs: number, event: number): void {

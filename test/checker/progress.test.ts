@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
+import { simulatePreset } from '../../src/library/simulate.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import { FreezeMeter } from '../../src/system/freeze-meter.js';
 import { runHere } from '../cli/run-here.js';
+import { presetsFolder } from '../sim/judged.js';
 import { recordsOf } from '../tui/picture/runs.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-progress-'));
@@ -81,7 +83,7 @@ describe('our protocols', () => {
   test('a follower that is cut off is no stall, and needs no longer time limit', async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]], after: 2s }]');
     const result = await judged(file, 'faults=[{ at: 1s, partition: r0 r1 | r2 }]');
-    expect(result).toMatchObject({ code: 3, state: 'holds', why: expect.stringContaining('{r0, r1} and {r2}') });
+    expect(result).toMatchObject({ code: 3, state: 'blocked', why: expect.stringContaining('{r0, r1} and {r2}') });
   });
 
   test('a learner without a quorum of disks is blocked', async () => {
@@ -126,16 +128,83 @@ rules: [{ to: l1, delay: 100ms }]`,
   });
 });
 
+describe('the end of a run, its outcome and the judge agree on what is done', () => {
+  const broadcast = (more: string, clients = '{ values: 3, after: 1s }'): string =>
+    `nodes: { proposers: 1, acceptors: 3, learners: 2 }\nclients: [${clients}]\ntransport: { type: multicast }\n${more}`;
+  const log = (more: string): string => `f: 1\nclients: [{ lanes: [[put a 1]], after: 2s }]\n${more}`;
+  const decree = (more: string): string =>
+    `nodes: { proposers: 1, acceptors: 3, learners: 2 }\nclients: [{ value: 5, after: 1s }]\n${more}`;
+
+  test.each([
+    ['a healthy broadcast', broadcast('', '{ values: 1 }')],
+    ['a broadcast whose answers are slow', broadcast('rules: [{ to: c1, delay: 200ms }]')],
+    ['a broadcast with a dead learner', broadcast('faults: [{ at: 100ms, kill: l2 }]')],
+    ['a log with a dead replica', log('faults: [{ at: 1s, kill: r2 }]')],
+  ])('%s holds', async (_what, text) => {
+    expect(await judged(preset(text))).toMatchObject({ code: 0, state: 'holds' });
+  });
+
+  test.each([
+    [broadcast('faults: [{ at: 100ms, pause: l2 }]'), 'l2 waits for a decision: l2 stayed paused'],
+    [broadcast('faults: [{ at: 20s, start: l2 }]'), 'l2 waits for a decision: l2 had not started'],
+    [log('faults: [{ at: 1s, pause: r2 }]'), 'r2 waits for a decision: r2 stayed paused'],
+    [log('faults: [{ at: 2001ms, pause: c3 }]'), 'c3 waits for an answer: c3 stayed paused'],
+    [decree('faults: [{ at: 500ms, pause: l5 }]'), 'l5 waits for a decision: l5 stayed paused'],
+  ])('blocked, case %#', async (file, text) => {
+    const result = await judged(preset(file), 'expect={ within: 4s }');
+    expect(result).toMatchObject({ code: 3, state: 'blocked', text });
+    expect(result.why ?? '').not.toContain('time limit');
+  });
+
+  test('a decree that a restarted client cannot reach anybody for is blocked', async () => {
+    const kills = [0, 1, 2, 3].map((id) => [5_000, { type: 'kill', node: nodeId(id) }] as const);
+    const records = await recordsOf('run', {
+      untilMs: 20_000,
+      requests: [...kills, [8_000, { type: 'restart', node: nodeId(3), wipe: false }], [9_000, { type: 'next-decree' }]],
+    });
+    const judge = createJudge();
+    for (const record of records) judge.fold(record);
+    expect(judge.finish({ kind: 'over', reason: 'the test is over' }).verdict.progress).toEqual({
+      state: 'blocked',
+      text: 'c3 waits for a decision: p0, a1 and l2 stayed down',
+    });
+  });
+
+  test.each([
+    ['run', 'holds'],
+    ['multicast-1-acceptor', 'blocked'],
+  ])('the library says of %s that progress %s, and that nothing is violated', (name, state) => {
+    const { verdict } = simulatePreset({ preset: name }, presetsFolder);
+    expect(verdict).toMatchObject({ holds: true, progress: { state } });
+  });
+});
+
+test('a client that is never answered while others are is named, without advice to wait longer', async () => {
+  const file = preset(
+    `f: 1
+quirks: [answers-end-once]
+clients: [{ lanes: [[end-session]], after: 2s }, { lanes: [[get A]], times: 9, pause: 10s }]
+faults: [{ at: 1900ms, cut: replicas -> c3 }, { at: 2100ms, mend: replicas -> c3 }]
+expect: { within: 35s }`,
+    'answers-end-once',
+  );
+  expect(await judged(file)).toMatchObject({
+    state: 'not judged',
+    text: 'c3 waits for an answer, and others get theirs',
+    why: expect.stringMatching(/^a request of c3 has had no answer for 3\d s, while others were answered/),
+  });
+});
+
 describe('a live run whose stopped nodes exit only with the shutdown', () => {
   /** Stops the `victims` when the first request is made. `isCut`: the shutdown follows at once. */
   async function progressOf(victims: readonly number[], how: 'kill' | 'stop', isCut = false) {
     const recording = written('ndjson', '');
     await runHere('sim', preset('f: 1\nclients: [{ lanes: [[put a 1]] }]'), '--record', recording);
     const judge = createJudge();
-    const end = (nodes: readonly number[], how: 'kill' | 'stop', atMs: number): void => {
+    const end = (nodes: readonly number[], how: 'kill' | 'stop', atMs: number, isShutdown = false): void => {
       const stamp = { node: null, incarnation: 1, sequence: 0, atMs, subjectIncarnation: 1 } as const;
       for (const subject of nodes.map(nodeId))
-        judge.fold({ ...stamp, kind: 'process', subject, event: { type: 'ending', how } });
+        judge.fold({ ...stamp, kind: 'process', subject, event: { type: 'ending', how, isShutdown } });
     };
     let atMs = 0;
     for (const line of readFileSync(recording, 'utf8').trim().split('\n').slice(0, -1)) {
@@ -147,7 +216,7 @@ describe('a live run whose stopped nodes exit only with the shutdown', () => {
       if (isCut) break;
     }
     const others = [0, 1, 2, 3].filter((node) => !victims.includes(node));
-    end(others, 'stop', atMs);
+    end(others, 'stop', atMs, true);
     return judge.finish({ kind: 'over', reason: 'the test is over' }).verdict.progress;
   }
 
@@ -155,9 +224,9 @@ describe('a live run whose stopped nodes exit only with the shutdown', () => {
     expect(await progressOf([2], how)).toEqual({ state: 'holds' });
   });
 
-  test('is blocked by the kills, and not by the shutdown', async () => {
+  test.each(['kill', 'stop'] as const)('is blocked by a %s, and not by the shutdown', async (how) => {
     const text = 'c3 waits for an answer: r1 and r2 stayed down';
-    expect(await progressOf([1, 2], 'kill', true)).toEqual({ state: 'blocked', text });
+    expect(await progressOf([1, 2], how, true)).toEqual({ state: 'blocked', text });
     expect(await progressOf([], 'kill', true)).toMatchObject({ state: 'not judged' });
   });
 });
@@ -202,7 +271,8 @@ describe("a user's protocol", () => {
     ['only paused nodes', never, '', 'faults=[{at: 300ms, pause: all}]', 3, 'blocked'],
     ['a cut that has lost a message', reachable, '', 'faults=[{at: 1ms, cut: n0 -> n1}]', 3, 'blocked'],
     ['a cut that touches nothing', never, '', 'faults=[{at: 1ms, cut: n1 -> n2}]', 1, 'violated'],
-    ['light loss', never, '', 'loss=10%', 1, 'violated'],
+    ['light loss that hits a message which is never sent again', never, '', 'loss=10%', 3, 'blocked'],
+    ['loss that hits nothing', never, '', 'loss=0.1%', 1, 'violated'],
     ['a fault that comes after the limit', never, '', 'faults=[{at: 30s, kill: n1}]', 1, 'violated'],
     ['a late fault after the goal', reachable, '', 'faults=[{at: 30s, restart: n1}]', 0, 'holds'],
   ])('%s', async (_what, goal, more, setting, code, state) => {
@@ -243,6 +313,28 @@ describe("a user's protocol", () => {
     ['begins a new round after two round trips', 'this.round++', '20ms', 'violated'],
   ])('on slow links, a timer that %s', async (_what, onTimer, delay, state) => {
     expect(await judged(asking(onTimer), `rules=[{delay: ${delay}}]`)).toMatchObject({ state });
+  });
+
+  test('a node that resends each second is not accused under bursts', () => {
+    const file = written(
+      'mjs',
+      `export const nodes = 2;
+      export const create = (id) => ({
+        answers: 0,
+        start: () => (id === 0 ? [{ timer: 'ask', afterMs: 1000 }] : []),
+        timer: () => [{ send: 'ping', to: 1 }, { timer: 'ask', afterMs: 1000 }],
+        message() { return id === 1 ? [{ send: 'pong', to: 0 }] : [{ decide: 'x', slot: this.answers++ }]; },
+      });
+      export const goal = ([asker]) => asker.answers >= 20;`,
+    );
+    const faults = [{ at: '0s', do: 'burst 5%' }];
+    const stateOf = (seed: number) => simulatePreset({ protocol: file, faults, seed }, presetsFolder).verdict.progress;
+    const states = new Set(Array.from({ length: 40 }, (_, seed) => stateOf(seed + 1).state));
+    expect([...states].sort()).toEqual(['blocked', 'holds']);
+  });
+
+  test('a real stall is not excused by light loss', async () => {
+    expect(await judged(asking(''), 'loss=3%')).toMatchObject({ code: 1, state: 'violated' });
   });
 
   test('work that takes longer than the limit is no stall while it moves forward', async () => {

@@ -53,7 +53,7 @@ async function checkFile(): Promise<Summary> {
 async function expectEverywhere(records: readonly TraceRecord[], wanted: Summary): Promise<void> {
   writeFileSync(file, records.map((record) => `${recordingLine(record)}\n`).join(''));
   const session = recordedSession(records);
-  const quiet = { isTeardown: () => false, isCutShort: false, isSilent: true };
+  const quiet = { isCutShort: false, isSilent: true };
   const feed = new RecordFeed(() => {}, expect.unreachable as () => void, feedOptionsByKind.recorded);
   const delivered: TraceRecord[] = [];
   session.subscribe((batch) => void delivered.push(...batch));

@@ -65,6 +65,26 @@ describe('a client waits and nothing happens', () => {
     expect(violations).toEqual([]);
   });
 
+  test('the time in which a disk lied does not count once it is honest again', () => {
+    const script = up().process(r1, { type: 'disk-lies', lies: true }).process(r2, { type: 'disk-lies', lies: true });
+    (script as LogScript).invokes(2, 'put a 2');
+    const judge = createJudge();
+    let [folded, atMs] = [0, 0];
+    const stateAfter = (seconds: number): Verdict['state'] => {
+      for (let left = seconds; left > 0; left--) {
+        script.acts(c3);
+        atMs += 1_000;
+        for (const record of script.records.slice(folded)) judge.fold({ ...record, atMs });
+        folded = script.records.length;
+      }
+      return judge.verdict().state;
+    };
+    expect(stateAfter(100)).toBe('holds');
+    for (const node of [r1, r2]) script.process(node, { type: 'disk-lies', lies: false });
+    expect(stateAfter(25)).toBe('holds');
+    expect(stateAfter(10)).toBe('violated');
+  });
+
   test('long gaps between records, as when the computer sleeps, do not violate progress', () => {
     const script = up().exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
@@ -87,34 +107,42 @@ describe('a fault excuses a stall only if it acts', () => {
     return script;
   };
 
-  /** For 100 s, c3 asks r0 once a second. Each request has the given fate; null leaves no record of it. */
-  function asking(faults: Partial<FaultSettings>, fate: 'lost' | 'held' | null): Verdict {
+  /**
+   * For 100 s, c3 asks r0 once a second. One of `every` requests has the given fate, and the others arrive. The fate
+   * null leaves no record.
+   */
+  function asking(faults: Partial<FaultSettings>, fate: 'lost' | 'held' | null, every: number): Verdict {
     const script = stalled(faults);
     const judge = createJudge();
     for (const record of script.records) judge.fold(record);
     let sequence = script.records.filter(({ node }) => node === r0).length;
     for (let atMs = 1_000; atMs <= 100_000; atMs += 1_000) {
-      const asked = script.acts(c3, send([r0], { type: 'client-request', session: 7, commands: '' }));
+      const request = { type: 'client-request', session: 7, commands: '' } as const;
+      const asked = script.acts(c3, send([r0], request));
       judge.fold({ ...asked, atMs });
       const message = { from: c3, incarnation: 1, step: asked.sequence, part: 0 };
       const header = { node: r0, incarnation: 1, sequence: sequence++, atMs };
-      if (fate !== null) judge.fold({ ...header, kind: 'fate', message, fate, delayMs: 0 });
+      const input = { type: 'message', from: c3, message: request } as const;
+      if (atMs % (every * 1_000) !== 0) judge.fold({ ...header, kind: 'step', input, effects: [], cause: message });
+      else if (fate !== null) judge.fold({ ...header, kind: 'fate', message, fate, delayMs: 0 });
     }
     return judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
   }
 
-  test.each<readonly [string, Partial<FaultSettings>, 'lost' | 'held' | null, string | null]>([
-    ['a partition', { groups: [[r0], [c3]] }, 'lost', 'the partition lost messages'],
-    ['loss of 20 %', rule({ lossRatio: 0.2 }), 'lost', 'messages were lost'],
-    ['loss of 19 %', rule({ lossRatio: 0.19 }), 'lost', null],
-    ['heavy loss of another type', { rules: [...rule({ lossRatio: 0.1 }).rules, idleLoss] }, 'lost', null],
-    ['rare, short bursts', burst(0.01, 0.5), 'lost', null],
-    ['long bursts', burst(0.01, 0.01), 'lost', 'messages were lost'],
-    ['a hold', rule({ isHeld: true }), 'held', 'messages were held'],
-    ['a user who drops each message', {}, 'lost', 'messages were lost'],
-    ['a firewall', {}, null, 'no message arrived'],
-  ])('%s', (_what, faults, fate, hindrance) => {
-    const { state, progress } = asking(faults, fate);
+  const lost = 'messages were lost';
+  test.each<readonly [string, Partial<FaultSettings>, 'lost' | 'held' | null, every: number, string | null]>([
+    ['a partition', { groups: [[r0], [c3]] }, 'lost', 1, 'the partition lost messages'],
+    ['a rule of 1 % that loses one message of four', rule({ lossRatio: 0.01 }), 'lost', 4, lost],
+    ['a rule of 90 % that loses one message of five', rule({ lossRatio: 0.9 }), 'lost', 5, null],
+    ['heavy loss of another type', { rules: [...rule({ lossRatio: 0.1 }).rules, idleLoss] }, 'lost', 9, null],
+    ['a rare loss of this type', rule({ lossRatio: 0.1, types: ['client-request'] }), 'lost', 9, lost],
+    ['short bursts that lose all', burst(0.01, 0.5), 'lost', 1, lost],
+    ['long bursts that lose little', burst(0.01, 0.01), 'lost', 9, null],
+    ['a hold', rule({ isHeld: true }), 'held', 1, 'messages were held'],
+    ['a user who drops a message now and then', {}, 'lost', 9, lost],
+    ['a firewall', {}, null, 1, 'no message arrived'],
+  ])('%s', (_what, faults, fate, every, hindrance) => {
+    const { state, progress } = asking(faults, fate, every);
     const text = `c3 waits for an answer: ${hindrance} from c3 to r0`;
     expect([state, progress]).toEqual(
       hindrance === null ? ['violated', undefined] : ['holds', { state: 'blocked', text }],

@@ -15,7 +15,7 @@ describe('stop, kill and pause', () => {
     expect(await cluster.request({ type: 'stop', node: nodeId(1) })).toEqual({ ok: true });
     const { event } = await seen.until(processEvent(1, 'exited'));
     expect(event).toMatchObject({ code: 0, signal: null, expected: true });
-    expect(seen.events(1)).toContainEqual({ type: 'ending', how: 'stop' });
+    expect(seen.events(1)).toContainEqual({ type: 'ending', how: 'stop', isShutdown: false });
   });
 
   test('stop kills a worker that ignores both the stop frame and SIGTERM', async () => {

@@ -1,6 +1,7 @@
 /**
  * A user who does random things to a simulated cluster, through `Session` and in virtual time, then ends all faults.
- * The clusters run correct code, so the user must never be told of a violation. The seed decides everything.
+ * The clusters run correct code, so the user must never be told of a violation. Progress must hold once the work is
+ * done, and not before. The seed decides everything.
  */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -26,6 +27,7 @@ import { pick } from '../../src/sim/schedules/faults.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { readFirstRecords } from '../../src/tui/run-saver.js';
 import { createHandClock } from './hand-clock.js';
+import { LeftWork } from './left-work.js';
 
 const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 
@@ -45,7 +47,7 @@ export type Visit = {
   readonly problem: string | null;
   /** The accepted requests and the waits, in order. */
   readonly deeds: readonly string[];
-  /** The types of the accepted requests, and "save". */
+  /** The types of the accepted requests, other kinds of deeds such as "save", and the final state of progress. */
   readonly kinds: ReadonlySet<string>;
 };
 
@@ -87,6 +89,7 @@ class User {
   readonly #session: Session;
   readonly #judge = createJudge();
   readonly #expectation = createExpectation();
+  readonly #leftWork: LeftWork;
   readonly #nodes: readonly NodeId[];
   readonly #down = new Set<NodeId>();
   readonly #wiped = new Set<NodeId>();
@@ -107,6 +110,7 @@ class User {
     private readonly folder: string,
   ) {
     const { proposers, acceptors, learners, clients, guests, log, multicast } = preset.configuration;
+    this.#leftWork = new LeftWork(preset.configuration);
     this.#nodes = [
       ...new Set([
         ...proposers,
@@ -138,13 +142,25 @@ class User {
       await pick(this.random, this.#actions)();
       if (done === longWaitAfter) this.#waitLong();
     }
-    if (!this.#oneIn(8)) await this.#recover();
+    if (!this.#oneIn(4)) await this.#recover();
+    const isDone = this.#isDone();
     await this.#session.close();
     const { verdict } = this.#judge.finish();
     if (verdict.state === 'violated')
       return `VIOLATED: ${verdict.violations[0]?.property}: ${verdict.violations[0]?.text}`;
+    this.#problem ??= this.#wrongProgress(verdict, isDone);
     if (this.#oneIn(3)) await this.#save();
     return this.#problem;
+  }
+
+  #wrongProgress({ progress }: Verdict, isDone: boolean): string | null {
+    const left = this.#leftWork.example();
+    if (progress === undefined) return null;
+    this.kinds.add(progress.state);
+    if (progress.state === 'holds') return left === null ? null : `progress holds, but ${left}`;
+    const areClientsUp = this.preset.configuration.clients.every((node) => !this.#down.has(node));
+    const isAllDone = isDone && left === null && areClientsUp && !this.#leftWork.hasLostRequest;
+    return isAllDone ? `the work is done, but progress is ${progress.state}: ${progress.text}` : null;
   }
 
   readonly #actions: readonly (() => Promise<unknown>)[] = [
@@ -154,11 +170,13 @@ class User {
     () => this.#kill(),
     () => this.#kill(),
     () => this.#restart(this.#down.size > 0 ? pick(this.random, [...this.#down]) : this.#anyNode(), false),
+    () => this.#restartClient(),
     () => this.#wipe(),
     () => this.#ask({ type: 'pause', node: this.#anyNode() }),
     () => this.#resumeNodes(),
     () => this.#pauseCluster(),
     () => this.#addRule({ lossRatio: pick(this.random, [0.05, 0.19, 0.2, 0.5, 0.9, 1]) }),
+    () => this.#burst(),
     () => this.#delay(),
     () => this.#addRule({ from: this.#anyNode(), to: this.#anyNode(), lossRatio: 1 }),
     () => this.#partition(),
@@ -220,6 +238,20 @@ class User {
 
   async #restart(node: NodeId, wipe: boolean): Promise<void> {
     if (await this.#ask({ type: 'restart', node, wipe })) this.#down.delete(node);
+  }
+
+  async #restartClient(): Promise<void> {
+    const { clients } = this.preset.configuration;
+    if (clients.length === 0) return;
+    this.kinds.add('restart-client');
+    await this.#restart(pick(this.random, clients), false);
+  }
+
+  #burst(): Promise<unknown> {
+    this.kinds.add('burst');
+    const enterRatio = pick(this.random, [0.01, 0.024, 0.05, 0.3]);
+    const leaveRatio = pick(this.random, [0.02, 0.1, 0.25, 0.5]);
+    return this.#addRule({ burst: { enterRatio, leaveRatio, lossRatio: pick(this.random, [0.5, 1, 1]) } });
   }
 
   /** The examples keep their promises on disk, and nothing tells them of a loss. So they must lose no disk. */
@@ -332,6 +364,7 @@ class User {
     this.#recordCount++;
     this.#judge.fold(record);
     this.#expectation.fold(record);
+    this.#leftWork.fold(record);
     if (record.kind === 'run') this.#runRecords = [record];
     if (record.kind !== 'step') return;
     for (const effect of record.effects)

@@ -41,6 +41,9 @@ const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<K
   stall: (stall) =>
     `${waitText(stall.waiting, stall)}, and nothing has moved forward for ${Math.round(stall.forMs / 1000)} s, ` +
     'although the needed nodes ran and no fault cut them off',
+  'passed-over': ({ waiting, forMs }) =>
+    `a request of ${formatList(waiting)} has had no answer for ${Math.round(forMs / 1000)} s, while others were ` +
+    'answered. That may be a bug, but any answer counts as progress',
   'all-lost': () => allLostText,
   held: ({ count, from, to }) =>
     count === 1

@@ -11,10 +11,9 @@ import { ruleMessageTypeOf } from '../../views/words/json-words.js';
 import type { Hindrance, Link, MessageLoss } from '../verdict/progress.js';
 import type { NodeConditions } from './node-conditions.js';
 
-/** Resending makes up for less loss than this, within a few seconds. */
-const harmlessLossRatio = 0.2;
-/** A burst that ends with less than this probability per message may outlast a minute of resending. */
-const shortBurstLeaveRatio = 0.1;
+/** A link makes up for random loss if so many messages arrive for each lost one, within so much time. */
+const arrivalsPerLoss = 4;
+const makeUpWithinMs = 5_000;
 /** Slow links stretch a limit by this many delays. An election on them takes about 15. */
 const slowHopsMax = 40;
 /** A timeout that has grown for some time is shorter than this multiple of that time. */
@@ -25,17 +24,21 @@ type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
 /** The latest loss on a link. `isLasting` until the fault that caused it ends. */
 type Loss = Link & { readonly kind: MessageLoss; readonly atMs: number; readonly isLasting: boolean };
 
+/** Random losses since `sinceMs`, the latest at `atMs`. So many `arrivals` would make up for them. */
+type Debt = Link & { readonly sinceMs: number; readonly atMs: number; readonly arrivals: number };
+
 export class LinkConditions {
   readonly held = new HeldMessageView();
   /** The longest delay on a link between running nodes that has carried a message. */
   delayMs = 0;
-  /** The latest time at which a message was lost or held, or a delay ended. */
-  disturbedMs = 0;
+  /** The latest time at which a message was lost for good or held, or a delay ended. */
+  private settledMs = 0;
   private groups: NetworkFaults['groups'] = [];
   private activeRules: readonly FaultRule[] = [];
   /** Rules whose first message is still to come. Only the sending shows a message's type, and its delay in time. */
   private idleRules: readonly FaultRule[] = [];
   private losses = new Map<number, Loss>();
+  private debts = new Map<number, Debt>();
   private delaySinceMs = 0;
   /** The nodes' timeouts stay long after a delay has ended. */
   private grownTimeoutMs = 0;
@@ -48,19 +51,36 @@ export class LinkConditions {
     if (record.kind === 'fate' || this.held.copies.length > 0) this.held.fold(record);
     if (record.kind === 'step') {
       if (this.idleRules.length > 0) this.#foldSends(record, nodes, nowMs);
+      if (this.debts.size > 0 && record.cause !== null) this.#foldArrival(linkKey(record.cause.from, record.node));
     } else if (record.kind === 'fate') this.#foldFate(record, nodes, nowMs);
     else if (record.kind === 'process') this.#updateDelay(nodes, nowMs);
     else if (record.kind === 'faults') this.#setFaults(record.settings, nodes, nowMs);
     else if (record.kind === 'run') this.#setFaults(record.preset, nodes, nowMs);
   }
 
+  /** The time of a wait counts from here. It goes back when a link has made up for its losses. */
+  get disturbedMs(): number {
+    let latestMs = this.settledMs;
+    for (const { atMs } of this.debts.values()) latestMs = Math.max(latestMs, atMs);
+    return latestMs;
+  }
+
+  /** Counts the losses that their links have not made up for in time. */
+  settle(nowMs: number): void {
+    for (const [key, debt] of this.debts) {
+      if (nowMs - debt.sinceMs < makeUpWithinMs && this.#isFaulty(debt)) continue;
+      this.debts.delete(key);
+      this.noteLoss(debt, 'lost', debt.atMs);
+    }
+  }
+
   stretched(limitMs: number): number {
     return Math.max(limitMs + slowHopsMax * this.delayMs, this.grownTimeoutMs);
   }
 
-  noteLoss({ from, to }: Link, kind: MessageLoss, nowMs: number): void {
-    this.losses.set(linkKey(from, to), { from, to, kind, atMs: nowMs, isLasting: this.#isBroken(from, to) });
-    this.disturbedMs = nowMs;
+  noteLoss({ from, to }: Link, kind: MessageLoss, atMs: number): void {
+    this.losses.set(linkKey(from, to), { from, to, kind, atMs, isLasting: this.#isFaulty({ from, to }) });
+    this.settledMs = Math.max(this.settledMs, atMs);
   }
 
   /** The faults that still stand between running nodes: they have lost a message and go on, or hold one. */
@@ -70,16 +90,30 @@ export class LinkConditions {
     return hindrancesOf(all.filter(({ from, to }) => nodes.runs(from) && nodes.runs(to)));
   }
 
+  /** The losses since then, and those that their links have yet to make up for. */
   hindrancesSince(sinceMs: number): readonly Hindrance[] {
-    return hindrancesOf([...this.losses.values()].filter(({ atMs }) => atMs >= sinceMs));
+    const debts = [...this.debts.values()].map((debt) => ({ ...debt, kind: 'lost' as const }));
+    return hindrancesOf([...[...this.losses.values()].filter(({ atMs }) => atMs >= sinceMs), ...debts]);
   }
 
   #foldFate({ fate, message: { from }, node: to }: DeliveryFaultRecord, nodes: NodeConditions, nowMs: number): void {
     if ((fate !== 'lost' && fate !== 'held') || !nodes.runs(from)) return;
     const kind = arePartitioned(this.groups, from, to) ? 'partition' : fate;
-    // Without a rule for the link, the message was dropped by hand.
-    const isHarmless = kind === 'lost' && this.#lossRatio(from, to) > 0 && !this.#isBroken(from, to);
-    if (!isHarmless) this.noteLoss({ from, to }, kind, nowMs);
+    // A loss is not random if a partition, a cut, the message's type or a user's hand has picked it.
+    const rules = this.#lossRulesOf({ from, to });
+    if (kind !== 'lost' || rules.length === 0 || !rules.every(isRandom))
+      this.noteLoss({ from, to }, kind, nowMs);
+    else {
+      const { sinceMs = nowMs, arrivals = 0 } = this.debts.get(linkKey(from, to)) ?? {};
+      this.debts.set(linkKey(from, to), { from, to, sinceMs, atMs: nowMs, arrivals: arrivals + arrivalsPerLoss });
+    }
+  }
+
+  #foldArrival(key: number): void {
+    const debt = this.debts.get(key);
+    if (debt === undefined) return;
+    if (debt.arrivals === 1) this.debts.delete(key);
+    else this.debts.set(key, { ...debt, arrivals: debt.arrivals - 1 });
   }
 
   #foldSends({ node, effects }: StepRecord, nodes: NodeConditions, nowMs: number): void {
@@ -103,7 +137,7 @@ export class LinkConditions {
     this.idleRules = rules.filter(isIdle);
     this.activeRules = rules.filter((rule) => !this.idleRules.includes(rule));
     for (const [key, loss] of this.losses)
-      if (loss.isLasting && !this.#isBroken(loss.from, loss.to)) this.losses.set(key, { ...loss, isLasting: false });
+      if (loss.isLasting && !this.#isFaulty(loss)) this.losses.set(key, { ...loss, isLasting: false });
     this.#updateDelay(nodes, nowMs);
   }
 
@@ -112,35 +146,28 @@ export class LinkConditions {
     if (delayMs < this.delayMs) {
       const grownMs = this.delayMs + timeoutGrowthMax * (nowMs - this.delaySinceMs);
       this.grownTimeoutMs = Math.max(this.grownTimeoutMs, Math.min(grownMs, slowHopsMax * this.delayMs));
-      this.disturbedMs = nowMs;
+      this.settledMs = nowMs;
     }
     if (this.delayMs === 0) this.delaySinceMs = nowMs;
     this.delayMs = delayMs;
   }
 
-  #isBroken(from: NodeId, to: NodeId): boolean {
-    // 1 - (1 - 0.2) is a little less than 0.2.
-    return arePartitioned(this.groups, from, to) || this.#lossRatio(from, to) > harmlessLossRatio - 1e-9;
+  #isFaulty(link: Link): boolean {
+    return arePartitioned(this.groups, link.from, link.to) || this.#lossRulesOf(link).length > 0;
   }
 
-  #lossRatio(from: NodeId, to: NodeId): number {
-    let arrivalRatio = 1;
-    for (const rule of this.activeRules) if (coversLink(rule, from, to)) arrivalRatio *= 1 - lastingLossRatio(rule);
-    return 1 - arrivalRatio;
+  #lossRulesOf({ from, to }: Link): readonly FaultRule[] {
+    return this.activeRules.filter((rule) => mayLose(rule) && coversLink(rule, from, to));
   }
 }
 
 /** Node ids are below 2^21. */
 export const linkKey = (from: NodeId, to: NodeId): number => from * 0x20_0000 + to;
 
-/** Returns the share of messages that a rule may keep from arriving for a long time. */
-export function lastingLossRatio({ lossRatio, burst, isHeld }: FaultRule): number {
-  if (isHeld) return 1;
-  if (burst === null) return lossRatio;
-  if (burst.leaveRatio < shortBurstLeaveRatio) return Math.max(lossRatio, burst.lossRatio);
-  const burstShare = burst.enterRatio / (burst.enterRatio + burst.leaveRatio);
-  return burstShare * burst.lossRatio + (1 - burstShare) * lossRatio;
-}
+/** Whether a rule may keep a message from arriving. */
+export const mayLose = ({ lossRatio, burst, isHeld }: FaultRule): boolean => isHeld || lossRatio > 0 || burst !== null;
+
+const isRandom = ({ lossRatio, types, isHeld }: FaultRule): boolean => lossRatio < 1 && types === null && !isHeld;
 
 function hindrancesOf(losses: readonly (Link & { readonly kind: MessageLoss })[]): readonly Hindrance[] {
   return [...new Set(losses.map(({ kind }) => kind))].map((kind) => {

@@ -8,7 +8,7 @@ import type { ProcessRecord, RunStartRecord } from '../../schema/trace.js';
 import { forkInto } from '../../views/trace/fork.js';
 import type { Hindrance } from '../verdict/progress.js';
 
-type Absence = 'starting' | 'down' | 'paused' | 'not-reporting';
+type Absence = 'not-started' | 'starting' | 'down' | 'paused' | 'not-reporting';
 
 export class NodeConditions {
   /** The nodes that are more than a client. */
@@ -28,7 +28,7 @@ export class NodeConditions {
 
   begin({ preset }: RunStartRecord): void {
     this.servers = consensusNodes(preset.configuration);
-    for (const node of nodesStartedLater(preset)) this.absences.set(node, 'starting');
+    for (const node of nodesStartedLater(preset)) this.absences.set(node, 'not-started');
   }
 
   fold({ subject, event }: ProcessRecord, nowMs: number): void {
@@ -69,6 +69,12 @@ export class NodeConditions {
     return !this.absences.has(node);
   }
 
+  /** Nothing more is expected of a node that has ended, or that does not report. */
+  isGone(node: NodeId): boolean {
+    const absence = this.absences.get(node);
+    return absence === 'down' || absence === 'not-reporting';
+  }
+
   /** Whether the node runs on the disk with this id, or else on its first one. A lying disk counts as lost. */
   runsWithDisk(node: NodeId, disk: string | null = null): boolean {
     if (!this.runs(node) || this.lying.has(node)) return false;
@@ -95,12 +101,15 @@ export class NodeConditions {
     return maxOf(this.servers.map(changeMs), waiting.length === 0 ? 0 : minOf(waiting.map(changeMs)));
   }
 
+  /** Tells which of the nodes do not run, and why. One that is starting is about to. */
+  absencesOf(nodes: readonly NodeId[]): readonly Hindrance[] {
+    return (['down', 'not-started', 'paused', 'not-reporting'] as const)
+      .map((kind) => ({ kind, nodes: nodes.filter((node) => this.absences.get(node) === kind) }))
+      .filter((absent) => absent.nodes.length > 0);
+  }
+
   hindrances(): readonly Hindrance[] {
-    const absent = (['down', 'paused', 'not-reporting'] as const).map((kind) => ({
-      kind,
-      nodes: this.servers.filter((node) => this.absences.get(node) === kind),
-    }));
     const lost = this.servers.filter((node) => this.wiped.has(node) || this.lying.has(node) || node === this.forgetful);
-    return [...absent, { kind: 'lost-disk', nodes: lost } as const].filter(({ nodes }) => nodes.length > 0);
+    return [...this.absencesOf(this.servers), ...(lost.length > 0 ? [{ kind: 'lost-disk', nodes: lost } as const] : [])];
   }
 }

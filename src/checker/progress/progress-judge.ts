@@ -3,14 +3,14 @@
  * stall if nothing has moved it forward for its whole limit, although the cluster had what it needs, and no fault lost
  * or held a message between running nodes in that time.
  */
-import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
+import { isShutdown, type RunStartRecord, type TraceRecord } from '../../schema/trace.js';
 import { forkInto } from '../../views/trace/fork.js';
 import type { Hindrance } from '../verdict/progress.js';
 import { Arrivals } from './arrivals.js';
 import { LinkConditions } from './link-conditions.js';
 import { NodeConditions } from './node-conditions.js';
 import { ProgressClock } from './progress-clock.js';
-import type { OpenWait, Work } from './work.js';
+import type { OpenWait, Unfinished, Work } from './work.js';
 
 /** A wait as the judge sees it. Times are those of its clock. */
 export type Standstill = {
@@ -36,6 +36,7 @@ export class ProgressJudge {
   stalls: readonly Standstill[] = [];
   work: Work | null = null;
   private nextLookMs = 0;
+  private isShuttingDown = false;
   /** Since when each wait that was not owed has been owed again. Infinite while it is not. */
   private owedSinceMs = new Map<string, number>();
   /** Exists only in the second half of a limit. */
@@ -62,6 +63,12 @@ export class ProgressJudge {
       this.nodes.begin(record);
     }
     if (this.work === null) return;
+    this.isShuttingDown ||= isShutdown(record);
+    if (this.isShuttingDown) {
+      // The time and the faults stay as they were. The nodes' last steps still count, since reports come late.
+      if (record.kind !== 'process') this.work.fold(record, this.clock.nowMs);
+      return;
+    }
     this.clock.fold(record);
     const { nowMs } = this.clock;
     if (record.kind === 'process') this.nodes.fold(record, nowMs);
@@ -73,6 +80,7 @@ export class ProgressJudge {
 
   /** Lets time pass without a record, up to the time `atMs` of the trace. */
   advanceTo(atMs: number): void {
+    if (this.isShuttingDown) return;
     this.clock.advanceTo(atMs);
     if (this.clock.nowMs >= this.nextLookMs || this.stalls.length > 0) this.#look();
   }
@@ -81,15 +89,20 @@ export class ProgressJudge {
     return this.work?.isUndone ?? false;
   }
 
+  /** The nodes that still have something to do. No run is done while there is one. */
+  unfinished(): readonly Unfinished[] {
+    return (this.work?.unfinished() ?? []).filter(({ node }) => !this.nodes.isGone(node));
+  }
+
   standstills(): readonly Standstill[] {
-    const { nodes, links } = this;
-    return (this.work?.waits(this) ?? []).map((wait) => {
-      const isOwed = wait.isServable && nodes.forgetful === null && nodes.isEveryServerKnown;
-      const steadyMs = Math.max(wait.sinceMs, nodes.steadySinceMs(wait.waiting));
-      const owedMs = Math.min(this.owedSinceMs.get(wait.id) ?? 0, this.clock.nowMs);
-      const sinceMs = isOwed ? Math.max(steadyMs, owedMs, links.disturbedMs) : steadyMs;
-      return { wait, isOwed, sinceMs, dueMs: sinceMs + links.stretched(wait.limitMs) };
-    });
+    return (this.work?.waits(this) ?? []).map((wait) => this.#standstillOf(wait));
+  }
+
+  /** Finds a client whose request would be a stall, if the answers to other requests did not count as steps forward. */
+  passedOver({ wait }: Standstill): Standstill | null {
+    if (wait.oldest === undefined) return null;
+    const alone = this.#standstillOf({ ...wait, waiting: [wait.oldest.node], sinceMs: wait.oldest.sinceMs });
+    return this.isStall(alone) ? alone : null;
   }
 
   isStall({ isOwed, dueMs }: Standstill): boolean {
@@ -111,8 +124,18 @@ export class ProgressJudge {
     return this.standstills().flatMap((standstill) => this.hindrancesOf(standstill));
   }
 
+  #standstillOf(wait: OpenWait): Standstill {
+    const { nodes, links } = this;
+    const isOwed = wait.isServable && nodes.forgetful === null && nodes.isEveryServerKnown;
+    const steadyMs = Math.max(wait.sinceMs, nodes.steadySinceMs(wait.waiting));
+    const owedMs = Math.min(this.owedSinceMs.get(wait.id) ?? 0, this.clock.nowMs);
+    const sinceMs = isOwed ? Math.max(steadyMs, owedMs, links.disturbedMs) : steadyMs;
+    return { wait, isOwed, sinceMs, dueMs: sinceMs + links.stretched(wait.limitMs) };
+  }
+
   #look(): void {
     const { nowMs } = this.clock;
+    this.links.settle(nowMs);
     let standstills = this.standstills();
     if (standstills.some((each) => this.isStall(each)) && this.#noteSilentLinks()) standstills = this.standstills();
     this.stalls = standstills.filter((each) => this.isStall(each));

@@ -22,6 +22,8 @@ function hindranceText(hindrance: Hindrance, label: Label): string {
     case 'down':
     case 'paused':
       return `${formatList(hindrance.nodes.map(label))} stayed ${hindrance.kind}`;
+    case 'not-started':
+      return `${formatList(hindrance.nodes.map(label))} had not started`;
     case 'not-reporting':
       return `${formatList(hindrance.nodes.map(label))} did not report`;
     case 'lost-disk': {
@@ -37,6 +39,8 @@ function hindranceText(hindrance: Hindrance, label: Label): string {
       return `messages were ${hindrance.kind} ${linksText(hindrance.links, label)}`;
     case 'missing':
       return `no message arrived ${linksText(hindrance.links, label)}`;
+    case 'no-quorum':
+      return 'the cluster has fewer acceptors than a quorum';
     case 'duel':
       return 'proposers kept interrupting each other';
     case 'slow-links':

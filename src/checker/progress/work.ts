@@ -12,9 +12,13 @@ export type Work = {
   fold(record: TraceRecord, nowMs: number): void;
   /** Only running nodes wait. */
   waits(conditions: Conditions): readonly OpenWait[];
+  /** The nodes that lack an answer or a decision, whether they run or not. */
+  unfinished(): readonly Unfinished[];
   /** Whether something was asked for and not done, even if nobody waits for it, as when its client is dead. */
   readonly isUndone: boolean;
 };
+
+export type Unfinished = { readonly node: NodeId; readonly awaited: 'answer' | 'decision' };
 
 /** What the faults have done to the cluster. */
 export type Conditions = { readonly nodes: NodeConditions; readonly links: LinkConditions };
@@ -31,6 +35,8 @@ export type OpenWait = {
   /** The step that shows the wait, and the request if it made one. */
   readonly origin: EvidenceRecord;
   readonly request?: string;
+  /** If several requests share the wait: the oldest one's client, and when it was made. */
+  readonly oldest?: { readonly node: NodeId; readonly sinceMs: number };
   /** Whether the cluster has all that it needs to end the wait. */
   readonly isServable: boolean;
   /** What it lacks, apart from nodes, disks and messages, of which the judge knows itself. */

@@ -47,10 +47,14 @@ export type Stall = {
   readonly forMs: number;
 };
 
+/** One request has waited as long as in a stall, while others were answered. */
+type PassedOver = Omit<Stall, 'kind'> & { readonly kind: 'passed-over' };
+
 export type Obstacle = GeneralObstacle | DecreeObstacle | LogObstacle | BroadcastObstacle;
 
 type GeneralObstacle =
   | Stall
+  | PassedOver
   | { readonly kind: 'all-lost' }
   /** `from` and `to` belong to the first held message. */
   | { readonly kind: 'held'; readonly count: number; readonly from: string; readonly to: string }

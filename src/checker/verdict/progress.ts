@@ -9,11 +9,11 @@ export type MessageLoss = 'partition' | 'lost' | 'held' | 'missing';
 /** A fault that has acted, or another reason for which the protocol need not answer. */
 export type Hindrance =
   | {
-      readonly kind: 'down' | 'paused' | 'not-reporting' | 'lost-disk' | 'recovering';
+      readonly kind: 'down' | 'not-started' | 'paused' | 'not-reporting' | 'lost-disk' | 'recovering';
       readonly nodes: readonly NodeId[];
     }
   | { readonly kind: MessageLoss; readonly links: readonly Link[] }
-  | { readonly kind: 'duel' | 'slow-links' | 'long-timeouts' };
+  | { readonly kind: 'no-quorum' | 'duel' | 'slow-links' | 'long-timeouts' };
 
 /** A violation of progress is not among these states: it is listed with the other violations. */
 export type Progress =

@@ -42,8 +42,9 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     notChecked.length === 0 || checked.length === 0
       ? []
       : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
-  // After a violation, leave out `noReasonFoundText`. The violation may be why the run is stuck.
-  const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
+  // A violation, or whatever blocks progress, is a likelier cause than the time limit.
+  const hasCause = verdict.state === 'violated' || progress.state === 'blocked';
+  const hasNoReason = result.stuck === null || (hasCause && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [

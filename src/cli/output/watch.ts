@@ -11,7 +11,7 @@ import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { Session } from '../../schema/session.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
-import { cutOffReasonOf, isSavedEnd, type ProcessRecord, type TraceRecord } from '../../schema/trace.js';
+import { cutOffReasonOf, isSavedEnd, isShutdown, type ProcessRecord, type TraceRecord } from '../../schema/trace.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { isColourWanted } from '../basics/output-mode.js';
 import { createLogPrinter, type LogPrinter } from './log-printer.js';
@@ -53,8 +53,6 @@ export type RunResult = {
 
 /** Facts about the session that its records do not contain. */
 export type WatchContext = {
-  /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
-  readonly isTeardown: (record: ProcessRecord) => boolean;
   /** Whether the end of the recording is missing. The caller may update this after delivering all records. */
   readonly isCutShort: boolean;
   /**
@@ -75,7 +73,7 @@ export function watchSession(
 ): SessionWatch {
   const judge = createJudge();
   const expectation = createExpectation();
-  const { isTeardown, isSilent = false, isRecorded = false } = watchContext;
+  const { isSilent = false, isRecorded = false } = watchContext;
   const printer = isSilent
     ? silentPrinter
     : options.json === true
@@ -89,7 +87,7 @@ export function watchSession(
   let isCutOff = false;
   let isSaved = false;
   let lastAtMs = 0;
-  let wasEnding = false;
+  /** The result when the shutdown began. Stopped nodes would make the run look unfinished. */
   let beforeEnd: RunResult | null = null;
 
   const resultAt = (elapsedMs: number): RunResult => {
@@ -127,14 +125,11 @@ export function watchSession(
     preset: () => preset,
   };
   session.subscribe((records) => {
+    const isWhole = options.json === true || options.logLevel === 'debug';
+    const shown: TraceRecord[] = [];
     for (const record of records) {
-      if (record.node === null && record.kind !== 'end') {
-        // A request to stop a node may begin the final shutdown. Save the run's result now, since stopped nodes could
-        // make the run look unfinished. If the run continues instead, a later stop overwrites the saved result.
-        const isEnding = record.kind === 'process' && record.event.type === 'ending';
-        if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
-        wasEnding = isEnding;
-      }
+      if (isShutdown(record)) beforeEnd ??= resultAt(lastAtMs);
+      if (isWhole || beforeEnd === null || !isRequestedExit(record)) shown.push(record);
       if (record.kind === 'process') ownFault ??= fatalErrorIn(record);
       judge.fold(record);
       expectation.fold(record);
@@ -144,19 +139,14 @@ export function watchSession(
       isSaved ||= isSavedEnd(record);
       lastAtMs = Math.max(lastAtMs, record.atMs);
     }
-    const isWhole = options.json === true || options.logLevel === 'debug';
-    printer.print(isWhole ? records : records.filter((record) => !isRequestedExit(record) || !isTeardown(record)));
+    printer.print(shown);
     onRecords(watch);
   });
   return watch;
 }
 
-/** Picks the result that meets the preset's expectation. On a tie, picks the earlier result. */
-const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
-  before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
-
 /** Whether the record says that a node was asked to stop, or has exited on request. */
-const isRequestedExit = (record: TraceRecord): record is ProcessRecord =>
+const isRequestedExit = (record: TraceRecord): boolean =>
   record.kind === 'process' &&
   (record.event.type === 'ending' ||
     (record.event.type === 'exited' && record.event.expected && record.event.crashPoint === null));

@@ -92,7 +92,8 @@ function failureLines({ seed, trial, otherHash }: SeedFailure, command: string):
   if (otherHash !== null)
     lines.push(`  this seed gave two different runs, which must never happen (hashes ${hash} and ${otherHash})`);
   if (outcome.state === 'failed') {
-    lines.push(`  ${outcome.text}`, `  why: ${stuck ?? noReasonFoundText}`);
+    const blocked = verdict.progress?.state === 'blocked' ? verdict.progress.text : null;
+    lines.push(`  ${outcome.text}`, `  why: ${stuck ?? blocked ?? noReasonFoundText}`);
   }
   if (verdict.state === 'unknown') lines.push(`  safety is unknown: ${verdict.unknown[0]}`);
   // Suggests --shrink only for a safety violation. A failure to decide has no single cause that shrinking could

@@ -29,7 +29,7 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
   if (!summary.ok) return exitWithUsageError(summary.reason);
   if (summary.missingEndRecord !== null) {
     printNotice(`${file}: the end of the recording is missing`);
-    decisionSearch.judge(summary.missingEndRecord);
+    decisionSearch.fold(summary.missingEndRecord);
   }
   const { run, certifier, last, verdict } = decisionSearch.result();
   if (asked !== null && asked > last) {
@@ -93,17 +93,9 @@ class DecisionSearch {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') this.#run = record;
     this.#finalReason.fold(record);
-    this.judge(record);
-    this.#last = decreeNumber(Math.max(this.#last, highestDecreeIn(record)));
-  }
-
-  /**
-   * Passes the record only to the checkers. Use this for the fake `end` record of a truncated recording, which `fold`
-   * would treat as a real shutdown.
-   */
-  judge(record: TraceRecord): void {
     this.#certifier.fold(record);
     this.#judge.fold(record);
+    this.#last = decreeNumber(Math.max(this.#last, highestDecreeIn(record)));
   }
 
   result() {

@@ -34,7 +34,7 @@ export async function attachToUrl(url: string, options: RunOptions, installation
   if (!attachment.ok) return exitWithUsageError(attachment.reason);
   const { session } = attachment;
   if (headless) {
-    return followSession(session, options, { isTeardown: () => false, isCutShort: false });
+    return followSession(session, options, { isCutShort: false });
   }
   if (!session.mayControl)
     printNotice('you attached with a read-only URL: you can watch the cluster, but not change it');

@@ -98,13 +98,12 @@ async function judgeCluster(
   const over = new Promise<void>((resolve) => {
     settle = resolve;
   });
-  let isEnding = false;
   let cancelLastWatch: (() => void) | null = null;
-  const watchContext = { isTeardown: () => isEnding, isCutShort: false };
+  const watchContext = { isCutShort: false };
   const watch = watchSession(cluster, options, watchContext, (watch) => {
     const isViolated = watch.verdict().state === 'violated';
     if (isViolated) keptPath ??= options.record ?? cluster.keepTrace(null);
-    const isOpen = !isViolated && watch.result(elapsedMs()).expectation.state === 'open';
+    const isOpen = !isViolated && (cluster.isRestarting() || watch.result(elapsedMs()).expectation.state === 'open');
     if (isOpen) {
       cancelLastWatch?.();
       cancelLastWatch = null;
@@ -134,7 +133,6 @@ async function judgeCluster(
   watch.flush();
   if (isJudged && options.json !== true) printExpectation(result);
   const idleFaults = idle.list();
-  isEnding = true;
   await cluster.close();
 
   watch.flush();

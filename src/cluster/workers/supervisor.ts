@@ -167,7 +167,7 @@ export class Supervisor {
     for (const worker of this.workers()) {
       if (worker.requestedEnd === 'kill') continue;
       const how = worker.isUp && !worker.isPaused ? 'stop' : 'kill';
-      if (worker.requestedEnd !== how) this.recordProcessEvent(worker, { type: 'ending', how });
+      if (worker.requestedEnd !== how) this.recordProcessEvent(worker, { type: 'ending', how, isShutdown: true });
       if (how === 'kill') worker.kill();
       else if (worker.requestedEnd === null) worker.stop();
     }

@@ -82,8 +82,8 @@ async function judgeCluster(
   interruption: ReturnType<typeof watchForInterruption>,
 ): Promise<number> {
   reportHeadlessFallback(options);
-  let [isEnding, keptPath]: [boolean, string | null] = [false, null];
-  const watchContext = { isTeardown: () => isEnding, isCutShort: false };
+  let keptPath: string | null = null;
+  const watchContext = { isCutShort: false };
   const watch = watchSession(cluster, options, watchContext, (now) => {
     if (now.verdict().state === 'violated') keptPath ??= options.record ?? cluster.keepTrace(null);
   });
@@ -104,7 +104,6 @@ async function judgeCluster(
   // recording if the checker finds a violation.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
-  isEnding = true;
   await cluster.close();
   await waitForJudge(watch, () => watch.isOver() || interruption.receivedSignal() !== null);
   watch.flush();

@@ -129,7 +129,7 @@ export class HostedPrograms<Node extends ProgramNode> {
         return requestRejected(`${name} is already stopping`);
       // A paused process does not handle SIGTERM, so it is resumed first.
       if (how === 'stop' && program.isPaused) program.resume();
-      run.recordProcessEvent(node, { type: 'ending', how });
+      run.recordProcessEvent(node, { type: 'ending', how, isShutdown: false });
       program[how]();
       return requestAccepted;
     }
@@ -164,7 +164,7 @@ export class HostedPrograms<Node extends ProgramNode> {
       const { program } = node;
       return program === null || program.hasExited ? [] : [{ node, program }];
     });
-    for (const { node } of running) run.recordProcessEvent(node, { type: 'ending', how });
+    for (const { node } of running) run.recordProcessEvent(node, { type: 'ending', how, isShutdown: true });
     for (const { node, program } of running) end(program, node);
     await Promise.all(this.nodes.map(({ exited }) => exited));
     run.record({ kind: 'end', reason: run.endReason });

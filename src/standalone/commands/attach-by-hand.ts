@@ -33,7 +33,7 @@ export async function attachToStandaloneCluster(
   }
   if (headless) {
     const { followSession } = await import('../../cli/run/attach.js');
-    const code = await followSession(session, options, { isTeardown: () => false, isCutShort: false });
+    const code = await followSession(session, options, { isCutShort: false });
     return exitCodeWithRecording(standaloneSession?.recordingProblem() ?? null, code);
   }
   const { showSession } = await import('../../cli/dashboard/dashboard.js');

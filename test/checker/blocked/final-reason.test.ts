@@ -3,7 +3,7 @@
  * shutdown itself.
  */
 import { describe, expect, test } from 'vitest';
-import { FinalBlockedReason, shutdownIndex } from '../../../src/checker/blocked/blocked-reason.js';
+import { FinalBlockedReason } from '../../../src/checker/blocked/blocked-reason.js';
 import { type Decree, decreeNumber } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { a2, a3, a4, decree, l5, p0, TraceScript } from '../trace-script.js';
@@ -20,7 +20,7 @@ function begun(): TraceScript {
 }
 
 const closed = (script: TraceScript): TraceScript => {
-  for (const node of [p0, a2, a3, a4, l5]) script.process(node, { type: 'ending', how: 'stop' });
+  for (const node of [p0, a2, a3, a4, l5]) script.process(node, { type: 'ending', how: 'stop', isShutdown: true });
   for (const node of [p0, a2, a3, a4, l5]) script.exits(node);
   return script.supervisor({ kind: 'end', reason: 'over' });
 };
@@ -60,11 +60,4 @@ describe('the final reason', () => {
     expect(obstacleInHindsight(script.records, decree)).toBeNull();
     expect(obstacleInHindsight(script.records, decreeNumber(1))).toBe(down);
   });
-});
-
-test('the shutdown does not begin with a kill after which the run went on, however late the exit comes', () => {
-  const script = begun().process(a3, { type: 'ending', how: 'kill' });
-  script.acts(p0);
-  const shutdownAt = script.records.length;
-  expect(shutdownIndex(closed(script).records)).toBe(shutdownAt);
 });

@@ -25,7 +25,7 @@ function leftIn(trace: readonly TraceRecord[]): string | undefined {
 
 const endings = (how: 'stop' | 'kill'): readonly TraceRecord[] => {
   const exited = { type: 'exited', code: 0, signal: null, expected: true, crashPoint: null, stderrTail: '' } as const;
-  return [{ type: 'ending', how } as const, exited].flatMap((event: ProcessEvent) =>
+  return [{ type: 'ending', how, isShutdown: how === 'stop' } as const, exited].flatMap((event: ProcessEvent) =>
     [0, 1].map((id) => ({ ...header, kind: 'process' as const, subject: nodeId(id), subjectIncarnation: 1, event })),
   );
 };

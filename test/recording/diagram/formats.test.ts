@@ -1,7 +1,6 @@
 /** Golden files for each diagram format, from a small simulated run. `vitest -u` rewrites them. */
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { describe, expect, test } from 'vitest';
-import { shutdownIndex } from '../../../src/checker/blocked/blocked-reason.js';
 import { textDiagramOf } from '../../../src/cli/output/export-text.js';
 import { type Diagram, diagramOf, type DiagramSelection } from '../../../src/recording/diagram/diagram.js';
 import { escapeMermaid, mermaidOf } from '../../../src/recording/diagram/mermaid.js';
@@ -77,12 +76,6 @@ describe('a diagram shows', () => {
     const mermaid = mermaidOf(diagramOf(troubled.run, troubled.records, { ...all, fromMs: 831, toMs: 1_100 }));
     expect(mermaid).toContain('participant a3');
     expect(mermaid).toMatch(/-xa3: .* \(no receiver\)/);
-  });
-
-  test('what follows the last kill of a simulation, which is no shutdown', () => {
-    const end = { kind: 'end', node: null, incarnation: 1, sequence: 0, atMs: 1_800, reason: 'over' } as const;
-    const records = [...troubled.records.filter(({ atMs }) => atMs < 1_100), end];
-    expect(shutdownIndex(records)).toBe(records.length);
   });
 
   test('the same cluster-wide notes as the text diagram, such as a chosen value, across all lifelines', () => {

@@ -50,7 +50,7 @@ export async function runAttempt(
   let isEnding = false;
   const crashes = new Set<string>();
   let keptPath: string | null = null;
-  const watchContext = { isTeardown: () => isEnding, isCutShort: false, isSilent: true };
+  const watchContext = { isCutShort: false, isSilent: true };
   let settle = (): void => {};
   const isProven = new Promise<void>((resolve) => {
     settle = resolve;

@@ -4,7 +4,7 @@
  * one acceptor of that quorum to know the decision.
  */
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
-import { type Conditions, shortLimitMs, type OpenWait } from '../../../checker/progress/work.js';
+import { type Conditions, shortLimitMs, type OpenWait, type Unfinished } from '../../../checker/progress/work.js';
 import type { EvidenceRecord } from '../../../checker/verdict/violations.js';
 import { maxOf } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
@@ -47,6 +47,11 @@ export class BroadcastWork {
     return this.requests.isUndone;
   }
 
+  unfinished(): readonly Unfinished[] {
+    const behind = this.layout.learners.filter((node) => (this.learners.get(node)?.nextSlot ?? 0) < this.decidedEnd);
+    return [...this.requests.unfinished(), ...behind.map((node): Unfinished => ({ node, awaited: 'decision' }))];
+  }
+
   fold(record: TraceRecord, nowMs: number): void {
     if (record.kind === 'process') this.requests.foldProcess(record);
     if (record.kind !== 'step') return;
@@ -77,7 +82,12 @@ export class BroadcastWork {
           limitMs: shortLimitMs,
         }),
       );
-    return [...this.requests.waits(nodes, () => this.#canDecide(nodes)), ...ofLearners];
+    const isTooSmall = this.layout.acceptors.length < this.#quorum();
+    const ofClients = this.requests.waits(nodes, () => this.#canDecide(nodes));
+    return [
+      ...ofClients.map((wait): OpenWait => (isTooSmall ? { ...wait, hindrances: [{ kind: 'no-quorum' }] } : wait)),
+      ...ofLearners,
+    ];
   }
 
   #foldSend(node: NodeId, { group, message }: SendEffect, nowMs: number): void {
@@ -102,12 +112,16 @@ export class BroadcastWork {
     this.learners.set(origin.node, { nextSlot, sinceMs: nowMs, origin });
   }
 
+  #quorum(): number {
+    const { quorums } = this.configuration ?? logSettingsOf(this.layout);
+    return Math.max(quorums.phase1, quorums.phase2);
+  }
+
   #canDecide(nodes: NodeConditions): boolean {
     const { layout, configuration } = this;
-    const { quorums } = configuration ?? logSettingsOf(layout);
     const members = configuration?.members ?? layout.acceptors.map((node) => ({ node, disk: null }));
     const able = members.filter(({ node, disk }) => nodes.runsWithDisk(node, disk));
-    return able.length >= Math.max(quorums.phase1, quorums.phase2) && layout.proposers.some((node) => nodes.runs(node));
+    return able.length >= this.#quorum() && layout.proposers.some((node) => nodes.runs(node));
   }
 
   /** A quorum of running acceptors offers all slots below this one. */

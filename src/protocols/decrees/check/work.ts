@@ -3,12 +3,12 @@
  * that knows it, or else a proposer and a quorum of acceptors. Proposers may duel for ever.
  */
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
-import { type Conditions, longLimitMs, type OpenWait } from '../../../checker/progress/work.js';
+import { type Conditions, longLimitMs, type OpenWait, type Unfinished } from '../../../checker/progress/work.js';
 import type { EvidenceRecord } from '../../../checker/verdict/violations.js';
 import { type Ballot, formatBallot, type NodeId } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Effect } from '../../../paxos/effect.js';
-import { firstDecree } from '../../../schema/preset.js';
+import { firstDecree, nodesStartedLater } from '../../../schema/preset.js';
 import type { RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 
@@ -22,7 +22,6 @@ export class DecreeWork {
   private isElected = false;
   /** The clients and proposers that hold a value to be decided. A node forgets that value when it exits. */
   holders = new Set<NodeId>();
-  private isAsked = true;
   private knowing = new Set<NodeId>();
   private isLearned = false;
   /** The voters of each ballot. With a quorum the value is chosen, even if no node has counted the votes. */
@@ -37,10 +36,13 @@ export class DecreeWork {
   private origin: EvidenceRecord;
   /** The learners and clients, in the order of their ids. */
   private readonly listeners: readonly NodeId[];
+  /** A decree may be over before these nodes start. */
+  private unstarted: Set<NodeId>;
 
   constructor(private readonly run: RunStartRecord) {
     const { learners, clients } = run.preset.configuration;
     this.listeners = [...new Set([...learners, ...clients])].sort((a, b) => a - b);
+    this.unstarted = new Set(nodesStartedLater(run.preset));
     this.origin = run;
   }
 
@@ -49,11 +51,16 @@ export class DecreeWork {
   }
 
   get isUndone(): boolean {
-    return this.isAsked && !this.isLearned;
+    return !this.isLearned;
   }
 
   get isDuelling(): boolean {
     return this.#isDuelling(duelEndsAfterMs);
+  }
+
+  unfinished(): readonly Unfinished[] {
+    const lacking = this.listeners.filter((node) => !this.knowing.has(node) && !this.unstarted.has(node));
+    return lacking.map((node) => ({ node, awaited: 'decision' }));
   }
 
   fold(record: TraceRecord, nowMs: number): void {
@@ -61,13 +68,14 @@ export class DecreeWork {
     if (record.kind === 'step') this.#foldStep(record);
     else if (record.kind === 'decree') this.#openDecree(record.decree, record);
     else if (record.kind === 'process' && record.event.type === 'exited') this.holders.delete(record.subject);
+    else if (record.kind === 'process' && record.event.type === 'spawned') this.unstarted.delete(record.subject);
   }
 
   waits({ nodes, links }: Conditions): readonly OpenWait[] {
     const waiting = this.listeners.filter((node) => !this.knowing.has(node) && nodes.runs(node));
     if (waiting.length === 0) return [];
     const hasValue = this.isChosen || this.isLearned || [...this.holders].some((node) => nodes.runs(node));
-    if (this.isElected && !hasValue) return [];
+    if (this.isElected && !hasValue && this.#hasNodes(nodes)) return [];
     const isDuelling = !this.isLearned && this.#isDuelling(links.stretched(duelEndsAfterMs));
     const wait: OpenWait = {
       id: 'decision',
@@ -122,7 +130,6 @@ export class DecreeWork {
       case 'submit':
         if (effect.decree !== this.decree) break;
         this.holders.add(record.node);
-        this.isAsked = true;
         this.#move(record);
         break;
       case 'chosen':
@@ -162,7 +169,6 @@ export class DecreeWork {
     this.ballots = 0;
     this.preemptions = 0;
     for (const collection of [this.rivals, this.holders, this.knowing, this.votes]) collection.clear();
-    this.isAsked = false;
     this.isChosen = false;
     this.isLearned = false;
     this.#move(record);

@@ -9,7 +9,7 @@
 import { maxOf } from '../../../collections/long-lists.js';
 import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
 import { plannedRequestCount, type Preset } from '../../../schema/preset.js';
-import { lastingLossRatio } from '../../../checker/progress/link-conditions.js';
+import { mayLose } from '../../../checker/progress/link-conditions.js';
 import { faultsSentence } from '../../../views/sentences/process-sentences.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
 import type { ExpectationState } from '../../../checker/verdict/verdict.js';
@@ -59,7 +59,7 @@ export class LogAnswerTracker {
     if (paused.length > 0) return `${formatList(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`;
     const isBehind = (node: NodeId | null): boolean => behind.some((each) => each.node === (node ?? each.node));
     const rules = faultSettings.rules.filter(
-      (rule) => lastingLossRatio(rule) > 0 && (isBehind(rule.from) || isBehind(rule.to)),
+      (rule) => mayLose(rule) && (isBehind(rule.from) || isBehind(rule.to)),
     );
     const groups = faultSettings.groups.flat().some(isBehind) ? faultSettings.groups : [];
     if (rules.length + groups.length === 0) return null;

@@ -3,6 +3,7 @@ import { nodeOfMemberId } from '../../../paxos/members.js';
 import { formatBatch, shortOperation } from '../../../views/words/log-words.js';
 import { compactValue } from '../../../checker/verdict/remembered-values.js';
 import type { ProtocolChecks } from '../../../checker/protocol-checks.js';
+import { consensusNodes } from '../../../paxos/configuration.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import { SlotEventsFold } from '../../slots/check/slot-events.js';
 import { allowingForWalks } from '../../slots/check/walk-checker.js';
@@ -19,7 +20,8 @@ export const logChecks: ProtocolChecks = {
     const checker = createLogChecker(violations, run.preset, logSettingsOf(run.preset.configuration));
     return allowingForWalks(checker, run, false);
   },
-  createWork: ({ preset }) => new LogWork(logSettingsOf(preset.configuration).members, preset.clients),
+  createWork: ({ preset: { configuration, clients } }) =>
+    new LogWork(logSettingsOf(configuration).members, consensusNodes(configuration), clients),
   createObstacleFinder: () => new LogObstacles(),
   createAnswerTracker: () => new LogAnswerTracker(),
   certificates: {

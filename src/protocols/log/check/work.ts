@@ -1,9 +1,9 @@
 /**
  * The work of a replicated log: clients wait for answers. They need all founders until the log has begun, and then a
- * quorum of each configuration still in use.
+ * quorum of each configuration still in use. A replica that stays behind has not finished, but that is never a stall.
  */
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
-import type { Conditions, OpenWait } from '../../../checker/progress/work.js';
+import type { Conditions, OpenWait, Unfinished } from '../../../checker/progress/work.js';
 import { maxOf } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
@@ -21,6 +21,8 @@ export class LogWork {
   private initiated = new Set<NodeId>();
   /** The first slot that each replica has not applied since its start. */
   private nextSlots = new Map<NodeId, number>();
+  /** The highest of these slots, over all starts of each replica. */
+  private reachedSlots: Map<NodeId, number>;
   /** Whether the leader has said that a membership change waits for some nodes. */
   private isChangeWaiting = false;
   /** The replicas that were seen to start with an empty disk. Others may know members that the trace lacks. */
@@ -28,8 +30,10 @@ export class LogWork {
 
   constructor(
     private readonly founders: readonly NodeId[],
+    replicas: readonly NodeId[] = [],
     plans: readonly ClientPlan[] = [],
   ) {
+    this.reachedSlots = new Map(replicas.map((node) => [node, 0]));
     this.requests = new OpenRequests(plans);
   }
 
@@ -39,6 +43,12 @@ export class LogWork {
 
   get isUndone(): boolean {
     return this.requests.isUndone;
+  }
+
+  unfinished(): readonly Unfinished[] {
+    const end = maxOf(this.reachedSlots.values(), 0);
+    const behind = [...this.reachedSlots].filter(([, slot]) => slot < end);
+    return [...this.requests.unfinished(), ...behind.map(([node]): Unfinished => ({ node, awaited: 'decision' }))];
   }
 
   fold(record: TraceRecord, nowMs: number): void {
@@ -54,8 +64,8 @@ export class LogWork {
       }
     }
     for (const effect of effects) {
-      if (effect.type === 'applied') this.nextSlots.set(node, effect.decree + 1);
-      else if (effect.type === 'snapshot') this.nextSlots.set(node, Math.max(effect.decree, this.#nextSlotOf(node)));
+      if (effect.type === 'applied') this.#advance(node, effect.decree + 1);
+      else if (effect.type === 'snapshot') this.#advance(node, Math.max(effect.decree, this.#nextSlotOf(node)));
       else if (effect.type === 'configured') {
         this.configurations = withConfiguration(this.configurations, effect.configuration);
         this.initiated.add(node);
@@ -90,6 +100,11 @@ export class LogWork {
       return voters.length >= Math.max(quorums.phase1, quorums.phase2);
     };
     return needed.length > 0 && needed.every(hasQuorum);
+  }
+
+  #advance(node: NodeId, slot: number): void {
+    this.nextSlots.set(node, slot);
+    if (slot > (this.reachedSlots.get(node) ?? 0)) this.reachedSlots.set(node, slot);
   }
 
   #nextSlotOf(node: NodeId): number {

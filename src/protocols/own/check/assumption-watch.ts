@@ -9,7 +9,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { labelOf } from '../../../paxos/configuration.js';
 import { type Assumptions, noAssumptions } from '../../../paxos/settings/assumptions.js';
 import { nodesStartedLater } from '../../../schema/preset.js';
-import type { ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
+import { isShutdown, type ProcessRecord, type RunStartRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
 import { formatNodes } from '../../../views/words/words.js';
 import { assumptionNames, assumptionWords } from '../view/own-protocol-words.js';
 import { LinkHistory } from './link-history.js';
@@ -28,8 +28,7 @@ export class AssumptionWatch {
   #early: TraceRecord[] | null = [];
   readonly #links = new Map<string, Link>();
   readonly #down = new Set<NodeId>();
-  /** How each node was told to end, until it starts again. */
-  readonly #endings = new Map<NodeId, 'stop' | 'kill'>();
+  #isShuttingDown = false;
   /** The nodes that were ever down or paused before the end, and so may have missed messages. */
   readonly #disturbed: Set<NodeId>;
   #isPaused = false;
@@ -111,26 +110,21 @@ export class AssumptionWatch {
     }
   }
 
-  #foldProcess({ subject, subjectIncarnation, event, atMs }: ProcessRecord): void {
+  #foldProcess(record: ProcessRecord): void {
+    this.#isShuttingDown ||= isShutdown(record);
+    if (this.#isShuttingDown) return;
+    const { subject, subjectIncarnation, event, atMs } = record;
     const servers = this.run.preset.configuration.guests?.nodes ?? [];
-    if (event.type === 'ending') this.#endings.set(subject, event.how);
-    // A live run ends by stopping all its nodes at once.
-    const isClosing =
-      event.type === 'exited' &&
-      [...this.#endings.values()].includes('stop') &&
-      servers.every((node) => this.#endings.has(node) || this.#down.has(node));
     const isRestart = event.type === 'spawned' && subjectIncarnation > 1;
-    if (isRestart || event.type === 'paused' || (event.type === 'exited' && !isClosing)) this.#disturbed.add(subject);
+    if (isRestart || event.type === 'paused' || event.type === 'exited') this.#disturbed.add(subject);
     if (event.type === 'exited' && servers.includes(subject)) this.#down.add(subject);
     const { nodesDownMax, noRestarts } = this.#assumptions;
-    const isCounted = isRestart || (event.type === 'exited' && !isClosing);
+    const isCounted = isRestart || event.type === 'exited';
     if (isCounted && nodesDownMax !== null && this.#down.size > nodesDownMax) {
       const names = formatNodes(this.#down, (node) => this.#label(node));
       this.#leave(['nodesDownMax'], atMs, `${names} ${this.#down.size === 1 ? 'was' : 'were'} down`);
     }
-    if (!isRestart) return;
-    this.#endings.delete(subject);
-    if (this.#down.delete(subject) && noRestarts)
+    if (isRestart && this.#down.delete(subject) && noRestarts)
       this.#leave(['noRestarts'], atMs, `${this.#label(subject)} restarted`);
   }
 

@@ -2,7 +2,7 @@
  * The work of a user's protocol: to reach its goal and answer its requests, or else to decide. We know nothing of its
  * quorums and resends. So it needs all its nodes unless it says otherwise, and links on which no fault still stands.
  */
-import type { Conditions, OpenWait } from '../../../checker/progress/work.js';
+import type { Conditions, OpenWait, Unfinished } from '../../../checker/progress/work.js';
 import type { Hindrance } from '../../../checker/verdict/progress.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { goalWithinMs } from '../../../schema/protocol-finding.js';
@@ -15,6 +15,8 @@ export class OwnWork {
   readonly outcome = new OwnProtocolOutcome();
   /** A request that the file lacks may put its goal out of reach. */
   hasTypedRequest = false;
+  /** The clients with a typed request, until they have nothing left to ask. */
+  private typedAt = new Set<NodeId>();
   /** The highest slot that each node has decided since its start. */
   private decidedSlots = new Map<NodeId, number>();
   private highestSlot = -1;
@@ -36,6 +38,10 @@ export class OwnWork {
 
   get isUndone(): boolean {
     return !this.outcome.isWorkDone;
+  }
+
+  unfinished(): readonly Unfinished[] {
+    return [...this.typedAt].map((node) => ({ node, awaited: 'answer' }));
   }
 
   fold(record: TraceRecord, nowMs: number): void {
@@ -88,7 +94,10 @@ export class OwnWork {
     this.tries.fold(record);
     if (input.type === 'boot') this.decidedSlots.delete(node);
     if (input.type === 'boot' && input.incarnation > 1) this.restarted.add(node);
-    if (input.type === 'propose') this.hasTypedRequest = true;
+    if (input.type === 'propose') {
+      this.hasTypedRequest = true;
+      this.typedAt.add(node);
+    } else if (input.type === 'boot' || effects.at(-1)?.type === 'respond') this.typedAt.delete(node);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#foldDecision(node, effect.decree, nowMs);
       else if (effect.type === 'respond') {

@@ -1,6 +1,6 @@
 /** The requests of a log or a broadcast that have no answer yet. Any answer is a step forward for all clients. */
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
-import { longLimitMs, shortLimitMs, type OpenWait } from '../../../checker/progress/work.js';
+import { longLimitMs, shortLimitMs, type OpenWait, type Unfinished } from '../../../checker/progress/work.js';
 import { compactEvidence, type EvidenceRecord } from '../../../checker/verdict/violations.js';
 import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
@@ -9,7 +9,7 @@ import { type ClientPlan, plannedRequestCount } from '../../../schema/preset.js'
 import type { ProcessRecord, StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 
-type OpenRequest = { readonly operation: string; readonly origin: EvidenceRecord };
+type OpenRequest = { readonly operation: string; readonly origin: EvidenceRecord; readonly sinceMs: number };
 
 export class OpenRequests {
   /** By client and sequence number. A client moves its requests to a new session if its id was taken. */
@@ -35,6 +35,10 @@ export class OpenRequests {
     return this.count + this.unanswered.size > 0 || [...this.unsent.values()].some((count) => count > 0);
   }
 
+  unfinished(): readonly Unfinished[] {
+    return [...this.byClient].flatMap(([node, open]) => (open.size > 0 ? { node, awaited: 'answer' } : []));
+  }
+
   foldProcess({ subject, event }: ProcessRecord): void {
     if (event.type === 'exited' || event.type === 'not-reporting') this.#forget(subject);
   }
@@ -55,7 +59,7 @@ export class OpenRequests {
         this.count++;
         this.unsent.set(origin.node, (this.unsent.get(origin.node) ?? 0) - 1);
       }
-      open.set(effect.sequence, { operation: effect.operation, origin });
+      open.set(effect.sequence, { operation: effect.operation, origin, sinceMs: nowMs });
     } else if (effect.type === 'respond') {
       if (this.byClient.get(origin.node)?.delete(effect.sequence) === true) this.count--;
       if (this.unanswered.size > 0) this.unanswered.delete(origin.node);
@@ -79,7 +83,8 @@ export class OpenRequests {
   waits(nodes: NodeConditions, isServable: () => boolean): readonly OpenWait[] {
     if (this.count === 0) return [];
     const clients = [...this.byClient].filter(([node, open]) => open.size > 0 && nodes.runs(node));
-    const [oldest] = clients[0]?.[1].values() ?? [];
+    const firsts = clients.map(([node, open]) => ({ node, ...(open.values().next().value as OpenRequest) }));
+    const [oldest] = firsts.sort((a, b) => a.sinceMs - b.sinceMs);
     if (oldest === undefined) return [];
     const wait: OpenWait = {
       id: 'clients',
@@ -88,6 +93,7 @@ export class OpenRequests {
       sinceMs: this.movedMs,
       origin: compactEvidence(oldest.origin),
       request: oldest.operation,
+      oldest,
       isServable: isServable(),
       limitMs: nodes.isEveryServerRunning ? shortLimitMs : longLimitMs,
     };

@@ -46,6 +46,7 @@ const fieldTerms = (fields: Fields): readonly string[] =>
 function fieldsOf(it: Obstacle): Fields {
   switch (it.kind) {
     case 'stall':
+    case 'passed-over':
       return { waiting: it.waiting, seconds: Math.round(it.forMs / 1000) };
     case 'held':
       return { count: it.count, from: it.from, to: it.to };
