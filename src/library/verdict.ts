@@ -31,6 +31,7 @@ function progressOf({ violations, progress, unknown }: CheckerVerdict): Verdict[
   const stall = violations.find(({ property }) => property === 'progress');
   if (stall !== undefined) return { state: 'violated', text: stall.text };
   if (progress !== undefined && progress.state !== 'holds') return progress;
-  if (progress !== undefined && unknown.length === 0) return { state: 'holds', text: 'all that was asked for was done' };
+  if (progress !== undefined && unknown.length === 0)
+    return { state: 'holds', text: 'all that was asked for was done' };
   return { state: 'not judged', text: unknown[0] ?? 'the run has no goal, or its trace has too little detail' };
 }

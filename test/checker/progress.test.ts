@@ -160,7 +160,11 @@ describe('the end of a run, its outcome and the judge agree on what is done', ()
     const kills = [0, 1, 2, 3].map((id) => [5_000, { type: 'kill', node: nodeId(id) }] as const);
     const records = await recordsOf('run', {
       untilMs: 20_000,
-      requests: [...kills, [8_000, { type: 'restart', node: nodeId(3), wipe: false }], [9_000, { type: 'next-decree' }]],
+      requests: [
+        ...kills,
+        [8_000, { type: 'restart', node: nodeId(3), wipe: false }],
+        [9_000, { type: 'next-decree' }],
+      ],
     });
     const judge = createJudge();
     for (const record of records) judge.fold(record);

@@ -19,7 +19,17 @@ describe('each preset of a replicated log meets its expectation', () => {
   test.each(isLong ? names : ['reconfigure'])('%s', async (name) => {
     const { code, stdout, stderr } = await run(name, '--headless');
     expect(code, `${stdout.slice(-2_000)}${stderr}`).toBe(0);
+    expect(stdout).not.toContain('progress is not judged');
   });
+});
+
+test('a run does not end in the middle of a restart', async () => {
+  // r2 misses the write, so the others have done their work as soon as it is gone.
+  const faults = 'faults=[{ at: 500ms, pause: r2 }, { at: 3s, restart: r2 }]';
+  const clients = 'clients=[{ lanes: [[put a 1]], after: 1s }]';
+  const { code, stdout } = await run('replicas', '--headless', '--set', faults, '--set', clients);
+  expect(stdout).toContain('the outcome is as expected: 1 operation answered, and all 3 running replicas');
+  expect(code).toBe(0);
 });
 
 test('every replica of a chat writes the same lines into the folder that --set names', async () => {

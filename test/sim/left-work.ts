@@ -2,6 +2,7 @@
  * A second opinion on whether a run's work is done, for random users. It reads only what the nodes did and which have
  * exited, and shares no code with the checker.
  */
+import { paces } from '../../src/faults/pace.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/layout.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
@@ -16,10 +17,16 @@ export class LeftWork {
   #decree = 0;
   readonly #knownDecrees = new Map<NodeId, Set<number>>();
   readonly #appliedCounts = new Map<NodeId, number>();
+  /** When each slot was first applied. */
+  readonly #appliedMs: number[] = [];
+  #nowMs = 0;
+  /** So long may a follower of a log be behind. */
+  #lagMaxMs = 3_000;
 
   constructor(private readonly layout: ClusterLayout) {}
 
   fold(record: TraceRecord): void {
+    if (record.kind === 'run') this.#lagMaxMs *= paces[record.preset.pace].timeScale;
     if (record.kind === 'step') this.#foldStep(record);
     if (record.kind === 'decree') this.#decree = record.decree;
     if (record.kind !== 'process') return;
@@ -41,13 +48,15 @@ export class LeftWork {
       const node = living([...learners, ...clients]).find((each) => !this.#knownDecrees.get(each)?.has(this.#decree));
       return node === undefined ? null : `node ${node} does not know decree ${this.#decree}`;
     }
-    const most = Math.max(0, ...this.#appliedCounts.values());
+    const lagMs = multicast === undefined ? this.#lagMaxMs : 0;
+    const most = this.#appliedMs.filter((atMs) => atMs <= this.#nowMs - lagMs).length;
     const appliers = living(multicast === undefined ? log.members : learners);
     const node = appliers.find((each) => (this.#appliedCounts.get(each) ?? 0) < most);
     return node === undefined ? null : `node ${node} has not applied ${most} slots`;
   }
 
-  #foldStep({ node, input, effects }: StepRecord): void {
+  #foldStep({ node, input, effects, atMs }: StepRecord): void {
+    this.#nowMs = atMs;
     if (input.type === 'boot') {
       const decided = input.recovered.flatMap((saved) => (saved.type === 'decided' ? saved.decree : []));
       this.#knownDecrees.set(node, new Set(decided));
@@ -62,6 +71,7 @@ export class LeftWork {
       if (effect.type === 'decide' || effect.type === 'chosen') this.#knownDecrees.get(node)?.add(effect.decree);
       if (effect.type !== 'applied' && effect.type !== 'snapshot') continue;
       const count = effect.type === 'applied' ? effect.decree + 1 : effect.decree;
+      while (this.#appliedMs.length < count) this.#appliedMs.push(atMs);
       this.#appliedCounts.set(node, Math.max(count, this.#appliedCounts.get(node) ?? 0));
     }
   }

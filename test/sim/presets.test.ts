@@ -39,6 +39,9 @@ describe('presets', () => {
       const { state, violations, unknown } = judge.verdict();
       const end = { seed, ...expectation.state(preset.expect.withinMs), verdict: state, violations, unknown };
       expect(end).toMatchObject({ seed, state: 'held', verdict: 'holds', violations: [], unknown: [] });
+      const { progress, checked } = judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
+      const wanted = preset.expect.outcome === 'undecided' ? 'blocked' : 'holds';
+      if (checked.includes('progress')) expect(progress, `seed ${seed}`).toMatchObject({ state: wanted });
     }
   });
 

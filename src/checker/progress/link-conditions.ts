@@ -101,8 +101,7 @@ export class LinkConditions {
     const kind = arePartitioned(this.groups, from, to) ? 'partition' : fate;
     // A loss is not random if a partition, a cut, the message's type or a user's hand has picked it.
     const rules = this.#lossRulesOf({ from, to });
-    if (kind !== 'lost' || rules.length === 0 || !rules.every(isRandom))
-      this.noteLoss({ from, to }, kind, nowMs);
+    if (kind !== 'lost' || rules.length === 0 || !rules.every(isRandom)) this.noteLoss({ from, to }, kind, nowMs);
     else {
       const { sinceMs = nowMs, arrivals = 0 } = this.debts.get(linkKey(from, to)) ?? {};
       this.debts.set(linkKey(from, to), { from, to, sinceMs, atMs: nowMs, arrivals: arrivals + arrivalsPerLoss });

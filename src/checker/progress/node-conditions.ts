@@ -110,6 +110,9 @@ export class NodeConditions {
 
   hindrances(): readonly Hindrance[] {
     const lost = this.servers.filter((node) => this.wiped.has(node) || this.lying.has(node) || node === this.forgetful);
-    return [...this.absencesOf(this.servers), ...(lost.length > 0 ? [{ kind: 'lost-disk', nodes: lost } as const] : [])];
+    return [
+      ...this.absencesOf(this.servers),
+      ...(lost.length > 0 ? [{ kind: 'lost-disk', nodes: lost } as const] : []),
+    ];
   }
 }

@@ -91,7 +91,7 @@ export class ProgressJudge {
 
   /** The nodes that still have something to do. No run is done while there is one. */
   unfinished(): readonly Unfinished[] {
-    return (this.work?.unfinished() ?? []).filter(({ node }) => !this.nodes.isGone(node));
+    return (this.work?.unfinished(this) ?? []).filter(({ node }) => !this.nodes.isGone(node));
   }
 
   standstills(): readonly Standstill[] {

@@ -13,7 +13,7 @@ export type Work = {
   /** Only running nodes wait. */
   waits(conditions: Conditions): readonly OpenWait[];
   /** The nodes that lack an answer or a decision, whether they run or not. */
-  unfinished(): readonly Unfinished[];
+  unfinished(conditions: Conditions): readonly Unfinished[];
   /** Whether something was asked for and not done, even if nobody waits for it, as when its client is dead. */
   readonly isUndone: boolean;
 };

@@ -58,9 +58,7 @@ export class LogAnswerTracker {
     const paused = behind.filter(({ processState }) => processState === 'paused').map(({ label }) => label);
     if (paused.length > 0) return `${formatList(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`;
     const isBehind = (node: NodeId | null): boolean => behind.some((each) => each.node === (node ?? each.node));
-    const rules = faultSettings.rules.filter(
-      (rule) => mayLose(rule) && (isBehind(rule.from) || isBehind(rule.to)),
-    );
+    const rules = faultSettings.rules.filter((rule) => mayLose(rule) && (isBehind(rule.from) || isBehind(rule.to)));
     const groups = faultSettings.groups.flat().some(isBehind) ? faultSettings.groups : [];
     if (rules.length + groups.length === 0) return null;
     return faultsSentence({ ...faultSettings, rules, groups }, (node) => labelOf(view, node));

@@ -14,6 +14,9 @@ import { OpenRequests } from '../../slots/check/open-requests.js';
 import { configurationsInUse, withConfiguration } from '../../slots/check/slot-obstacles.js';
 import { isMembersOperation } from '../core/membership/membership.js';
 
+/** A follower learns of a decision with a later message. It has at least this long, and at most twice as long. */
+const followMs = 1_000;
+
 export class LogWork {
   private requests: OpenRequests;
   private configurations: readonly MemberConfiguration[] = [];
@@ -23,6 +26,8 @@ export class LogWork {
   private nextSlots = new Map<NodeId, number>();
   /** The highest of these slots, over all starts of each replica. */
   private reachedSlots: Map<NodeId, number>;
+  /** A running replica should have applied all slots below `due`, and from `nextDueMs` on those below `nextDue`. */
+  private following = { due: 0, nextDue: 0, nextDueMs: 0 };
   /** Whether the leader has said that a membership change waits for some nodes. */
   private isChangeWaiting = false;
   /** The replicas that were seen to start with an empty disk. Others may know members that the trace lacks. */
@@ -45,13 +50,19 @@ export class LogWork {
     return this.requests.isUndone;
   }
 
-  unfinished(): readonly Unfinished[] {
+  unfinished({ nodes }: Conditions): readonly Unfinished[] {
     const end = maxOf(this.reachedSlots.values(), 0);
-    const behind = [...this.reachedSlots].filter(([, slot]) => slot < end);
+    const behind = [...this.reachedSlots].filter(
+      ([node, slot]) => slot < (nodes.runs(node) ? this.following.due : end),
+    );
     return [...this.requests.unfinished(), ...behind.map(([node]): Unfinished => ({ node, awaited: 'decision' }))];
   }
 
   fold(record: TraceRecord, nowMs: number): void {
+    if (nowMs >= this.following.nextDueMs) {
+      const nextDue = maxOf(this.reachedSlots.values(), 0);
+      this.following = { due: this.following.nextDue, nextDue, nextDueMs: nowMs + followMs };
+    }
     if (record.kind === 'process') this.requests.foldProcess(record);
     if (record.kind !== 'step') return;
     const { node, input, effects } = record;

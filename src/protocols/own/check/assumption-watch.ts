@@ -9,7 +9,13 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { labelOf } from '../../../paxos/configuration.js';
 import { type Assumptions, noAssumptions } from '../../../paxos/settings/assumptions.js';
 import { nodesStartedLater } from '../../../schema/preset.js';
-import { isShutdown, type ProcessRecord, type RunStartRecord, type StepRecord, type TraceRecord } from '../../../schema/trace.js';
+import {
+  isShutdown,
+  type ProcessRecord,
+  type RunStartRecord,
+  type StepRecord,
+  type TraceRecord,
+} from '../../../schema/trace.js';
 import { formatNodes } from '../../../views/words/words.js';
 import { assumptionNames, assumptionWords } from '../view/own-protocol-words.js';
 import { LinkHistory } from './link-history.js';
