@@ -7,7 +7,8 @@ import { simulate } from '../../src/library.js';
 
 test('a run has a verdict, the answers to its clients and a recording with its faults', () => {
   const run = simulate({ preset: 'replicas', seed: 7, faults: [{ at: '2s', kill: 'r0' }] });
-  expect(run.verdict).toEqual({ holds: true, text: 'no property was violated', violations: [] });
+  const progress = { state: 'holds', text: 'all that was asked for was done' };
+  expect(run.verdict).toEqual({ holds: true, text: 'no property was violated', violations: [], progress });
   expect(run.expectation.holds).toBe(true);
   expect(run.answers.slice(0, 2)).toEqual([
     { client: 'c3', request: 'put A 9', result: 'ok' },
