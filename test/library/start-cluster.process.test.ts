@@ -44,7 +44,10 @@ test('a value outlives every kind of fault, and the recording has the faults and
   // The few messages under the loss may all arrive.
   const { idleFaults = [], ...outcome } = result;
   expect(idleFaults.filter((text) => !text.includes('loss'))).toEqual([]);
-  expect(outcome).toEqual({ seed: 5, verdict: { holds: true, text: 'no property was violated', violations: [] } });
+  // The replica that was cut off may not have caught up.
+  const progress = { state: expect.stringMatching(/^(holds|blocked)$/), text: expect.any(String) };
+  const verdict = { holds: true, text: 'no property was violated', violations: [], progress };
+  expect(outcome).toEqual({ seed: 5, verdict });
   expect(await cluster.stop()).toBe(result);
   await viewer.exit;
   expect(JSON.parse((await run('check', record, '--json')).stdout)).toMatchObject({ state: 'holds', cutShort: false });

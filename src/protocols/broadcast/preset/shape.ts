@@ -203,7 +203,7 @@ export const multicastShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['learned', 'undecided']),
-            '"learned" means that all running learners print every submitted value, in the same order. ' +
+            '"learned" means that all clients are answered and all running learners print every value, in one order. ' +
               '"undecided" means that no value is chosen within the time limit.',
           ),
           'learned',
