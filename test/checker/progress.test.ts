@@ -130,7 +130,10 @@ rules: [{ to: l1, delay: 100ms }]`,
 
 describe('the end of a run, its outcome and the judge agree on what is done', () => {
   const broadcast = (more: string, clients = '{ values: 3, after: 1s }'): string =>
-    `nodes: { proposers: 1, acceptors: 3, learners: 2 }\nclients: [${clients}]\ntransport: { type: multicast }\n${more}`;
+    `nodes: { proposers: 1, acceptors: 3, learners: 2 }
+clients: [${clients}]
+transport: { type: multicast }
+${more}`;
   const log = (more: string): string => `f: 1\nclients: [{ lanes: [[put a 1]], after: 2s }]\n${more}`;
   const decree = (more: string): string =>
     `nodes: { proposers: 1, acceptors: 3, learners: 2 }\nclients: [{ value: 5, after: 1s }]\n${more}`;
