@@ -1,5 +1,6 @@
 /** Finds the commands in the causal past of a violation. The others did not influence it, and can be removed. */
 import type { NodeId } from '../../paxos/ballot.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
 import type { ManualAction, ManualCommand } from './manual-command.js';
 
@@ -16,6 +17,9 @@ export type CausalIndex = {
 type StepId = { readonly node: NodeId | null; readonly incarnation: number; readonly sequence: number };
 
 export const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
+
+export const sendingStepOf = ({ from, incarnation, step }: MessageKey): string =>
+  stepKey({ node: from, incarnation, sequence: step });
 
 /**
  * Returns the commands that happened before the violation, in Lamport's sense. We start from the two steps that prove

@@ -15,11 +15,13 @@ export type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicat
 /**
  * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
  * the same type and ballot will do, since this replay may have chosen other values than the original run.
+ * `hasSameSender` tells whether a message was sent by the same command as in the earlier run.
  */
 export function matchingDatagram(
   inFlight: readonly Datagram[],
   { from, to, message }: DeliveryAction,
   names: MessageNotation,
+  hasSameSender: (datagram: Datagram) => boolean,
 ): Datagram | null {
   const ballot = proposerBallotOf(message);
   const candidates = inFlight.filter(
@@ -32,10 +34,12 @@ export function matchingDatagram(
   if (candidates.length < 2) return candidates[0] ?? null;
   const words = formatMessage(message, names);
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message, names) === words;
-  // Several messages match. In a replicated log or an atomic broadcast, pick the newest. Nodes there resend their
-  // requests, and ignore replies to earlier attempts.
-  if (isSlotMessage(message)) return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
-  return candidates.find(isAlike) ?? candidates[0] ?? null;
+  if (!isSlotMessage(message)) return candidates.find(isAlike) ?? candidates[0] ?? null;
+  // In a replicated log or an atomic broadcast, nodes resend their requests, and ignore replies to earlier attempts. So
+  // it matters which one arrives. If the command that sent it is gone, pick the newest.
+  const same = candidates.filter(hasSameSender);
+  const closest = same.length > 0 ? same : candidates;
+  return closest.findLast(isAlike) ?? closest.at(-1) ?? null;
 }
 
 /**

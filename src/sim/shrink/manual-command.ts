@@ -20,6 +20,10 @@ export type ManualCommand = {
   readonly openedBallot: Ballot | null;
   /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;
+  /** Names the step of the original run that this command repeats. The name survives shrinking. */
+  readonly origin?: string | undefined;
+  /** The `origin` of the command that sent the message. It tells messages apart that look alike, such as resends. */
+  readonly senderOrigin?: string | undefined;
 };
 
 export type ManualAction =

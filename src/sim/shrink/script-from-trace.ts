@@ -19,6 +19,7 @@ import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { sendingStepOf, stepKey } from './causal-past.js';
 import {
   ballotsOpenedBy,
   identityRenaming,
@@ -63,6 +64,8 @@ class TraceReader {
   /** For each node, the position in `#commands` of its latest crash. */
   readonly #crashes = new Map<NodeId, number>();
   readonly #requests: ClientRequest[] = [];
+  /** The `origin` of each step. A step that handles a node's message to itself belongs to the step that sent it. */
+  readonly #origins = new Map<string, string>();
 
   constructor(
     private readonly configuration: ClusterLayout,
@@ -75,7 +78,7 @@ class TraceReader {
   readCommands(trace: readonly TraceRecord[]): readonly ManualCommand[] {
     for (const record of trace) {
       if (record.kind === 'process') this.#process(record.subject, record.event);
-      if (record.kind === 'step') this.#step(record);
+      if (record.kind === 'step') this.#stepWithOrigin(record);
       if (record.kind === 'decree' && this.selection.decree === null) {
         this.#addCommand({ type: 'open-decree', decree: record.decree }, null);
       }
@@ -99,6 +102,16 @@ class TraceReader {
     const isWiped = before !== event.disk;
     if (isWiped) this.#written.delete(node);
     this.#addCommand({ type: 'restart', node, isWiped }, null);
+  }
+
+  #stepWithOrigin(record: StepRecord): void {
+    const { node, cause } = record;
+    const senderOrigin = cause === null ? undefined : this.#origins.get(sendingStepOf(cause));
+    const origin = (cause?.from === node ? senderOrigin : undefined) ?? stepKey(record);
+    this.#origins.set(stepKey(record), origin);
+    const first = this.#commands.length;
+    this.#step(record);
+    for (const command of this.#commands.splice(first)) this.#commands.push({ ...command, origin, senderOrigin });
   }
 
   #step(record: StepRecord): void {

@@ -32,7 +32,7 @@ import {
   type ManualCommand,
   renameAction,
 } from './manual-command.js';
-import { type CausalIndex, stepKey } from './causal-past.js';
+import { type CausalIndex, sendingStepOf, stepKey } from './causal-past.js';
 import { type DeliveryAction, matchingDatagram, matchingTimer, similarDatagram } from './closest-match.js';
 import { presetOfScript, type ShrinkScript } from './script.js';
 
@@ -94,6 +94,8 @@ function performScript(
   const done: ManualCommand[] = [];
   const commandIndexOfStep = new Map<string, number>();
   const sendingStepOfCommand: (string | null)[] = [];
+  const originOfStep = (step: string | null): string | undefined =>
+    done[commandIndexOfStep.get(step ?? '') ?? -1]?.origin;
   /** The ballots that proposers started during the current command. */
   let opened: Ballot[] = [];
   const onRecord = (record: TraceRecord): void => {
@@ -110,6 +112,7 @@ function performScript(
     world,
     isLoose,
     names: { notation: scenarioWordsOf(preset.configuration).notation, ballotText: formatBallot },
+    originOfStep,
     afterRestart: (node) => shrinker?.skipStartupOf?.(world, node),
   };
   /**
@@ -121,14 +124,15 @@ function performScript(
   commandIndexOfStep.clear(); // The steps so far belong to the cluster's startup, not to any command.
   for (const command of commands) {
     opened = [];
-    const did = performAction(stage, renameAction(command.action, names));
+    const did = performAction(stage, renameAction(command.action, names), command.senderOrigin);
     if (did === null) continue;
     discardOldTimers(world);
     const openedBallot = opened.at(-1) ?? null;
     if (openedBallot !== null && command.openedBallot !== null)
       ballots.set(formatBallot(command.openedBallot), openedBallot);
-    done.push({ action: did.action, nth: did.nth, openedBallot });
-    sendingStepOfCommand.push(did.sendingStep);
+    const { action, nth, sendingStep } = did;
+    done.push({ action, nth, openedBallot, origin: command.origin, senderOrigin: originOfStep(sendingStep) });
+    sendingStepOfCommand.push(sendingStep);
   }
   // The end record tells the checker not to wait for missing records.
   judge.fold(createEndRecord('all was played', supervisorRecords, 0));
@@ -139,6 +143,8 @@ type Stage = {
   readonly world: ManualWorld;
   readonly isLoose: boolean;
   readonly names: MessageNotation;
+  /** Returns the `origin` of the command that caused a step of this replay. */
+  originOfStep(step: string): string | undefined;
   afterRestart(node: NodeId): void;
 };
 
@@ -147,7 +153,7 @@ type PerformedCommand = Pick<ManualCommand, 'action' | 'nth'> & { readonly sendi
 const performedAsRequested = (action: ManualAction): PerformedCommand => ({ action, nth: 1, sendingStep: null });
 
 /** Carries out an action. Returns null if it is impossible or has no effect. */
-function performAction(stage: Stage, wanted: ManualAction): PerformedCommand | null {
+function performAction(stage: Stage, wanted: ManualAction, senderOrigin: string | undefined): PerformedCommand | null {
   const { world } = stage;
   const { nodes } = world;
   switch (wanted.type) {
@@ -159,7 +165,7 @@ function performAction(stage: Stage, wanted: ManualAction): PerformedCommand | n
     }
     case 'deliver':
     case 'duplicate':
-      return deliverOrDuplicate(stage, wanted);
+      return deliverOrDuplicate(stage, wanted, senderOrigin);
     case 'timer':
       return expireMatchingTimer(stage, wanted);
     case 'crash':
@@ -186,14 +192,20 @@ function performAction(stage: Stage, wanted: ManualAction): PerformedCommand | n
   }
 }
 
-function deliverOrDuplicate({ world, isLoose, names }: Stage, wanted: DeliveryAction): PerformedCommand | null {
+function deliverOrDuplicate(
+  { world, isLoose, names, originOfStep }: Stage,
+  wanted: DeliveryAction,
+  senderOrigin: string | undefined,
+): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
   // A node whose disk was replaced ignores messages addressed to its old disk. So we pick the message to deliver only
   // from those addressed to its current disk.
   const mail = hasNewDisk(world, wanted.to)
     ? world.inFlight.filter((each) => isForCurrentDisk(world, each))
     : world.inFlight;
-  const exact = matchingDatagram(mail, wanted, names);
+  const hasSameSender = (each: Datagram): boolean =>
+    !isLoose && senderOrigin !== undefined && originOfStep(sendingStepOf(each.key)) === senderOrigin;
+  const exact = matchingDatagram(mail, wanted, names, hasSameSender);
   const datagram = exact === null && isLoose ? similarDatagram(mail, wanted) : exact;
   if (datagram === null) return null;
   const { from, to, message } = datagram;
@@ -204,12 +216,7 @@ function deliverOrDuplicate({ world, isLoose, names }: Stage, wanted: DeliveryAc
   const nth = alike.indexOf(datagram) + 1;
   if (wanted.type === 'deliver') deliverMessage(world, datagram);
   else duplicateMessage(world, datagram);
-  const { incarnation, step } = datagram.key;
-  return {
-    action: { type: wanted.type, from, to, message },
-    nth,
-    sendingStep: stepKey({ node: from, incarnation, sequence: step }),
-  };
+  return { action: { type: wanted.type, from, to, message }, nth, sendingStep: sendingStepOf(datagram.key) };
 }
 
 const hasNewDisk = ({ nodes }: ManualWorld, node: NodeId): boolean =>

@@ -7,15 +7,44 @@ import { removableVoters, withNewIds, withoutNodes, withRenamedNodes } from '../
 import { layoutOfScript, type ShrinkScript } from '../../../sim/shrink/script.js';
 import type { Shrinker } from '../../../sim/shrink/shrinker.js';
 import { slotCommandBudget, slotScriptsOf } from '../../slots/lab/scripts.js';
-import { bootstrapCluster } from './scenario/bootstrap.js';
+import { bootstrapCluster, hasLateMember } from './scenario/bootstrap.js';
 
 export const logShrinker: Shrinker = {
-  scriptsOf: (run) => slotScriptsOf(run, logClusterWords, true),
+  *scriptsOf(run) {
+    for (const { script, keptPart } of slotScriptsOf(run, logClusterWords, true)) {
+      yield { script, keptPart };
+      yield { script: withOwnFounding(script), keptPart };
+    }
+  },
   smallerClusters,
   commandBudget: slotCommandBudget,
   executesValues: true,
-  skipStartup: bootstrapCluster,
+  skipStartup(world) {
+    if (!hasLateMember(world.nodes.options.preset)) bootstrapCluster(world);
+  },
 };
+
+const lateFounderWord = 'late=r0';
+const founder = nodeId(0);
+
+/**
+ * The command `cluster` founds the cluster at once. In a run, replicas may restart or get requests before they know the
+ * members, and then act differently. With a member that starts late, the script repeats the founding as it happened.
+ */
+function withOwnFounding(script: ShrinkScript): ShrinkScript {
+  const start = { action: { type: 'restart', node: founder, isWiped: false }, openedBallot: null, nth: 1 } as const;
+  return { ...script, clusterWords: [...script.clusterWords, lateFounderWord], commands: [start, ...script.commands] };
+}
+
+/** Leaves the founding to `cluster` again. The replay skips the commands of the founding, whose messages are gone. */
+function withoutOwnFounding({ clusterWords, commands, ...script }: ShrinkScript): ShrinkScript {
+  const start = commands.find(({ action }) => action.type === 'restart' && action.node === founder);
+  return {
+    ...script,
+    clusterWords: clusterWords.filter((word) => word !== lateFounderWord),
+    commands: commands.filter((command) => command !== start),
+  };
+}
 
 /** Lists all settings. Of the nodes, only their numbers count. */
 export function logClusterWords(layout: ClusterLayout): readonly string[] {
@@ -35,8 +64,9 @@ export function logClusterWords(layout: ClusterLayout): readonly string[] {
   ];
 }
 
-/** Removes clients, nodes that are waiting to join, and members. */
+/** Removes the founding, clients, nodes that are waiting to join, and members. */
 function* smallerClusters(script: ShrinkScript): Iterable<ShrinkScript> {
+  if (script.clusterWords.includes(lateFounderWord)) yield withoutOwnFounding(script);
   const layout = layoutOfScript(script);
   const { members, joiners } = logSettingsOf(layout);
   const [first, ...others] = layout.clients;
@@ -68,7 +98,10 @@ function withoutNodesOf(script: ShrinkScript, layout: ClusterLayout, gone: reado
   const newIds = new Map([...members, ...joiners, ...clients].map((old, index) => [old, nodeId(index)]));
   return {
     ...script,
-    clusterWords: logClusterWords({ ...layout, clients, log: { ...log, members, joiners, quorums } }),
+    clusterWords: [
+      ...logClusterWords({ ...layout, clients, log: { ...log, members, joiners, quorums } }),
+      ...script.clusterWords.filter((word) => word === lateFounderWord),
+    ],
     commands: withNewIds(script.commands, newIds, nodeOfMemberId),
   };
 }

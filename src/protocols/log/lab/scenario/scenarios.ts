@@ -1,7 +1,6 @@
 /** What the replicated log adds to scenarios. */
 import type { NodeId } from '../../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../../paxos/layout.js';
-import { nodesStartedLater } from '../../../../schema/preset.js';
 import { expectedSyntax } from '../../../../sim/scenario/forged-messages.js';
 import { electionRefusal, submitRefusal } from '../../../../sim/scenario/missing-commands.js';
 import type { ProtocolScenarios } from '../../../../sim/scenario/protocol-scenarios.js';
@@ -16,7 +15,7 @@ import {
 import { countedStartSentence, namedStartSentence } from '../../../../sim/scenario/start-sentences.js';
 import { logMessageSyntaxes, parseLogMessage } from '../../../slots/lab/scenario/message-parser.js';
 import { logNotation } from '../../../slots/lab/scenario/notation.js';
-import { bootstrapCluster } from './bootstrap.js';
+import { bootstrapCluster, hasLateMember } from './bootstrap.js';
 import { parseLogLayout } from './cluster.js';
 import { appliedSlotLines, collideCommand } from './commands.js';
 import { createEarlierMachine } from './earlier-timing.js';
@@ -49,8 +48,7 @@ export const logScenarios: ProtocolScenarios = {
 
 /** Bootstraps the cluster of a replicated log, unless the scenario starts one of the initial members later. */
 function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
-  const late = nodesStartedLater(cluster.preset);
-  if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {
+  if (hasLateMember(cluster.preset)) {
     return commandSucceeded([
       `${ids.map(cluster.label).join(', ')} are running, ` +
         'but the cluster cannot begin work until all its members have started',
