@@ -1,24 +1,24 @@
 /**
  * Measures how soon each broken version is caught, and how many steps remain after shrinking its first failing seed.
- * `npm run bench -- gallery` rewrites the tables of bench/gallery.md. `npm run bench -- gallery NAME...` rewrites only
- * the rows of the named versions.
+ * `npm run bench -- gallery` writes bench/gallery.md. `npm run bench -- gallery NAME...` only prints the rows of the
+ * named versions, so that all rows of the page come from one run.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brokenBroadcastVersions } from '../src/protocols/broadcast/lab/broken-versions.js';
 import { brokenSingleDecreeVersions } from '../src/protocols/decrees/lab/broken-versions.js';
 import { brokenLogVersions } from '../src/protocols/log/lab/broken-versions.js';
-import { createMachine } from '../src/protocols/machines.js';
 import { allBrokenVersions } from '../src/sim/gallery/broken-versions.js';
 import type { BrokenVersion } from '../src/sim/gallery/gallery.js';
-import { breaksAgreement, isOfDecrees, type Kill, killOf } from '../test/sim/gallery/kills.js';
-import { hardlyShown } from '../test/protocols/broadcast/lab/broadcast-swarms.js';
-import { exhibitPreset } from '../test/sim/gallery/exhibit-preset.js';
-import { shownByHandAlone } from '../test/protocols/log/lab/log-swarm-preset.js';
-import { shrinkSeed } from '../src/sim/shrink/shrink.js';
-import { runWithRandomFaults } from '../src/sim/seeds/run-seed.js';
+import {
+  breaksAgreement,
+  isOfDecrees,
+  isSearchedFor,
+  type Kill,
+  killOf,
+  shrinkExhibit,
+} from '../test/sim/gallery/kills.js';
 import { median, print } from './figures.js';
-import { verdictAlone } from '../test/sim/judged.js';
 
 const beginnings = [1, 10_001, 20_001, 30_001, 40_001];
 const seedsMax = 400;
@@ -32,7 +32,7 @@ function medianOf(seeds: readonly (number | null)[]): string {
 }
 
 function rowOf(brokenVersion: BrokenVersion): string {
-  if (shownByHandAlone.has(brokenVersion.name) || hardlyShown.has(brokenVersion.name)) {
+  if (!isSearchedFor(brokenVersion)) {
     const { name, sentence, breaks } = brokenVersion;
     return `| \`${name}\` | ${sentence} | ${breaks} | – | ${commandsOf(brokenVersion)} | – |`;
   }
@@ -55,11 +55,10 @@ function shrunkOf(brokenVersion: BrokenVersion, kills: readonly Kill[]): string 
   if (brokenVersion.breaks === 'progress') return '–'; // Shrinking needs a violating event; a stall has none.
   const seed = firstFailing(kills);
   if (seed === null) return 'no seed failed';
-  const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
-  const outcome = shrinkSeed({ preset, seed, createMachine }, (options) => runWithRandomFaults(options, verdictAlone));
+  const outcome = shrinkExhibit(brokenVersion, seed);
   if (outcome.type === 'not-by-hand') return 'no scenario';
   if (outcome.type !== 'shrunk') return outcome.type;
-  return `${outcome.after.events} (${outcome.property})`;
+  return `${outcome.after.events} (${outcome.property})${outcome.isMinimal ? '' : ', at the limit'}`;
 }
 
 function firstFailing(kills: readonly Kill[]): number | null {
@@ -82,11 +81,14 @@ to trigger that bug (\`src/protocols/NAME/lab/bug-setups.ts\`).
 - *Seeds until violated* is the number of seeds that we tried until a run violated that property.
 - *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
 - We also shrink the first failing run: we remove events for as long as the run still fails. The last column shows how
-  many events are left, and which property the short run violates.
+  many events are left, and which property the short run violates. *At the limit* means that the shrinker used up its
+  attempts, so a shorter run may exist.
 - A dash means that we did not measure this number. For example, we do not shrink runs in which the cluster gets stuck.
 
 We search for each bug ${beginnings.length} times, and show the median of the results.
 A search tries up to ${seedsMax} consecutive seeds. The searches begin at the seeds ${beginnings.join(', ')}.
+All rows come from one run of version ${version}, on ${today}. The runs are simulated, so the counts are the same
+on every machine. Any change to a protocol changes the run of each seed, and so the counts.
 
 ## Single decrees
 
@@ -119,23 +121,19 @@ ${tableOf(brokenBroadcastVersions, rows)}
 const tableOf = (brokenVersions: readonly BrokenVersion[], rows: ReadonlyMap<string, string>): string =>
   brokenVersions.flatMap(({ name }) => rows.get(name) ?? []).join('\n');
 
-/** Returns the table rows that the page already has, keyed by the name of the broken version. */
-function rowsOn(text: string): Map<string, string> {
-  const rows = new Map<string, string>();
-  for (const line of text.split('\n')) {
-    const [, name] = /^\| `([a-z0-9-]+)` \|/.exec(line) ?? [];
-    if (name !== undefined) rows.set(name, line);
-  }
-  return rows;
-}
-
 const [, , root = '.', ...names] = process.argv;
-const file = join(root, 'bench', 'gallery.md');
-const rows = rowsOn(readFileSync(file, 'utf8'));
+const unknown = names.find((name) => !allBrokenVersions.some((each) => each.name === name));
+if (unknown !== undefined) {
+  process.stderr.write(`bench: expected a name that "paxos-tui gallery" lists, found "${unknown}"\n`);
+  process.exit(2);
+}
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+const today = new Date().toISOString().slice(0, 10);
+const rows = new Map<string, string>();
 for (const brokenVersion of allBrokenVersions) {
   if (names.length > 0 && !names.includes(brokenVersion.name)) continue;
   const row = rowOf(brokenVersion);
   rows.set(brokenVersion.name, row);
   print(row);
-  writeFileSync(file, page(rows));
 }
+if (names.length === 0) writeFileSync(join(root, 'bench', 'gallery.md'), page(rows));

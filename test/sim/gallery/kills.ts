@@ -8,8 +8,15 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { BrokenVersion } from '../../../src/sim/gallery/gallery.js';
 import { runWithRandomFaults, type SeedResult } from '../../../src/sim/seeds/run-seed.js';
+import { type ShrinkOutcome, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
+import { hardlyShown } from '../../protocols/broadcast/lab/broadcast-swarms.js';
+import { shownByHandAlone } from '../../protocols/log/lab/log-swarm-preset.js';
 import { exhibitPreset } from './exhibit-preset.js';
 import { verdictAlone } from '../judged.js';
+
+/** False for a bug that random schedules hardly ever reveal. */
+export const isSearchedFor = ({ name }: BrokenVersion): boolean =>
+  !shownByHandAlone.has(name) && !hardlyShown.has(name);
 
 export const isOfDecrees = ({ name }: BrokenVersion): boolean =>
   brokenSingleDecreeVersions.some((each) => each.name === name);
@@ -45,4 +52,10 @@ export function runExhibit(brokenVersion: BrokenVersion, seed: number, isWrong: 
   const schedule = labOf(preset.configuration).scheduleFor?.(brokenVersion.name);
   if (schedule === undefined) throw new Error(`${brokenVersion.name} has no random faults`);
   return runWithRandomFaults({ preset, seed, createMachine, onRecord: () => {}, schedule }, verdictAlone);
+}
+
+/** Shrinks the run that `runExhibit` gives for this seed. */
+export function shrinkExhibit(brokenVersion: BrokenVersion, seed: number): ShrinkOutcome {
+  const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
+  return shrinkSeed({ preset, seed, createMachine }, (options) => runWithRandomFaults(options, verdictAlone));
 }

@@ -10,16 +10,14 @@ import type { LogBugName } from '../../../../src/paxos/bugs.js';
 import { notationOf } from '../../../../src/protocols/scenarios.js';
 import { guessSlotCauses } from '../../../../src/protocols/slots/lab/scripts.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
-import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
+import { shrinkExhibit } from '../../../sim/gallery/kills.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { moveOfCommand } from '../../../../src/sim/shrink/manual-command.js';
 import { formatMove } from '../../../../src/sim/scenario/move.js';
 import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js';
 import { layoutOfScript, scenarioText } from '../../../../src/sim/shrink/script.js';
-import { type ShrunkSeed, shrinkSeed } from '../../../../src/sim/shrink/shrink.js';
+import type { ShrunkSeed } from '../../../../src/sim/shrink/shrink.js';
 import { commandsFromTrace, wholeTrace } from '../../../../src/sim/shrink/script-from-trace.js';
-import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
-import { verdictAlone } from '../../../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const longer: readonly [LogBugName, number][] = [
@@ -28,16 +26,14 @@ const longer: readonly [LogBugName, number][] = [
   ['proposes-over-reports', 4],
 ];
 
-/** Shrinks the first failing seed that can be replayed as scenario commands. Not every run with a clock can. */
+/** Shrinks the first failing seed. */
 function shrinkFirst(quirk: LogBugName): ShrunkSeed {
-  const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
   for (let seed = 1; seed <= 100; seed++) {
-    const outcome = shrinkSeed({ preset, seed, createMachine }, (options) =>
-      runWithRandomFaults(options, verdictAlone),
-    );
+    const outcome = shrinkExhibit(brokenVersionOf(quirk), seed);
     if (outcome.type === 'shrunk') return outcome;
+    if (outcome.type === 'not-by-hand') throw new Error(`${quirk}: seed ${seed} fails, but gives no scenario`);
   }
-  throw new Error(`${quirk}: none of 100 seeds fails by hand`);
+  throw new Error(`${quirk}: none of 100 seeds fails`);
 }
 
 describe('a failing seed of a log shrinks to a short scenario with the same violation', () => {
