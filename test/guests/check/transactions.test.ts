@@ -340,6 +340,40 @@ test.each<[string, readonly Transaction[]]>([
   expect(violationsOf(history, 'read-uncommitted', true)).toMatchObject([{ property: 'nothing-invented' }]);
 });
 
+// In each history, `second` is the value of a second write. If it is 1 again, a read of 1 may have seen either write.
+// A write of yet another value follows, which must not make the checker forget that.
+test.each<[string, (second: number) => readonly Transaction[]]>([
+  [
+    'a refused write',
+    (second) => inTurn(['done', put(x, 1)], ['failed', put(x, second)], ['done', get(x, second)], ['done', put(x, 3)]),
+  ],
+  [
+    'a refused append',
+    (second) =>
+      inTurn(
+        ['done', add(x, 1)],
+        ['failed', add(x, second)],
+        ['open', add(x, 3)],
+        ['done', list(x, ...new Set([1, second]))],
+      ),
+  ],
+  [
+    'an intermediate write',
+    (second) => atOnce(['done', put(x, 1)], ['done', put(x, second), put(x, 3)], ['done', get(x, second)]),
+  ],
+  ['its own later write', (second) => inTurn(['done', put(x, 1)], ['done', get(x, second), put(x, second), put(x, 3)])],
+])('a read is not accused of seeing %s if another transaction wrote the same value', (_, historyWith) => {
+  const isAccusedIn = (history: readonly Transaction[]): boolean =>
+    violationsOf(history, 'strict-serializable', hasListsIn(history)).length > 0;
+  expect(isAccusedIn(historyWith(1))).toBe(false);
+  expect(isAccusedIn(historyWith(2))).toBe(true);
+});
+
+test('a value that is written twice excuses nothing on another key', () => {
+  const history = inTurn(['done', put(x, 1), put(x, 1)], ['failed', put(y, 1)], ['done', get(y, 1)]);
+  expect(violationsOf(history, 'read-committed', false)).toMatchObject([{ property: 'read-committed' }]);
+});
+
 describe.each([
   ['lists', true],
   ['registers', false],

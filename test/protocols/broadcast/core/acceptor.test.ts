@@ -1,0 +1,69 @@
+/** Which slots an acceptor of a broadcast takes for decided. A leader's word holds only for votes in its own ballot. */
+import { expect, test } from 'vitest';
+import { decreeNumber } from '../../../../src/paxos/ballot.js';
+import { nodeInGroup } from '../../../../src/paxos/settings/groups.js';
+import {
+  type Acceptor,
+  createAcceptor,
+  handleAccept,
+  handleHeartbeat,
+  handlePrepare,
+} from '../../../../src/protocols/broadcast/core/acceptor.js';
+
+const [self, proposer] = [nodeInGroup('acceptors', 1), nodeInGroup('proposers', 1)];
+const zero = decreeNumber(0);
+const members = [{ node: self, seat: self, disk: 'a' }];
+const configuration = { number: 0, from: zero, members, quorums: { phase1: 1, phase2: 1 } };
+
+type Move = (acceptor: Acceptor) => void;
+
+const ballotOf = (round: number) => ({ round, node: proposer });
+const prepare =
+  (round: number): Move =>
+  (acceptor) =>
+    handlePrepare(
+      acceptor,
+      proposer,
+      'p',
+      { type: 'slot-prepare', ballot: ballotOf(round), from: zero, configuration },
+      [],
+    );
+const accept =
+  (round: number, slot: number, decidedBelow = 0): Move =>
+  (acceptor) => {
+    const [ballot, first, decided] = [ballotOf(round), decreeNumber(slot), decreeNumber(decidedBelow)];
+    handleAccept(acceptor, proposer, 'p', { type: 'slot-accept', ballot, first, values: [`v${slot}`], decided }, []);
+  };
+const heartbeat =
+  (round: number, decidedBelow: number): Move =>
+  (acceptor) =>
+    handleHeartbeat(
+      acceptor,
+      'p',
+      { type: 'heartbeat', ballot: ballotOf(round), nonce: 1, decided: decreeNumber(decidedBelow) },
+      [],
+    );
+
+test.each<[string, boolean, readonly Move[]]>([
+  ['a vote alone', false, [accept(1, 0)]],
+  ['a vote, then the word of its leader', true, [accept(1, 0), heartbeat(1, 1)]],
+  ['a vote, then that word in the next accept', true, [accept(1, 0), accept(1, 1, 1)]],
+  ['the word of a leader, then its late accept', true, [heartbeat(1, 1), accept(1, 0)]],
+  ['the word of a leader, an older word, then its late accept', true, [heartbeat(1, 1), heartbeat(1, 0), accept(1, 0)]],
+  ['the word of a leader about no slot, then its accept', false, [heartbeat(1, 0), accept(1, 0)]],
+  ['the word of a leader, then a vote in a later ballot', false, [heartbeat(1, 1), prepare(2), accept(2, 0)]],
+  ['a vote, then the word of a later leader', false, [accept(1, 0), prepare(2), heartbeat(2, 1)]],
+  ['a vote, then the word of a leader that was replaced', false, [accept(1, 0), prepare(2), heartbeat(1, 1)]],
+  ['a decision, then a vote in a later ballot', true, [accept(1, 0), heartbeat(1, 1), prepare(2), accept(2, 0)]],
+])('after %s, slot 0 is decided: %s', (_, isDecided, moves) => {
+  const acceptor = createAcceptor({
+    self,
+    groupMembers: { clients: [], proposers: [], acceptors: [], learners: [] },
+    bugs: new Set(),
+    acceptorsMax: 1,
+    sizeLimits: { batchLength: 100, messageLength: 100 },
+  });
+  acceptor.disk = 'a';
+  for (const move of [prepare(1), ...moves]) move(acceptor);
+  expect(acceptor.slots.get(zero)?.isDecided).toBe(isDecided);
+});
