@@ -19,21 +19,7 @@ test.each([
   expect(parseSeedRange(text)).toEqual(range);
 });
 
-const unreadable = [
-  '1-50',
-  [1, 50],
-  '9..2',
-  '',
-  '1..',
-  '1..1e3',
-  '1..4294967296',
-  0,
-  -3,
-  1.5,
-  Number.NaN,
-  null,
-  {},
-];
+const unreadable = ['1-50', [1, 50], '9..2', '', '1..', '1..1e3', '1..4294967296', 0, -3, 1.5, Number.NaN, null, {}];
 
 test.each(unreadable.map((seeds) => ({ seeds: seeds as never })))('the library refuses seeds: $seeds', ({ seeds }) => {
   expect(() => simulate({ preset: 'run3', seeds })).toThrow(/^seeds: expected .*, found /);
