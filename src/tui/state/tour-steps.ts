@@ -277,7 +277,8 @@ export const tourSteps: readonly TourStep[] = [
       name: 'skip-slot',
       isSimulated: true,
       // Three replicas and the values A and B fit on 80x24. The leader dies once its first proposal has gone to all.
-      set: ['f=1', 'batch=1', 'clients=[{lanes: [[A]]}, {lanes: [[B]]}]', 'crashes.0.nth=4'],
+      // With this seed, no client resends its command into a second slot.
+      set: ['seed=3', 'f=1', 'batch=1', 'clients=[{lanes: [[A]]}, {lanes: [[B]]}]', 'crashes.0.nth=4'],
       pausesAt: 'slot-accept',
     },
     task:

@@ -112,14 +112,14 @@ describe('after four commands', async () => {
 test("the tour's hole in the log has three replicas and the values A and B, and a no-op fills it", async () => {
   const setup = findStep('no-op')?.setup;
   if (setup?.type !== 'preset') return expect.fail('the task has no preset');
-  const facts = factsOf(feedOf(await recordsOf(setup.name, { untilMs: 30_000, overrides: setup.set ?? [] })));
+  const facts = factsOf(feedOf(await recordsOf(setup.name, { seed: 3, untilMs: 30_000, overrides: setup.set ?? [] })));
   const rows = paintedOf(facts, 78, 11)
     ?.rows.slice(-4)
-    .map((row) => row.trim().split(/ +/).slice(0, 4).join(' '));
+    .map((row) => row.trim().split(/ +/).slice(0, 5).join(' '));
   expect(rows).toEqual([
-    'slot 0 1 2',
+    'slot 0 1 2 3',
     expect.stringMatching(/^r0 · /),
-    ...['r1', 'r2'].map((name) => expect.stringMatching(`^${name} no-op (?:A B|B A)$`)),
+    ...['r1', 'r2'].map((name) => expect.stringMatching(`^${name} no-op (?:A B|B A) ·$`)),
   ]);
 });
 

@@ -389,11 +389,19 @@ function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void
   sendHeartbeats(replica, leader, effects);
   effects.push(setTimer({ type: 'heartbeat', ballot }, logTimerWaits.heartbeat, 0));
   // The first leader of a cluster replaces nobody, so no client is stuck with its predecessor.
-  if (ballot.round > 1) tellWaitingClients(replica, effects);
+  leader.hasClientsToTell = ballot.round > 1;
+  tellWaitingClients(replica, effects);
 }
 
-/** Tells the clients that have lately asked in vain who leads, so that they need not wait for their timers. */
-function tellWaitingClients({ redirectedClients: { clients, tick }, self }: Replica, effects: Effect[]): void {
+/**
+ * Tells the clients that have lately asked in vain who leads, so that they need not wait for their timers. A leader
+ * first applies the slots that it has adopted. Otherwise their commands would be resent, and get a second slot.
+ */
+export function tellWaitingClients(replica: Replica, effects: Effect[]): void {
+  const { leader, scout, learner, redirectedClients, self } = replica;
+  if (leader?.hasClientsToTell !== true || scout === null || learner.appliedBelow < scout.endSlot) return;
+  leader.hasClientsToTell = false;
+  const { clients, tick } = redirectedClients;
   for (const [session, { client, lastRedirectTick }] of clients) {
     if (tick - lastRedirectTick <= waitingClientTicksMax)
       effects.push(send([client], { type: 'redirect', session, leader: self }));

@@ -36,6 +36,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     lastMissingLogReport: '',
     ackedRoundAtLastCheck: null,
     lackedRepliesAtLastCheck: false,
+    hasClientsToTell: false,
     unpromisedConfigurationNumber: null,
     appliedAtLastCheck: null,
     voteWait: null,

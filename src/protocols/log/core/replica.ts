@@ -78,6 +78,7 @@ import {
   resetElectionTimer,
   startPreVote,
   stepDownIfPreempted,
+  tellWaitingClients,
   tryBecomeLeader,
   recordPromisePart,
 } from './election.js';
@@ -167,6 +168,7 @@ function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (replica.leader === null && replica.scout !== null) tryBecomeLeader(replica, replica.scout, effects);
   proposeNext(replica, effects);
   serveReads(replica, effects);
+  tellWaitingClients(replica, effects);
 }
 
 /** After a membership change, sends the prepare for our current ballot to the new members. */

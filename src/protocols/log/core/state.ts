@@ -287,6 +287,8 @@ export type Leader = {
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /** Whether the previous run of `checkQuorum` found too few replies. */
   lackedRepliesAtLastCheck: boolean;
+  /** Whether the waiting clients have yet to be told that this replica leads. */
+  hasClientsToTell: boolean;
   /**
    * After a membership change, the leader needs a quorum of promises from the new members. If the last `checkQuorum`
    * found no such quorum, this field is the configuration's `number`; otherwise null. The leader steps down after two

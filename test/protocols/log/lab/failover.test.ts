@@ -50,6 +50,27 @@ test.each([0, 300])('a leader that is killed %i ms after a write is replaced wit
   expect(times.at(-1)).toBeLessThanOrEqual(850);
 });
 
+test('a command that the new leader adopts is answered in time, and seldom gets a second slot', () => {
+  const slotCounts = seeds.map((seed) => {
+    const cluster = serving(seed);
+    const { world, leader, records } = cluster;
+    const slots = () =>
+      records
+        .flatMap((record) => (record.kind === 'step' ? record.effects : []))
+        .flatMap((effect) => (effect.type === 'propose' && effect.proposal.value.includes('a 2') ? effect.decree : []));
+    world.propose(client, 'put a 2', null);
+    while (slots().length === 0) world.advance();
+    const killedAtMs = world.nowMs();
+    world.act({ type: 'kill', node: leader });
+    runToAnswers(cluster, 2);
+    expect(world.nowMs() - killedAtMs, `seed ${seed}`).toBeLessThanOrEqual(850);
+    runFor(cluster, 100);
+    return new Set(slots()).size;
+  });
+  // The client's own timer may still resend the command while its slot is open.
+  expect(slotCounts.filter((count) => count > 1).length).toBeLessThan(seeds.length / 5);
+});
+
 test('replicas for which any accept defers the election take two timeouts', () => {
   expect(failoversMs(0, createEarlierMachine).at(-1)).toBeGreaterThan(1200);
 });

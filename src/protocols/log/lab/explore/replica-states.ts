@@ -418,6 +418,7 @@ const ignoredFields: ReadonlySet<string> = new Set<ReplicaField>([
   'appliedAtLastTick',
   'appliedAtLastCheck',
   'lackedRepliesAtLastCheck',
+  'hasClientsToTell',
   'voteWait',
   'isCatchingUp',
   'peersDecidedBelow',
