@@ -75,7 +75,7 @@ const feeds = new Map<string, { readonly held: RecordFeed; readonly shelved: Rec
 
 beforeAll(async () => {
   for (const preset of presets) {
-    const file = await recordedRun(preset, 6_000);
+    const file = await recordedRun(preset, preset === 'bank' ? 7_000 : 6_000);
     feeds.set(preset, { held: await feedOf(file, Number.POSITIVE_INFINITY), shelved: await feedOf(file, 0) });
   }
 });
