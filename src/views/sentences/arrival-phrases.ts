@@ -42,7 +42,7 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
     case 'redirect':
       return message.leader === null
         ? `${names} must ask again: ${from} knows no leader`
-        : `${names} ${verb('hear')} that ${from} takes ${labelIn(run, message.leader)} for the leader`;
+        : `${names} ${verb('hear')} from ${from} that ${labelIn(run, message.leader)} leads`;
     case 'client-reply':
       return `${names} ${verb('get')} a late answer from ${from}`;
     case 'submit-ack':
