@@ -174,6 +174,7 @@ vi.mock('../../src/cluster/live-session.js', () => ({
       keepTrace: (file: string) => standIns.given.push(file),
       recordingProblem: () => null,
       runningMs: () => 0,
+      isRestarting: () => false,
       subscribe(listener: (records: readonly TraceRecord[]) => void) {
         listener(standIns.records);
         return () => {};

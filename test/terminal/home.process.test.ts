@@ -76,11 +76,11 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('a scenario of friends opens in the playground, and a log scenario as a recording', async () => {
     open('duels-end-by-backing-off');
-    await terminal.until(/SAFE +· play duels-end-by-backing-off/);
+    await terminal.until(/SAFE .* play duels-end-by-backing-off/);
     terminal.press('P');
     await isHome();
     open('a-new-leader-fills-holes-with-no-ops');
-    await terminal.until(/a-new-leader-fills-holes-with-no-ops · replay/);
+    await terminal.until(/a-new-leader-fills-holes-with-no-ops · (?:replay · )? event \d+ of/);
     terminal.press('P');
     await isHome();
   });

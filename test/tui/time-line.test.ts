@@ -69,8 +69,10 @@ test('a stop is marked, unless it is part of the end of the run', () => {
     event: exited,
   } as const;
   timeMarks.fold({ ...stop, subject: nodeId(0), atMs: 5_000 }, 1);
-  timeMarks.fold({ ...stop, subject: nodeId(1), atMs: 9_000 }, 2);
-  timeMarks.fold(createEndRecord('the run was ended', 3, 9_050), 3);
+  const shutdown = { type: 'ending', how: 'stop', isShutdown: true } as const;
+  timeMarks.fold({ ...stop, event: shutdown, subject: nodeId(1), atMs: 8_990 }, 2);
+  timeMarks.fold({ ...stop, subject: nodeId(1), atMs: 9_000 }, 3);
+  timeMarks.fold(createEndRecord('the run was ended', 4, 9_050), 4);
   expect([...timeMarks.marks]).toEqual([{ kind: 'node-fault', atMs: 5_000, event: 1 }]);
 });
 
