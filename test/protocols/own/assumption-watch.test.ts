@@ -39,6 +39,7 @@ test.each<[string, readonly TraceRecord[], RegExp]>([
   ],
   ['all nodes are killed', [...records, ...endings('kill')], /n0 and n1 were down$/],
   ['a datagram vanishes', [...records.filter((r) => !isArrival(r)), ...endings('stop')], /n0 to n1 never arrived$/],
+  ['an earlier copy is reported late', [...records, ...endings('kill'), ...records.filter(isArrival)], /twice$/],
 ])('%s', (_name, trace, sentence) => {
   expect(String(leftIn(trace))).toMatch(sentence);
 });

@@ -37,6 +37,7 @@ export class AssumptionWatch {
   #isShuttingDown = false;
   /** The nodes that were ever down or paused before the end, and so may have missed messages. */
   readonly #disturbed: Set<NodeId>;
+  #leaveCount = 0;
   #isPaused = false;
   #unpausedSinceMs = 0;
 
@@ -45,7 +46,7 @@ export class AssumptionWatch {
   }
 
   get version(): number {
-    return this.#assumptions === noAssumptions ? 0 : this.#left === null ? 1 : 2;
+    return this.#assumptions === noAssumptions ? 0 : 1 + this.#leaveCount;
   }
 
   /** A violation that came before the run left the assumptions shows a bug, and is not put off. */
@@ -58,7 +59,7 @@ export class AssumptionWatch {
 
   fold(record: TraceRecord): void {
     if (this.#early !== null) this.#foldEarly(record, this.#early);
-    else if (this.#assumptions === noAssumptions || this.#left !== null) return;
+    else if (this.#assumptions === noAssumptions || record.atMs >= (this.#left?.atMs ?? Infinity)) return;
     else if (record.kind === 'step') this.#foldStep(record);
     else if (record.kind === 'process') this.#foldProcess(record);
     else if (record.kind === 'pause')
@@ -141,9 +142,12 @@ export class AssumptionWatch {
     }));
   }
 
+  /** The earliest departure counts. The records of real processes do not come in the order of their times. */
   #leave(names: readonly (keyof Assumptions)[], atMs: number, what: string): void {
     const assumed = names.map((name) => assumptionWords(name, this.#assumptions)).join(' with ');
-    this.#left ??= {
+    if (atMs >= (this.#left?.atMs ?? Infinity)) return;
+    this.#leaveCount++;
+    this.#left = {
       atMs,
       text: `the run left the assumption of ${assumed} at ${(atMs / 1000).toFixed(3)} s: ${what}`,
     };
