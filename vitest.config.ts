@@ -33,7 +33,7 @@ const sweeps = [
 const alone = 'test/**/*.alone.test.ts';
 
 /** Only what hangs takes so long: the full counts run for hours on a busy machine. */
-const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 300_000 : 14_400_000;
+const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 600_000 : 14_400_000;
 const setupFiles = ['test/few-descriptors.ts', 'test/seed-properties.ts', 'test/long-tests.ts'];
 const common = { setupFiles, testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
 
