@@ -100,6 +100,11 @@ test('an outdated leader may propose a value for a slot that a newer leader has 
   expect(verdict.violations).toEqual([]);
 });
 
+test('a read may have one answer from the leader, and another from the log', () => {
+  const { verdict } = seedRunners.strokes({ preset: logOf(3), seed: 188, createMachine, onRecord: () => {} });
+  expect(verdict.violations).toEqual([]);
+});
+
 /** `shownBy` is the first seed that exposes the bug. */
 const caught: readonly (readonly [LogBugName | BroadcastBugName, Preset, shownBy: number])[] = [
   ['claims-above-its-ballot', logOf(5), 88],
@@ -108,7 +113,7 @@ const caught: readonly (readonly [LogBugName | BroadcastBugName, Preset, shownBy
   ['founds-twice', logOf(3), 7],
   ['believes-any-run', logOf(3, 2), 10],
   ['raises-mark-at-restart', logOf(3), 325],
-  ['answers-end-once', logOf(3), 46],
+  ['answers-end-once', logOf(3), 466],
   ['trusts-its-session-id', logOf(3), 13],
   ['founds-on-timeout', logOf(1, 2), 48],
   ['keeps-losing-table', broadcast, 13],

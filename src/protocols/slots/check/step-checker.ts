@@ -54,6 +54,8 @@ export class StepChecker {
   /** The slot in which each command was decided, by session and sequence number. */
   readonly #slotsByCommand = new Map<string, Slot>();
   readonly #answers = new Map<string, string>();
+  /** The reads that a leader has answered without a slot. */
+  readonly #servedReads = new Set<string>();
   readonly #answeredBeforeRead = new Map<string, Slot>();
   /** Maps a replica's disk id to the first slot that the replica has not yet reported as applied. */
   readonly #appliedByDisk = new Map<string, Slot>();
@@ -152,6 +154,7 @@ export class StepChecker {
       case 'respond':
         return this.#recordResponse(effect);
       case 'read-served': {
+        this.#servedReads.add(commandKeyOf(effect));
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
           `a read returned stale data. The command in slot ${floor - 1} completed before the read began, but the ` +
@@ -306,9 +309,10 @@ export class StepChecker {
   #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): StepFinding | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
-      // A request that went through the log must get the same result at every retry. Reads bypass the log, so a retried
-      // read may see newer data.
-      const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
+      // A request that went through the log must get the same result at every retry. A read that bypasses the log may
+      // see newer data when it is retried, also if the retry gets a slot.
+      const isFixed = this.#slotsByCommand.has(key) && !this.#servedReads.has(key);
+      const before = isFixed ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return {
           property: 'executed-once',
