@@ -62,6 +62,8 @@ export type ProtocolFinding =
     }
   /** What a failed `assert` said. The violation of this invariant follows. */
   | { readonly type: 'assertion-failed'; readonly invariant: string; readonly text: string }
+  /** The violation of this invariant follows, and needs these nodes besides the one that took the step. */
+  | { readonly type: 'culprits'; readonly invariant: string; readonly others: readonly NodeId[] }
   /** The goal is not reached, for a reason that the protocol need not answer for. */
   | { readonly type: 'goal-excused'; readonly cause: GoalExcuse }
   /**

@@ -5,7 +5,7 @@
 import { pushAll } from '../collections/long-lists.js';
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import type { Judge } from '../checker/judge.js';
-import { subject, type Verdict, type Violation } from '../checker/verdict/verdict.js';
+import { proofOf, subject, type Verdict, type Violation } from '../checker/verdict/verdict.js';
 import type { StoredRecords } from '../schema/session.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
 import type { EventLog } from '../views/sentences/event-log.js';
@@ -260,7 +260,7 @@ export class Timeline {
     const senders: number[] = [];
     const nodes: NodeId[] = [];
     let decree = reportedDecreeOf(violation);
-    for (const { node, incarnation, sequence, atMs, text, [subject]: about } of violation.evidence) {
+    for (const { node, incarnation, sequence, atMs, text, [subject]: about } of proofOf(violation)) {
       const event = this.#eventOfRecord({ node, incarnation, sequence }, this.eventAtTime(atMs));
       const record = event === null ? null : this.#records.recordAt(event);
       if (event === null || record === null) continue;

@@ -60,6 +60,8 @@ export type EvidenceSubject = {
   readonly slot?: number | undefined;
   /** The nodes involved, such as the members of a quorum. May omit the node that is already in `Evidence.node`. */
   readonly nodes?: readonly NodeId[];
+  /** Whether the violation needs this node. If any evidence says so, the rest of it is only background. */
+  readonly isCulprit?: true;
 };
 
 /** The key under which `Evidence` stores its `EvidenceSubject`. A symbol keeps the field out of JSON output. */
@@ -81,6 +83,15 @@ export type Violation = {
   /** The records that contradict each other. For hosted programs, there may be more than two. */
   readonly evidence: readonly [Evidence, Evidence, ...Evidence[]];
 };
+
+export const culpritEvidenceOf = ({ evidence }: Violation): readonly Evidence[] =>
+  evidence.filter((each) => each[subject]?.isCulprit);
+
+/** The evidence without its background. */
+export function proofOf(violation: Violation): readonly Evidence[] {
+  const ofCulprits = culpritEvidenceOf(violation);
+  return ofCulprits.length > 0 ? ofCulprits : violation.evidence;
+}
 
 export type Verdict = {
   readonly state: 'holds' | 'violated' | 'unknown';

@@ -1,4 +1,5 @@
 /** The frame under the picture that tells a lecture, a scenario or a violation, one step at a time. */
+import { proofOf } from '../../checker/verdict/verdict.js';
 import { maxOf } from '../../collections/long-lists.js';
 import { getOrAdd } from '../../collections/update.js';
 import { printable } from '../../views/words/printable.js';
@@ -31,7 +32,8 @@ export function storyRowsOf(state: State): number {
   const byWidth = longestTexts.get(steps) ?? new Map<number, number>();
   longestTexts.set(steps, byWidth);
   const longest = getOrAdd(byWidth, columns, () => maxOf(steps.map(({ text }) => wrapped(text, columns).length)));
-  const wanted = Math.max(textRowsMin, evidence === null ? longest : longest + 2);
+  const culpritRows = evidence?.steps[evidence.index]?.culpritTexts?.flatMap((text) => wrapped(text, columns - 2));
+  const wanted = Math.max(textRowsMin, evidence === null ? longest : longest + Math.max(2, culpritRows?.length ?? 0));
   return frameRows + Math.min(wanted, Math.floor(rows / 3) - frameRows);
 }
 
@@ -40,10 +42,15 @@ function storyLines(guide: Guide, { columns, evidence }: State, facts: RunFacts,
   const { text = '', event = null } = guide.steps[guide.index] ?? {};
   const lines = wrapped(text, columns);
   const violation = shownViolation(facts);
-  const proof = (violation?.evidence ?? []).flatMap((each) =>
+  if (violation === null) return lines;
+  const proving = proofOf(violation);
+  const proof = proving.flatMap((each) =>
     wrapped(each.text, columns - 2).map((line, index) => bad(`${index === 0 ? '!' : ' '} ${line}`)),
   );
-  if (violation === null || evidence !== null || event === null) return [...lines, ...proof];
+  const background = violation.evidence
+    .filter((each) => !proving.includes(each))
+    .flatMap((each) => wrapped(each.text, columns - 2).map((line) => dim(`  ${line}`)));
+  if (evidence !== null || event === null) return [...lines, ...proof, ...background];
   const isNew = maxOf(facts.events.eventsOfEvidence(violation).proof, 0) > (guide.steps[guide.index - 1]?.event ?? 0);
   return isNew && lines.length + proof.length <= room ? [...lines, ...proof] : lines;
 }

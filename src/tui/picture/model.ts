@@ -64,6 +64,8 @@ export type Card = {
   readonly presence: 'up' | 'paused' | 'dead' | 'absent';
   /** What is wrong with the node, such as "killed" or "loss 20%". */
   readonly trouble: Span | null;
+  /** Whether the violation on the screen needs this node (`violation.ts`). Its frame is red then. */
+  readonly isCulprit?: boolean;
   /** The node's part at the moment, such as "leader" or "phase 2". */
   readonly standing: Span | null;
   /** Stands behind the name on the frame: a proposer's ballot. */

@@ -24,7 +24,7 @@ const frameLooks: { readonly [Presence in Card['presence']]: LookName | null } =
 function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelected, values }: CardContext): void {
   const { x, y, width, height } = place;
   const [topLeft, topRight, bottomLeft, bottomRight, level = '', upright = ''] = isSelected ? '┏┓┗┛━┃' : '╭╮╰╯─│';
-  const look = frameLooks[card.presence] ?? (isSelected ? 'plain' : 'faint');
+  const look = frameLooks[card.presence] ?? (card.isCulprit ? 'bad' : isSelected ? 'plain' : 'faint');
   grid.put(x, y, `${topLeft}${level.repeat(width - 2)}${topRight}`, look);
   grid.put(x, y + height - 1, `${bottomLeft}${level.repeat(width - 2)}${bottomRight}`, look);
   const afterName = grid.put(x + 1, y, ` ${card.name} `, card.presence === 'dead' ? 'bad' : 'bold', width - 2);
@@ -151,7 +151,11 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
   const isUp = presence === 'up';
   const lead = isUp && card.isLeader ? standing : null;
   const head = lead ?? trouble;
-  const mark = isUp ? (trouble === null ? null : span('!', 'warn')) : span(presenceMarks[presence], trouble?.look);
+  const mark = isUp
+    ? trouble === null
+      ? null
+      : span('!', card.isCulprit ? 'bad' : 'warn')
+    : span(presenceMarks[presence], trouble?.look);
   const headed = (first: Span | null, spans: readonly Span[]): readonly Span[] =>
     first === null ? spans : [first, span(' '), ...spans];
   const fits = (spans: readonly Span[]): boolean => spansWidth(spans) <= room;

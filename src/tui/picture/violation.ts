@@ -1,17 +1,18 @@
 /** What a violation adds to the picture of any protocol: its values are marked as wrong, and a line names the rule. */
-import { type PropertyName, subject, type Violation } from '../../checker/verdict/verdict.js';
+import { culpritEvidenceOf, type PropertyName, subject, type Violation } from '../../checker/verdict/verdict.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { propertySentenceOf } from '../../protocols/checkers.js';
 import { reportedDecreeOf } from '../../timeline/evidence.js';
 import { decisionUnitIn, type RunFacts } from '../state/facts.js';
 import { progressOf } from './cards.js';
-import type { Card, CardRow, CellLog, Picture, Span } from './model.js';
+import { type Card, type CardRow, type CellLog, type Picture, type Span, span } from './model.js';
 
 /** What a rule is about: the values of one slot or decree, an acceptor's promise, or a client's answer. */
 type Topic = 'value' | 'promise' | 'answer';
 type Rule = readonly [text: string, ...topics: readonly Topic[]];
 
 const noRule: Rule = [''];
+const culpritWord = span('culprit', 'bad');
 
 /** Each rule fits one line of 80 columns. The properties that are not listed here are stated as in a report. */
 const rules: { readonly [Name in PropertyName]?: Rule } = {
@@ -55,6 +56,7 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
   const position = reportedDecreeOf(violation) ?? (unit === 'decree' ? facts.cluster.decree : null);
   const place = topics.includes('value') && position !== null ? `${unit} ${position}` : null;
   const witnesses = new Set(evidence.flatMap((each) => [each.node, ...(each[subject]?.nodes ?? [])]));
+  const culprits = new Set(culpritEvidenceOf(violation).map(({ node }) => node));
   const lastAtMs = facts.cluster.runningTime.msAt(evidence.reduce((last, { atMs }) => Math.max(last, atMs), 0));
   const isAtViolation = facts.endReason !== null || facts.cluster.runningTime.msAt(facts.elapsedMs) <= lastAtMs;
 
@@ -77,6 +79,7 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
       summary: wrong ?? summary,
       ...(lines === undefined ? {} : { lines }),
       brief: marked(card.brief),
+      ...(culprits.has(card.node) && card.presence === 'up' ? { isCulprit: true, trouble: culpritWord } : {}),
     };
   };
   const markedLog = (log: CellLog): CellLog => ({

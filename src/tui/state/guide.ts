@@ -1,4 +1,5 @@
 /** Walks through a finished run: by the steps of a lecture or a scenario, or from one violation to the next. */
+import { culpritEvidenceOf } from '../../checker/verdict/verdict.js';
 import { maxOf } from '../../collections/long-lists.js';
 import type { RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
@@ -80,7 +81,8 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
     const text = `${violation.property}: ${violation.text}.`;
     if (place !== shown) return { text, event: null };
     const evidence = events.eventsOfEvidence(violation);
-    return { text, event: maxOf(evidence.proof, events.first), evidence };
+    const culpritTexts = culpritEvidenceOf(violation).map((each) => each.text);
+    return { text, event: maxOf(evidence.proof, events.first), evidence, culpritTexts };
   });
   return {
     ...before,

@@ -210,6 +210,8 @@ export type GuideStep = {
   readonly event: number | null;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;
+  /** What the evidence says of the culprits. The frame makes room for it. */
+  readonly culpritTexts?: readonly string[];
   /** The run that this step describes. Set if the dashboard must switch to another run before showing the step. */
   readonly target?: HomeTarget;
 };

@@ -81,10 +81,10 @@ const asserting = (paxosTuiFormat: number, check: (leaders: number) => void): Pr
 test.each<[string, (leaders: number) => void, RegExp]>([
   ['assert', (leaders) => assert.ok(leaders < 2, 'zwei Führer'), /zwei Führer \(at invariants\.test\.ts:\d+\)$/],
   ['expect', (leaders) => expect(leaders).toBeLessThan(2), /expected 2 to be less than 2/],
-])('a failed %s is a violation, whose evidence ends with its message', (_name, check, message) => {
+])('a failed %s is a violation, whose evidence has its message', (_name, check, message) => {
   const [violation] = simulate({ protocol: asserting(2, check), seeds: 3 }).verdict.violations;
   expect(violation).toMatchObject({ property: 'invariants', text: 'one leader' });
-  expect(violation?.evidence.at(-1)?.text).toMatch(message);
+  expect(violation?.evidence[1]?.text).toMatch(message);
 });
 
 test.each<[string, number, () => void]>([
@@ -120,10 +120,14 @@ const evidenceOf = (protocol: Protocol<Flagged>, seed: number, faults: Fault[] =
   simulate({ protocol, seed, faults }).verdict.violations.flatMap(({ evidence }) => evidence.map(({ text }) => text));
 
 test.each([1, 2, 3, 4])('seed %i blames the step that breaks an invariant, also while a disk is written', (seed) => {
-  const blamed = (node: string): string => `${node} took the step that caused this violation; its state: isUp=true`;
-  expect(evidenceOf(flags([10]), seed).at(-1)).toBe(blamed('n0'));
-  expect(evidenceOf(flags([10]), seed, [{ at: '11ms', kill: 'n0' }]).at(-1)).toBe(blamed('n0'));
-  expect(evidenceOf(flags([10, 11]), seed).slice(-2)).toEqual(['n0 reached the state isUp=true', blamed('n1')]);
+  const blamed = (node: string): string =>
+    `culprit ${node} took the step that caused this violation; its state: isUp=true`;
+  expect(evidenceOf(flags([10]), seed)[0]).toBe(blamed('n0'));
+  expect(evidenceOf(flags([10]), seed, [{ at: '11ms', kill: 'n0' }])[0]).toBe(blamed('n0'));
+  expect(evidenceOf(flags([10, 11]), seed).slice(0, 2)).toEqual([
+    blamed('n1'),
+    'culprit n0 reached the state isUp=true',
+  ]);
 });
 
 test('an invariant sees each of the steps that share a disk write', () => {

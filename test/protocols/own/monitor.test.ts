@@ -112,8 +112,8 @@ test('a broken invariant is written into the trace once, with the state of each 
   expect(verdict.violations).toMatchObject([{ property: 'invariants', text: 'small' }]);
   const evidence = verdict.violations[0]?.evidence.map(({ node, text }) => [node, /count\D(\d)/.exec(text)?.[1]]);
   expect(evidence).toEqual([
-    [1, '3'],
     [0, '4'],
+    [1, '3'],
   ]);
 });
 
@@ -262,7 +262,7 @@ test('on the copies, too, an invariant sees the disk of a dead node, and a faile
   const protocol = saving(([, n1]) => assert.ok(n1?.status !== 'down' || n1.disk !== 'value', 'it is seen'));
   expect(run(protocol).verdict.state).toBe('holds');
   const { violations } = run(protocol, ['faults=[{at: 100ms, kill: n1}, {at: 200ms, restart: n0}]']).verdict;
-  expect([violations[0]?.text, violations[0]?.evidence.at(-1)?.text]).toEqual(['rule', expect.stringMatching(/seen/)]);
+  expect([violations[0]?.text, violations[0]?.evidence[1]?.text]).toEqual(['rule', expect.stringMatching(/seen/)]);
 });
 
 test('a disk is not missed because a kill has kept the step that wrote it from the trace', () => {

@@ -73,8 +73,8 @@ test('an invariant that breaks is named, with the step that broke it', () => {
   };
   const { verdict } = simulate({ protocol: { ...voting(3), invariants } });
   expect(verdict.text).toBe('invariants: nobody counts more than one vote');
-  expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(
-    /^n\d took the step that caused this violation; its state: votes=/,
+  expect(verdict.violations[0]?.evidence[0]?.text).toMatch(
+    /^culprit n\d took the step that caused this violation; its state: votes=/,
   );
 });
 

@@ -36,10 +36,14 @@ export class OwnProtocolChecker {
   readonly #firstDecisions = new Map<number, StepWithState & { readonly value: string }>();
   /** For each node that has a state and is not down, the step that last changed it. The latest change comes last. */
   readonly #states = new Map<NodeId, StepWithState>();
+  /** The same for all nodes, also those that are down or have no state. */
+  readonly #lastStates = new Map<NodeId, StepWithState>();
   /** The sequence number that the next record must have, for each start of each node and for the supervisor. */
   readonly #nextSequences = new Map<string, number>();
   /** For each invariant, the sentence about the assertion that has just failed in it. */
   readonly #assertions = new Map<string, string>();
+  /** For each invariant that has just failed, the nodes that it needs besides the one that took the step. */
+  readonly #culprits = new Map<string, readonly NodeId[]>();
   #start: EvidenceRecord | null = null;
 
   constructor(readonly violations: Violations) {}
@@ -88,11 +92,12 @@ export class OwnProtocolChecker {
       this.#states.set(node, { origin, state: changed.text });
     }
     const step = { origin, state: this.#states.get(node)?.state ?? '{}' };
+    if (changed !== undefined || record.input.type === 'boot') this.#lastStates.set(node, step);
     if (this.#outcome.answerCheck === 'no-model') this.#addLimit(noModelText);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#decision(step, effect.decree, effect.proposal.value);
       else if (effect.type === 'print' && effect.isStray)
-        this.#addViolation('invariants', effect.text.slice(brokenInvariantPrefix.length), this.#causeOfViolation(step));
+        this.#addBrokenRule(effect.text.slice(brokenInvariantPrefix.length), step, [...this.#states.values()]);
     }
   }
 
@@ -106,8 +111,8 @@ export class OwnProtocolChecker {
     this.violations.addViolation(
       'agreement',
       `${now}, and ${before}`,
-      evidenceWithState(first, `${before}${place}`),
-      evidenceWithState(step, now),
+      culpritEvidence(first, `${before}${place}`),
+      culpritEvidence(step, now),
     );
   }
 
@@ -115,6 +120,7 @@ export class OwnProtocolChecker {
     const { finding } = record;
     if (finding.type === 'checks' && finding.hasGoal) this.#addChecked('progress');
     if (finding.type === 'model') this.#addChecked('linearizability');
+    if (finding.type === 'culprits') this.#culprits.set(finding.invariant, finding.others);
     const text = findingText(finding, record.atMs);
     if (text === null || finding.type === 'goal-reached' || finding.type === 'goal-lost') return;
     if (finding.type === 'assertion-failed') this.#assertions.set(finding.invariant, text);
@@ -123,8 +129,7 @@ export class OwnProtocolChecker {
     else if (finding.type === 'answers-unjudged') this.violations.addUnknownReason(text);
     else if (finding.type === 'not-deterministic' || finding.type === 'check-interrupted')
       this.violations.addUnknownReason(text);
-    else if (finding.type === 'goal-missed' && finding.isHealed)
-      this.#addViolation('progress', text, evidence(record, 'the time for the goal was up'));
+    else if (finding.type === 'goal-missed' && finding.isHealed) this.#addStall(text, record);
     else this.#addLimit(text);
   }
 
@@ -140,23 +145,40 @@ export class OwnProtocolChecker {
   #invariantBroken({ invariant, step, states }: ProtocolFinding & { type: 'invariant-broken' }): void {
     const all = states.map(({ step: origin, state }) => ({ origin, state }));
     const state = all.find(({ origin }) => origin.node === step.node)?.state ?? '{}';
-    this.#addViolation('invariants', invariant, this.#causeOfViolation({ origin: step, state }), all);
+    this.#addBrokenRule(invariant, { origin: step, state }, all);
   }
 
-  #causeOfViolation(step: StepWithState): Evidence {
-    return evidenceWithState(step, `${this.#label(step.origin)} took the step that caused this violation`);
+  /** The evidence has the culprits, and then the other nodes. In both, the latest change comes first. */
+  #addBrokenRule(rule: string, step: StepWithState, states: readonly StepWithState[]): void {
+    const [assertion, culprits = []] = [this.#assertions.get(rule), this.#culprits.get(rule)];
+    this.#assertions.delete(rule);
+    this.#culprits.delete(rule);
+    const { origin } = step;
+    const ofCulprits = culprits
+      .flatMap((node) => states.find((each) => each.origin.node === node) ?? this.#lastStates.get(node) ?? [])
+      .sort((a, b) => b.origin.atMs - a.origin.atMs);
+    const ofOthers = states.filter((each) => each.origin.node !== origin.node && !ofCulprits.includes(each)).reverse();
+    const cause = culpritEvidence(step, `culprit ${this.#label(origin)} took the step that caused this violation`);
+    const [second = evidence(this.#start ?? origin, 'the run began'), ...rest] = [
+      ...(assertion === undefined ? [] : [evidence(origin, assertion, ofCulprit)]),
+      ...ofCulprits.map((each) => evidence(each.origin, `culprit ${this.#stateText(each)}`, ofCulprit)),
+      ...ofOthers.slice(0, otherStatesShownMax).map((each) => evidence(each.origin, this.#stateText(each))),
+    ];
+    this.violations.addViolation('invariants', rule, cause, second, rest);
   }
 
-  /** Adds a violation whose evidence shows the states of the other nodes before its last step. */
-  #addViolation(property: PropertyName, text: string, last: Evidence, states = [...this.#states.values()]): void {
-    const others = states.filter(({ origin }) => origin.node !== last.node);
-    const [first = evidence(this.#start ?? last, 'the run began'), ...more] = others
+  /** A stall has no culprit. Its evidence shows the states of the nodes. */
+  #addStall(text: string, record: FindingRecord): void {
+    const last = evidence(record, 'the time for the goal was up');
+    const [first = evidence(this.#start ?? last, 'the run began'), ...more] = [...this.#states.values()]
       .slice(-otherStatesShownMax)
-      .map(({ origin, state }) => evidence(origin, `${this.#label(origin)} reached the state ${stateWords(state)}`));
-    const assertion = this.#assertions.get(text);
-    this.#assertions.delete(text);
-    const [second = last, ...rest] = [...more, last, ...(assertion === undefined ? [] : [evidence(last, assertion)])];
-    this.violations.addViolation(property, text, first, second, rest);
+      .map((each) => evidence(each.origin, this.#stateText(each)));
+    const [second = last, ...rest] = [...more, last];
+    this.violations.addViolation('progress', text, first, second, rest);
+  }
+
+  #stateText({ origin, state }: StepWithState): string {
+    return `${this.#label(origin)} ${state === '{}' ? 'has no state to show' : `reached the state ${stateWords(state)}`}`;
   }
 
   #label({ node }: Pick<EvidenceRecord, 'node'>): string {
@@ -164,5 +186,7 @@ export class OwnProtocolChecker {
   }
 }
 
-const evidenceWithState = ({ origin, state }: StepWithState, text: string): Evidence =>
-  evidence(origin, state === '{}' ? text : `${text}; its state: ${stateWords(state)}`);
+const ofCulprit = { isCulprit: true } as const;
+
+const culpritEvidence = ({ origin, state }: StepWithState, text: string): Evidence =>
+  evidence(origin, state === '{}' ? text : `${text}; its state: ${stateWords(state)}`, ofCulprit);

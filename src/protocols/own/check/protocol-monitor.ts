@@ -128,7 +128,7 @@ export class ProtocolMonitor implements RunMonitor {
     };
     // The nodes have printed their lines already.
     const end = this.runUserCode(judgeNext, userCodeLimitMs, (line) => {
-      if (this.#checks.runningCheck !== null) printed.add(line);
+      if (this.#checks.runningCheck !== null && !this.#checks.isSeekingCulprits) printed.add(line);
     });
     if (end === 'done') return;
     if (end === 'starved') {
@@ -179,13 +179,16 @@ export class ProtocolMonitor implements RunMonitor {
       return;
     }
     const { broken, failure } = this.#checks.brokenInvariants(this.#runningNodes(), this.#outdated.size === 0);
-    for (const { invariant, assertion } of broken.filter((each) => !this.#broken.has(each.invariant))) {
+    for (const each of broken.filter(({ invariant }) => !this.#broken.has(invariant))) {
+      const { invariant, assertion } = each;
       this.#broken.add(invariant);
       const states = this.#runningCopies()
         .flatMap(({ latestChange }) => latestChange ?? [])
         .sort((a, b) => a.step.atMs - b.step.atMs);
       const step = placeOf(record);
       if (assertion !== null) this.#report({ type: 'assertion-failed', invariant, text: assertion });
+      const culprits = this.#checks.culpritsFinding(each, node);
+      if (culprits !== null) this.#report(culprits);
       this.#report({ type: 'invariant-broken', invariant: recordableText(invariant), step, states });
     }
     if (failure !== null) this.#cutOff(`after a step of n${node}, ${failure}`);

@@ -1,6 +1,9 @@
 /** Evaluates the invariants and the goal of a user's protocol on its nodes. */
+import type { NodeId } from '../../../paxos/ballot.js';
 import { errorMessageOf, placeOfError, userErrorText } from '../../../paxos/user-error.js';
+import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { allNodesOf, type NodeSource, type SeenNode } from './all-nodes.js';
+import { otherCulpritsOf } from './culprits.js';
 import { formatOf } from './file-format.js';
 import { goalOf, type NodesCheck, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, recordableText } from './user-values.js';
@@ -9,13 +12,15 @@ import { isSilencedPromise, recordableText } from './user-values.js';
 type Evaluation = { readonly result: unknown; readonly failure: string | null; readonly assertion?: string };
 
 /** `assertion` is what a failed `assert` said, and where. It is null if the invariant returned false. */
-type BrokenInvariant = { readonly invariant: string; readonly assertion: string | null };
+type BrokenInvariant = { readonly invariant: string; readonly assertion: string | null; readonly holds: NodesCheck };
 
 export class UserChecks {
   readonly invariantNames: readonly string[];
   readonly hasGoal: boolean;
   /** The check that is running, such as `invariant "one leader"`. It stays set if the check never returns. */
   runningCheck: string | null = null;
+  /** Whether the running check gets nodes that we have made up. What it prints then would mislead. */
+  isSeekingCulprits = false;
   /** The invariants whose code shows no way to report a violation, such as `(nodes) => { nodes.length > 0 }`. */
   readonly #mute: ReadonlySet<NodesCheck>;
   /** Null in format 1, where a second parameter with a default value must keep that value. */
@@ -23,7 +28,7 @@ export class UserChecks {
 
   constructor(
     private readonly protocol: UserProtocol,
-    source: NodeSource,
+    private readonly source: NodeSource,
     private readonly warn: (text: string) => void,
   ) {
     this.invariantNames = Object.keys(protocol.invariants ?? {});
@@ -51,9 +56,25 @@ export class UserChecks {
       else if (result === undefined && this.#mute.has(holds))
         this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
       else if (result !== undefined && !result)
-        broken.push({ invariant: result === false ? sentence : `${sentence} (${falsyText(result)})`, assertion });
+        broken.push({
+          invariant: result === false ? sentence : `${sentence} (${falsyText(result)})`,
+          assertion,
+          holds,
+        });
     }
     return { broken, failure: null };
+  }
+
+  /** Call it before the next step. Returns null if the node that took the step is the only culprit. */
+  culpritsFinding({ invariant, holds }: BrokenInvariant, stepped: NodeId): ProtocolFinding | null {
+    const fails = (nodes: readonly UserNode[], all: readonly SeenNode[]): boolean => {
+      const { result, failure } = this.#evaluate(`invariant "${invariant}"`, holds, nodes, all);
+      return failure === null && result !== undefined && !result;
+    };
+    this.isSeekingCulprits = true;
+    const others = otherCulpritsOf(this.protocol, this.source, stepped, fails);
+    this.isSeekingCulprits = false;
+    return others.length === 0 ? null : { type: 'culprits', invariant: recordableText(invariant), others };
   }
 
   /** While no node runs, `isReached` is null: a goal about every node would be reached by none. */
@@ -63,11 +84,11 @@ export class UserChecks {
     return { isReached: Boolean(result), failure };
   }
 
-  #evaluate(name: string, check: NodesCheck, nodes: readonly UserNode[]): Evaluation {
+  #evaluate(name: string, check: NodesCheck, nodes: readonly UserNode[], all = this.#all ?? []): Evaluation {
     this.runningCheck = name;
     let evaluation: Evaluation;
     try {
-      const result = this.#all === null ? check(nodes) : check(nodes, this.#all);
+      const result = this.#all === null ? check(nodes) : check(nodes, all);
       const failure = isSilencedPromise(result) ? `your ${name} returned a promise; it must not be async` : null;
       evaluation = { result, failure };
     } catch (error) {

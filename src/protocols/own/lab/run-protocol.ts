@@ -162,7 +162,9 @@ class ProtocolRunner {
       for (const text of this.#printedByChecks.take()) this.#note(text);
       return goesOn;
     };
-    const print = (line: string): void => (this.#isInStep ? this.#printed : this.#printedByChecks).add(line);
+    const print = (line: string): void => {
+      if (!this.#checks.isSeekingCulprits) (this.#isInStep ? this.#printed : this.#printedByChecks).add(line);
+    };
     const end = this.setup.watchdog(advance, limitMs, print);
     if (end !== 'done') {
       const machine = [...this.#machines].find(([, { runningCall }]) => runningCall !== null);
@@ -362,6 +364,8 @@ class ProtocolRunner {
     }
     for (const { invariant, assertion } of broken)
       if (assertion !== null) this.#report({ type: 'assertion-failed', invariant, text: assertion });
+    for (const finding of broken.flatMap((each) => this.#checks.culpritsFinding(each, record.node) ?? []))
+      this.#report(finding);
     const rules = broken.map(({ invariant }) => brokenRule(invariant));
     this.#append(rules.length === 0 ? record : { ...record, effects: [...record.effects, ...rules] });
     if (failure !== null) this.#cutOffReason = `after ${stepText(record)}, ${failure}`;

@@ -9,6 +9,7 @@ export function findingText(finding: ProtocolFinding, atMs: number): string | nu
     case 'checks':
     case 'assumptions':
     case 'model':
+    case 'culprits':
       return null;
     case 'answer-wrong':
       return wrongAnswerText(finding);
