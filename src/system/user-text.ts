@@ -20,7 +20,7 @@ export function decodeUserText(bytes: Uint8Array): DecodedText | null {
   const lines = splitLines(bytes).map((line) => {
     const right = decodeUtf8(line);
     if (right !== null) return right;
-    const guess = new TextDecoder('windows-1252').decode(line);
+    const guess = decodeWindows1252(line);
     guessedLines.push(guess);
     return guess;
   });
@@ -34,6 +34,12 @@ function decodeUtf8(bytes: Uint8Array): string | null {
     return null; // The bytes are not valid UTF-8.
   }
 }
+
+/** The characters of the bytes 0x80 to 0x9f. All others are as in Latin-1, which is all that Node.js 20 decodes. */
+const beyondLatin1 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
+
+const decodeWindows1252 = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => beyondLatin1[byte - 0x80] ?? String.fromCharCode(byte)).join('');
 
 function splitLines(bytes: Uint8Array): readonly Uint8Array[] {
   const lines: Uint8Array[] = [];

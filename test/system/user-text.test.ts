@@ -23,6 +23,10 @@ describe('a text is decoded correctly', () => {
   });
 });
 
+test('Windows-1252 has signs where Latin-1 has control characters', () => {
+  expect(decodeUserText(Uint8Array.of(0x80, 0x93, 0x96, 0x9f, 0xe9))?.text).toBe('€“–Ÿé');
+});
+
 test('only a line that is not valid UTF-8 is decoded as Windows-1252, and is reported', () => {
   const bytes = Buffer.concat([Buffer.from('a: Zo\u00eb\n', 'latin1'), Buffer.from('b: Zoë\n')]);
   expect(decodeUserText(bytes)).toEqual({ text: 'a: Zoë\nb: Zoë\n', windows1252Lines: ['a: Zoë'] });
