@@ -138,6 +138,7 @@ class Paxos {
 
 /** @type {Protocol<Paxos, Disk>} */
 export default {
+  paxosTuiFormat: 2,
   nodes: 3,
   create: (id, nodes, disk, host) => new Paxos(id, nodes, disk, host),
   // The client asks only for what you type.
