@@ -18,6 +18,7 @@ import { writeWholeLines } from '../system/line-file.js';
 import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { loadStateMachine, requireUserModule } from '../system/user-module.js';
+import { afterEscapedWork } from '../system/escaped-work.js';
 import { runUserCode } from '../system/user-code.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { printable } from '../views/words/printable.js';
@@ -220,6 +221,7 @@ function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed
     return { ...run, seed, idleFaults: idleFaultsOf(run, planned) };
   };
   const telling = (run: Run): Run => {
+    afterEscapedWork((late) => late.forEach(warn));
     if (!run.verdict.holds || run.answers.length === 0 || modelOf(protocol) !== null) return run;
     if (formatOf(protocol) > 1)
       return { ...run, verdict: { ...run.verdict, text: `${run.verdict.text}, but ${noModelText}` } };

@@ -16,12 +16,15 @@ const isError = (error: unknown): error is Error =>
 
 export const errorMessageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
 
+export const placeOfError = (error: unknown): string | null =>
+  isError(error) ? placeOfStack(error.stack ?? '') : null;
+
 /**
  * Returns the innermost place of the stack that lies in a file, such as `raft.mjs:12`. The folder is left out, so that
  * a recording is the same on every machine.
  */
-export function placeOfError(error: unknown): string | null {
-  const frames = isError(error) ? (error.stack ?? '').split('\n').filter((line) => /^ +at /.test(line)) : [];
+export function placeOfStack(stack: string): string | null {
+  const frames = stack.split('\n').filter((line) => /^ +at /.test(line));
   // A function that we have put in place of one of Node.js is no place of the user's.
   const frame = frames.find((line) => /:\d+:\d+\)?$/.test(line) && !/[( ]node:|refuseToExit/.test(line));
   const [, file, line] = /^ +at (?:async )?(?:[^/\\]*? \()?(.+):(\d+):\d+\)?$/.exec(frame ?? '') ?? [];

@@ -23,6 +23,7 @@ import {
   runnableOf,
   type SourceFile,
 } from './modules/source.js';
+import { withUnhandledRejection } from './modules/unhandled-rejection.js';
 import { errorReason } from './system-reason.js';
 import { captureConsole, type Print } from './user-console.js';
 import { fileBytesMax, tooLargeText } from './user-file.js';
@@ -46,6 +47,12 @@ const loadLimitMs = 10_000;
 
 /** Loads the file and its imports anew. `print` gets what they print meanwhile. */
 export async function importUserModule(file: string, print: Print): Promise<UserModule> {
+  const { result, rejection } = await withUnhandledRejection(() => importModule(file, print));
+  if (rejection === null) return result;
+  throw new Error(`a promise that nothing awaits was rejected while the file was loaded: ${rejection}`);
+}
+
+async function importModule(file: string, print: Print): Promise<UserModule> {
   const load = new ModuleLoad(file);
   const changed = load.files().filter(({ path, digest }) => digest !== (loadedDigests.get(path) ?? digest));
   if (changed.length > 0) await refuseEndlessLoad(load.path);

@@ -55,6 +55,9 @@ test.each([
     4,
     'not deterministic',
   ],
+  ['own-timer', onMessage('setInterval(() => null.x, 1)'), 4, 'set a timer of its own (at own-timer.cjs:2)'],
+  ['rejects', onMessage("(async () => { throw new Error('no leader') })()"), 4, 'no leader (at rejects.cjs:2)'],
+  ['hides', onMessage('return [{ decide: () => id }]'), 4, 'decided a function, which paxos-tui cannot compare'],
   ['too-large', onMessage("return [{ send: 'x'.repeat(70_000), to: 0 }]"), 4, 'but a datagram holds only 65,453'],
   ['spins', onMessage('if (id === 0) for (;;);'), 4, 'your message() function of n0 did not return within 3 s'],
 ])('%s: the live run and the check of its recording agree', async (name, text, code, words) => {
@@ -76,6 +79,23 @@ test.each([
   writeFileSync(join(folder, 'ordered.cjs'), `module.exports = ${text};`);
   const live = await run('ordered.cjs', '--headless', '--seed', '1', '--set', `rules=[{${rule}}]`);
   expect(live).toMatchObject({ code, output: expect.stringContaining(words) });
+});
+
+test.each([
+  ['sim', 'late.cjs'],
+  ['sim', 'late.cjs', '--seeds', '1..9', '--cores', '2'],
+  ['late.cjs', '--sim', '--headless'],
+  ['late.cjs', '--headless'],
+])('a promise that is rejected after its step is printed, and is no internal error: %s %s %s', async (...words) => {
+  const body = "Promise.resolve().then(() => { throw new Error('too late') }); return [{ decide: 1 }]";
+  writeFileSync(join(folder, 'late.cjs'), `module.exports = ${onMessage(body)};`);
+  expect(await run(...words)).toMatchObject({ code: 4, output: expect.stringContaining('too late (at late.cjs:2)') });
+});
+
+test('a file that drops a rejected promise while it loads is refused with the error', async () => {
+  writeFileSync(join(folder, 'drops.cjs'), `Promise.reject(new Error('no key')); module.exports = ${onMessage('')};`);
+  const sim = await run('sim', 'drops.cjs');
+  expect(sim).toMatchObject({ code: 2, output: expect.stringContaining('no key (at drops.cjs:1)') });
 });
 
 test.each([

@@ -90,7 +90,7 @@ export class ProtocolMonitor implements RunMonitor {
       if (flood !== null) this.#cutOff(flood);
       else if (record.kind === 'run') this.#begin(record);
       else if (record.kind === 'process' && record.event.type === 'exited' && record.event.code === userCodeExitCode)
-        this.#cutOff(record.event.stderrTail.split('\n').at(-1) ?? '');
+        this.#endWithNode(record.event.stderrTail.split('\n').at(-1) ?? '');
       if (!this.#hasCopies) continue;
       if (record.node === null) this.#ready.push(record);
       this.#order.fold(record);
@@ -105,6 +105,12 @@ export class ProtocolMonitor implements RunMonitor {
     this.#judgeReady();
     if (this.#hasCopies) this.#goal?.finish();
     this.#writeOutputs();
+  }
+
+  /** A violation in the steps before stands. */
+  #endWithNode(reason: string): void {
+    this.#judgeReady();
+    if (!this.#isCutOff) this.#cutOff(reason);
   }
 
   #begin(run: RunStartRecord): void {
@@ -173,6 +179,11 @@ export class ProtocolMonitor implements RunMonitor {
     if (record.cause !== null && this.#copies.get(record.cause.from)?.lacks(record.cause))
       this.#outdated.add(record.cause.from);
     const difference = this.#copies.get(node)?.repeat(record) ?? null;
+    const unknownReason = this.#copies.get(node)?.machine.unknownReason ?? null;
+    if (unknownReason !== null) {
+      this.#cutOff(unknownReason);
+      return;
+    }
     if (difference !== null) {
       this.#giveUpCopies();
       this.#report(difference);

@@ -1,7 +1,9 @@
 /** Loads a protocol file for a command. */
 import { resolve } from 'node:path';
+import { printNotice } from '../../../cli/basics/say.js';
 import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile } from '../../../schema/control.js';
+import { takeLateRejections } from '../../../system/escaped-work.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { importUserModule } from '../../../system/user-module.js';
 import { PrintedLines } from '../core/printed-lines.js';
@@ -23,6 +25,7 @@ export async function loadProtocol(
   path: string,
 ): Promise<LoadedProtocol | { readonly ok: false; readonly reason: string }> {
   const printed = new PrintedLines();
+  process.off('exit', printLateRejections).on('exit', printLateRejections);
   try {
     const module = await importUserModule(path, printed.add);
     const { digests, warnings } = module;
@@ -31,4 +34,9 @@ export async function loadProtocol(
   } catch (error) {
     return { ok: false, reason: `${name}: ${errorMessageOf(error)}` };
   }
+}
+
+/** Such a promise is rejected after its run has ended, and the dashboard has left the terminal only now. */
+function printLateRejections(): void {
+  for (const sentence of takeLateRejections()) printNotice(sentence);
 }

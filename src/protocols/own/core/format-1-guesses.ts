@@ -37,6 +37,8 @@ const warningsOfExports = {
   create: guessWarning('create() gets no host, since its fourth parameter is optional', 'to get one'),
 };
 
+const toRefuse = 'to make this an error';
+
 export const warningsOfRuns = {
   describe: guessWarning(
     'describe() is not called: with a parameter, it is taken for a helper of your own',
@@ -45,13 +47,12 @@ export const warningsOfRuns = {
   lateHost: guessWarning('create() threw an error without a host, so it got one after all', 'to get one at once'),
   slot: (problem: string): string =>
     guessWarning(`${problem}, so it is taken for a field of your own, and the decision counts for slot 0`, toRefuse),
+  slotAsText: guessWarning('"slot" must be a whole number, so a text such as "1" is read as the number 1', toRefuse),
   endlessTimer: (name: string, ms: number): string =>
     guessWarning(`the timer "${name}" never fires: its delay is ${ms}`, toRefuse),
   /** The file may save what it never reads. */
   lossySave: (problem: string): string => guessWarning(problem, toRefuse),
 };
-
-const toRefuse = 'to make this an error';
 
 export const isOwnGoal = (protocol: Exports): boolean =>
   formatOf(protocol) === 1 && typeof protocol.goal === 'function' && protocol.goal.length > 1;

@@ -1,4 +1,4 @@
-/** A node of a user's protocol in a run that somebody watches. A step that never returns ends the run. */
+/** A node of a user's protocol in a watched run. A step that never returns, or that cannot be judged, ends the run. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
@@ -20,7 +20,7 @@ export type RunUserCode = (
 export type NodeSurroundings = {
   readonly host: NodeHost;
   readonly runUserCode: RunUserCode;
-  /** Called with one sentence when a step was interrupted. The node takes no further step. */
+  /** Called with one sentence when a step was interrupted or cannot be judged. The node takes no further step. */
   stop(reason: string): void;
 };
 
@@ -42,10 +42,13 @@ export function createGuardedMachine(protocol: UserProtocol, self: NodeId, aroun
       };
       const end = around.runUserCode(step, userCodeLimitMs, printed.add);
       // A process that is paused in the middle of a step may finish it before the interruption strikes.
-      if (effects !== undefined) return printed.before(effects);
-      isStopped = true;
-      around.stop(unfinishedCallText(nodeCallText(machine.runningCall, self), end === 'starved'));
-      return [];
+      const reason =
+        effects === undefined
+          ? unfinishedCallText(nodeCallText(machine.runningCall, self), end === 'starved')
+          : machine.unknownReason;
+      isStopped = reason !== null;
+      if (reason !== null) around.stop(reason);
+      return effects === undefined ? [] : printed.before(effects);
     },
   };
 }

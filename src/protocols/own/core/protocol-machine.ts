@@ -7,9 +7,11 @@ import { pushAll } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect, Input, Timer } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
+import { type EscapedWork, escapedWorkText, watchCall } from '../../../paxos/user-code-watch.js';
 import { errorMessageOf, userErrorText } from '../../../paxos/user-error.js';
 import { brokenInvariantPrefix } from '../../../paxos/effect.js';
 import { requestListsOf } from './client-requests.js';
+import { UncomparableValue } from './comparable.js';
 import type { RequestBody } from './protocol-client.js';
 import { formatOf } from './file-format.js';
 import { isOwnDescribe, warningsOfRuns } from './format-1-guesses.js';
@@ -33,11 +35,24 @@ const listLengthMax = 99_000;
 const inputLengthShownMax = 200;
 const missingNode = Symbol('create() returned no node');
 
+const waitAdvice = "wait with the effect { timer: 'name', afterMs: 100 }";
+const adviceByWork: { readonly [Kind in EscapedWork['kind']]: string } = {
+  timer: "use the effect { timer: 'name', afterMs: 100 }, and do the work in timer()",
+  callback: `do the work at once, or ${waitAdvice}`,
+  promise: `write it without promises and async functions, and ${waitAdvice}`,
+  'I/O': 'use the effects { send }, { save } and { log }',
+};
+
 export class ProtocolMachine implements Machine {
   /** The user's node. Null until `create` has returned it. */
   node: UserNode | null = null;
   /** The user's function that is running. It stays set if the function never returns. */
   runningCall: UserCall | null = null;
+  /**
+   * One sentence, once a step has done what no check can judge. That step has no effects, the node takes no further
+   * one, and the caller must end the run as unknown.
+   */
+  unknownReason: string | null = null;
   savedData = new SavedData();
   readonly #translator: EffectTranslator;
   readonly #warned = new Set<string>();
@@ -62,10 +77,17 @@ export class ProtocolMachine implements Machine {
   }
 
   step(input: Input): Effect[] {
+    if (this.unknownReason !== null) return [];
     [this.#clockMs, this.#randoms, this.#warnings] = [null, [], []];
-    const effects = this.#effectsOf(input);
-    const text = this.#stateText();
+    const effects = watchCall(() => this.#effectsOf(input), this.#onEscape);
+    const text = watchCall(() => this.#stateText(), this.#onEscape);
     this.runningCall = null;
+    if (this.unknownReason !== null) {
+      // A function that threw, or returned what it must not, is wrong whatever else it has started.
+      if (!effects.some((effect) => effect.type === 'print' && effect.isStray)) return this.#warnings;
+      this.#warn(this.unknownReason);
+      this.unknownReason = null;
+    }
     if (this.#clockMs !== null || this.#randoms.length > 0)
       effects.push({ type: 'read', clockMs: this.#clockMs, randoms: [...this.#randoms] });
     if (text !== this.#reportedState) effects.push({ type: 'state', text });
@@ -81,6 +103,22 @@ export class ProtocolMachine implements Machine {
 
   /** Returns what the node's `describe()` chooses, or else its plain fields. */
   state(): unknown {
+    // Each step has called `describe()`, and has reported what escapes from it.
+    return watchCall(
+      () => this.#state(),
+      () => {},
+    );
+  }
+
+  readonly #onEscape = (work: EscapedWork): void => {
+    this.unknownReason ??= recordableText(escapedWorkText(this.#runningFunction(), work, adviceByWork[work.kind]));
+  };
+
+  #runningFunction(): string {
+    return this.runningCall === null ? `node n${this.self}` : `${this.runningCall.name}() function of n${this.self}`;
+  }
+
+  #state(): unknown {
     const { node } = this;
     if (node === null) return {};
     try {
@@ -96,7 +134,7 @@ export class ProtocolMachine implements Machine {
 
   #stateText(): string {
     try {
-      const text = stateText(this.state());
+      const text = stateText(this.#state());
       return recordableText(text) === text ? text : '"too large to show; choose less in describe()"';
     } catch (error) {
       this.#warn(`the state cannot be shown: ${errorMessageOf(error)}`);
@@ -127,7 +165,13 @@ export class ProtocolMachine implements Machine {
       const effects = returned.flatMap((effect) => this.#translator.translate(effect) ?? []);
       return effects.map((effect) => this.savedData.write(effect));
     } catch (error) {
-      return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
+      if (!(error instanceof UncomparableValue))
+        return [brokenRule(`${yours} returned an invalid action: ${errorMessageOf(error)}`)];
+      this.unknownReason = recordableText(
+        `your ${this.#runningFunction()} decided ${error.message}, which paxos-tui cannot compare; ` +
+          'decide plain data, or give the class a toJSON() function that returns it',
+      );
+      return [];
     }
   }
 
@@ -162,9 +206,8 @@ export class ProtocolMachine implements Machine {
   #boot(disk: unknown): unknown {
     const { protocol, self } = this;
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
-    const node = this.#call('create', given, () =>
-      createNode(protocol, self, disk, this.#recordingHost(), (text) => this.#warn(text)),
-    );
+    const create = (): UserNode => createNode(protocol, self, disk, this.#recordingHost(), (text) => this.#warn(text));
+    const node = this.#call('create', given, () => watchCall(create, this.#onEscape));
     if (node === undefined || node === null) return missingNode;
     if (isSilencedPromise(node)) return node;
     this.node = node;

@@ -1,4 +1,5 @@
 /** Where a user's protocol enters: checks what was exported, and sets aside what is not meant for us. */
+import { watchCall } from '../../../paxos/user-code-watch.js';
 import { fieldsForOwnRequests } from './format-1-guesses.js';
 import { type RunUserCode, userCodeLimitMs } from './guarded-machine.js';
 import { createNode, protocolProblem, type UserProtocol } from './user-protocol.js';
@@ -16,7 +17,13 @@ export function readProtocol({ main, exports }: Exported, runUserCode: RunUserCo
   const setAside = fieldsForOwnRequests(
     protocol,
     (id) => createNode(protocol, id, undefined, { now: () => 0, random: () => 0.5 }, () => {}),
-    (step) => runUserCode(step, userCodeLimitMs, () => {}),
+    // The run reports what escapes.
+    (step) =>
+      runUserCode(
+        () => watchCall(step, () => {}),
+        userCodeLimitMs,
+        () => {},
+      ),
   );
   return setAside === null ? protocol : withFields(protocol, setAside);
 }

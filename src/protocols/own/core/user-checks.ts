@@ -1,12 +1,13 @@
 /** Evaluates the invariants and the goal of a user's protocol on its nodes. */
 import type { NodeId } from '../../../paxos/ballot.js';
+import { escapedWorkText, watchCall } from '../../../paxos/user-code-watch.js';
 import { errorMessageOf, placeOfError, userErrorText } from '../../../paxos/user-error.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { allNodesOf, type NodeSource, type SeenNode } from './all-nodes.js';
 import { otherCulpritsOf } from './culprits.js';
 import { formatOf } from './file-format.js';
 import { goalOf, type NodesCheck, type UserNode, type UserProtocol } from './user-protocol.js';
-import { isSilencedPromise, recordableText } from './user-values.js';
+import { recordableText } from './user-values.js';
 
 /** `failure` says why a check gave no result; it is null if there is one. */
 type Evaluation = { readonly result: unknown; readonly failure: string | null; readonly assertion?: string };
@@ -86,20 +87,41 @@ export class UserChecks {
 
   #evaluate(name: string, check: NodesCheck, nodes: readonly UserNode[], all = this.#all ?? []): Evaluation {
     this.runningCheck = name;
-    let evaluation: Evaluation;
+    let escaped: Evaluation | undefined;
+    const evaluation = watchCall(
+      () => this.#call(name, check, nodes, all),
+      (work) => {
+        escaped = { result: null, failure: recordableText(escapedWorkText(name, work)) };
+      },
+    );
+    this.runningCheck = null;
+    return escaped ?? evaluation;
+  }
+
+  #call(name: string, check: NodesCheck, nodes: readonly UserNode[], all: readonly SeenNode[]): Evaluation {
     try {
       const result = this.#all === null ? check(nodes) : check(nodes, all);
-      const failure = isSilencedPromise(result) ? `your ${name} returned a promise; it must not be async` : null;
-      evaluation = { result, failure };
+      const problem = resultProblem(result);
+      return { result, failure: problem === null ? null : `your ${name} returned ${problem}` };
     } catch (error) {
-      evaluation =
-        this.#all !== null && isFailedAssertion(error)
-          ? { result: false, failure: null, assertion: assertionText(error) }
-          : { result: null, failure: recordableText(userErrorText(name, error, null)) };
+      if (this.#all !== null && isFailedAssertion(error))
+        return { result: false, failure: null, assertion: assertionText(error) };
+      const missing = `. It got only the ${nodes.length} of ${this.protocol.nodes} nodes that run; ${byIdAdvice}`;
+      const hint = nodes.length < this.protocol.nodes ? missing : '';
+      return { result: null, failure: recordableText(userErrorText(name, error, null) + hint) };
     }
-    this.runningCheck = null;
-    return evaluation;
   }
+}
+
+export const byIdAdvice = 'to name a node by its id, write (nodes, all) => all[0].node in a file of format 2';
+
+/** These results are true to JavaScript, whatever they hold. */
+function resultProblem(result: unknown): string | null {
+  if (typeof result === 'function') return 'a function, not true or false; call it, and return its result';
+  if (typeof result !== 'object' || result === null) return null;
+  if ('then' in result) return 'a promise; it must not be async';
+  if (!(Symbol.iterator in result || Symbol.asyncIterator in result)) return null;
+  return 'a list, not true or false; use every() or some() in place of map() or filter()';
 }
 
 /** Node's `assert`, Chai and Vitest throw an `AssertionError`. Jest's errors carry the result of their matcher. */

@@ -3,6 +3,7 @@ import { decreeNumber, type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { FileFormat } from './file-format.js';
 import { clientOfRequest, type RequestLists } from './client-requests.js';
+import { assertComparable } from './comparable.js';
 import { warningsOfRuns } from './format-1-guesses.js';
 import { answerBody } from './protocol-client.js';
 import { wholeSave } from './saved-data.js';
@@ -130,9 +131,12 @@ export class EffectTranslator {
     if (!isWholeNumberUpTo(slot, slotMax)) {
       const problem = `"slot" must be a whole number from 0 to ${slotMax}, not ${decisionText(slot)}`;
       if (this.format > 1) throw new Error(problem);
-      this.warn(warningsOfRuns.slot(problem));
-      return this.#decide(value, 0);
+      // The keys of an object are texts, so `Object.entries` gives "1" for slot 1.
+      const isDigits = typeof slot !== 'object' && /^\d+$/.test(String(slot)) && Number(slot) <= slotMax;
+      this.warn(isDigits ? warningsOfRuns.slotAsText : warningsOfRuns.slot(problem));
+      return this.#decide(value, isDigits ? Number(slot) : 0);
     }
+    if (typeof value !== 'string') assertComparable(value);
     if (value === undefined)
       this.warn('a node decides undefined, on which all nodes agree too easily; is a name misspelt?');
     const proposal = { ballot: { round: 0, node: this.self }, value: decisionText(value) };

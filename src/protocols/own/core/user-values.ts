@@ -34,13 +34,13 @@ export function canonicalText(given: unknown): string {
 }
 
 /** Under a test runner, a user's file may be loaded in another realm, where `instanceof` fails. */
-const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
-const isSet = (value: object): value is Set<unknown> => 'size' in value && kindOf(value) === 'Set';
-const isMap = (value: object): value is Map<unknown, unknown> => 'size' in value && kindOf(value) === 'Map';
+export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
+export const isSet = (value: object): value is Set<unknown> => 'size' in value && kindOf(value) === 'Set';
+export const isMap = (value: object): value is Map<unknown, unknown> => 'size' in value && kindOf(value) === 'Map';
 
 const isData = (value: unknown): boolean => value !== undefined && typeof value !== 'function';
 
-function withToJson(value: unknown): unknown {
+export function withToJson(value: unknown): unknown {
   const { toJSON } = (typeof value === 'object' && value !== null ? value : {}) as { readonly toJSON?: unknown };
   return typeof toJSON === 'function' ? toJSON.call(value) : value;
 }

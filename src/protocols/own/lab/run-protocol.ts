@@ -284,6 +284,7 @@ class ProtocolRunner {
         this.#isInStep = true;
         const effects = machine.step(input);
         this.#isInStep = false;
+        this.#cutOffReason ??= machine.unknownReason;
         return this.#printed.before(effects);
       },
     };

@@ -7,6 +7,7 @@ import type { Machine } from '../../../paxos/machine-options.js';
 import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile, WorkerOptions } from '../../../schema/control.js';
 import { jsonBytesMax } from '../../../schema/wire/datagram.js';
+import { afterEscapedWork } from '../../../system/escaped-work.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { importSameModule } from '../../../system/user-module.js';
 import { formatThousands } from '../../../views/words/words.js';
@@ -33,7 +34,8 @@ export async function createUserMachine(
   const host = { now: process.nowMs, random: () => random.next() / 2 ** 32 };
   const protocol = await loadProtocol(file);
   if (protocol.nodes >= crowdNodesMin) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
-  const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop: process.stop });
+  const stop = (reason: string): void => afterEscapedWork((late) => process.stop([reason, ...late].join('; ')));
+  const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop });
   return {
     needsOrderedLinks: assumptionsOf(protocol).orderedLinks,
     step(input) {
