@@ -44,6 +44,7 @@ const common = { setupFiles, testTimeout: limitMs, hookTimeout: limitMs, experim
  */
 const pure = {
   ...common,
+  setupFiles: [...setupFiles, 'test/leftover-timers.ts'],
   // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
   execArgv: ['--max-semi-space-size=128'],
   maxWorkers: availableParallelism(),

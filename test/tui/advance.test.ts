@@ -1,5 +1,5 @@
 /** Stepping forward in a simulation. An advance is bounded, waits for all pending records, and stops at Esc. */
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { SessionClock } from '../../src/schema/session.js';
@@ -56,6 +56,7 @@ async function open(recordsMin: number) {
     paint: () => {},
     onError,
   });
+  onTestFinished(() => store.close());
   store.showRun(feed, { kind: 'simulated', mayControl: true, ownsProcesses: false, endReason: null }, clock);
   session.subscribe((batch) => feed.addRecords(batch));
   const press = (...names: readonly string[]): void =>

@@ -4,7 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { FaultRule } from '../../src/faults/settings.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
@@ -92,6 +92,7 @@ function open() {
       throw error;
     },
   });
+  onTestFinished(() => store.close());
   store.showRun(feed, { kind: 'recorded', mayControl: false, ownsProcesses: false, endReason: null });
   const press = async (...names: readonly string[]): Promise<void> => {
     const keys = names.map((name): KeyPress => ({ type: 'key', name, text: name.length === 1 ? name : null }));
