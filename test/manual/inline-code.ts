@@ -112,7 +112,7 @@ function takesOption(command: Command, [flag = '', ...values]: readonly string[]
 
 // Presets.
 
-const keys = codeIn((presetKeyTables().match(/^\| `.*?`/gm) ?? []).join());
+const keys = codeIn((presetKeyTables().match(/^\| `.*?` \|/gm) ?? []).join());
 /** A key may be named by a part of its path. */
 const isKey = (key: string): boolean => keys.some((path) => dotted(path).includes(dotted(key)));
 const dotted = (path: string): string => `.${path.replaceAll(/\[\]|\.\d+/g, '')}.`;

@@ -19,15 +19,35 @@ const kinds = ['Single decrees', 'Replicated logs', 'Atomic broadcasts'];
 /** Longer lists, such as the types of messages, would fill the page. */
 const listedValuesMax = 5;
 
-/** A key that means the same for all kinds of preset is listed once. */
+/** A key that means the same for all kinds of preset is listed once, and one that two kinds share under the first. */
 export function presetKeyTables(): string {
   if (published.anyOf.length !== kinds.length) throw new Error('a kind of preset has no heading');
   const ofKinds = published.anyOf.map((kind) => [...new Set(rowsOf(kind, ''))]);
   const common = (ofKinds[0] ?? []).filter((row) => ofKinds.every((rows) => rows.includes(row)));
   const table = (heading: string | undefined, rows: readonly string[]): string =>
     [`## ${heading}\n`, '| key | meaning |', '| --- | --- |', ...rows].join('\n');
-  const own = ofKinds.map((rows) => rows.filter((row) => !common.includes(row)));
-  return [table('All presets', common), ...own.map((rows, index) => table(kinds[index], rows))].join('\n\n');
+  const own = ofKinds.map((rows, index) => {
+    const left = rows.filter((row) => !common.includes(row));
+    const shared = ofKinds.slice(0, index).map((earlier) => left.filter((row) => earlier.includes(row)));
+    const references = shared.flatMap((each, at) => joinedRow(each, `As for ${kinds[at]?.toLowerCase()}.`));
+    return [...left.filter((row) => !shared.flat().includes(row)), ...references];
+  });
+  const all = withCommandsJoined(common);
+  return [table('All presets', all), ...own.map((rows, index) => table(kinds[index], rows))].join('\n\n');
+}
+
+const keyOf = (row: string): string => row.split(' ')[1] ?? '';
+
+const joinedRow = (rows: readonly string[], meaning: string): string[] =>
+  rows.length === 0 ? [] : [`| ${rows.map(keyOf).join(', ')} | ${meaning} |`];
+
+/** Most keys of a timed fault are commands, which faults.md explains. */
+function withCommandsJoined(rows: readonly string[]): readonly string[] {
+  const commands = rows.filter((row) => /^`faults\[\]\.(?!(?:at|do|start|wipe|node)`)/.test(keyOf(row)));
+  const meaning = 'The [command](faults.md#in-a-preset) of this name. The value is the rest of the command.';
+  return rows.flatMap((row) =>
+    row === commands[0] ? joinedRow(commands, meaning) : commands.includes(row) ? [] : row,
+  );
 }
 
 /** Returns the schema, what it refers to, and all its alternatives. */
