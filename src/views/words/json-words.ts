@@ -5,6 +5,7 @@
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { Message } from '../../paxos/message.js';
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
+import { truncateText } from './printable.js';
 
 type HostedMessageParts = {
   /** The type of the message; empty if it has none. */
@@ -13,7 +14,8 @@ type HostedMessageParts = {
   readonly otherFields: string;
 };
 
-const typeLengthMax = 40;
+/** Longer than any name that a person would give, so that two types stay apart. */
+const typeLengthMax = 160;
 /** A message's fields are cut to this length. No screen needs more. */
 const fieldsLengthMax = 300;
 /**
@@ -46,7 +48,7 @@ export function hostedMessageParts(body: string): HostedMessageParts {
   const { msg_id: _, in_reply_to: __, ...fields } = value as { readonly [name: string]: unknown };
   const name = typeFieldNames.find((each) => typeof fields[each] === 'string');
   const others = Object.entries(fields).filter(([each]) => each !== name);
-  const type = name === undefined ? '' : String(fields[name]).slice(0, typeLengthMax);
+  const type = name === undefined ? '' : truncateText(String(fields[name]), typeLengthMax);
   // Omit a field's name if it equals the message type: {"type": "echo", "echo": "hi"} becomes `echo "hi"`.
   const rest = others.map(([each, content]) =>
     each === type ? stringifyExactJson(content) : `${each} ${stringifyExactJson(content)}`,
@@ -61,7 +63,7 @@ function listMessageParts(list: readonly unknown[]): HostedMessageParts {
   const [first, ...others] = list;
   if (typeof first !== 'string') return { type: '', otherFields: truncateFields(stringifyExactJson(list) ?? '') };
   return {
-    type: first.slice(0, typeLengthMax),
+    type: truncateText(first, typeLengthMax),
     otherFields: truncateFields(others.map((each) => stringifyExactJson(each)).join(', ')),
   };
 }
@@ -73,8 +75,7 @@ function textMessageParts(text: string): HostedMessageParts {
   return { type, otherFields: truncateFields(rest) };
 }
 
-const truncateFields = (text: string): string =>
-  text.length <= fieldsLengthMax ? text : `${text.slice(0, fieldsLengthMax)}...`;
+const truncateFields = (text: string): string => truncateText(text, fieldsLengthMax);
 
 function parseJsonOrUndefined(text: string): unknown {
   try {
@@ -89,4 +90,4 @@ export const ruleMessageTypeOf = (message: Message): RuleMessageType =>
   message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;
 
 /** The type in a fault rule for a name that the user typed. */
-export const hostedRuleType = (name: string): RuleMessageType => `json:${name.slice(0, typeLengthMax)}`;
+export const hostedRuleType = (name: string): RuleMessageType => `json:${truncateText(name, typeLengthMax)}`;
