@@ -10,6 +10,7 @@ import type { Message } from '../../paxos/message.js';
 import { labOf } from '../../protocols/labs.js';
 import { notationOf } from '../../protocols/scenarios.js';
 import type { Lab } from '../../sim/lab.js';
+import { secondsOf, type TrafficWords } from '../../sim/traffic-words.js';
 import { describeEffect } from '../../sim/scenario/notation/notation.js';
 import type { ClusterNotation } from '../../sim/scenario/notation/terms.js';
 import type {
@@ -47,10 +48,7 @@ const unprintedEffects: readonly Effect['type'][] = [
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
 
-/** `cause` gets a line before the effects. An effect whose text is null is printed as usual. */
-type StepWords = (step: StepRecord) => { readonly cause: string | null; readonly effects: readonly (string | null)[] };
-
-export function createTrafficFormatter(ownWords: StepWords | null = null): TrafficFormatter {
+export function createTrafficFormatter(ownWords: TrafficWords | null = null): TrafficFormatter {
   return new TextTrafficFormatter(ownWords);
 }
 
@@ -64,7 +62,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
 
-  constructor(private readonly ownWords: StepWords | null) {}
+  constructor(private readonly ownWords: TrafficWords | null) {}
 
   formatRecord(record: TraceRecord): readonly string[] {
     if (record.kind === 'run') {
@@ -94,29 +92,33 @@ class TextTrafficFormatter implements TrafficFormatter {
     this.#supervisor.fold(record);
     const fresh = this.#supervisor.lines.filter(({ id }) => id >= this.#nextId);
     this.#nextId += fresh.length;
+    if (record.kind === 'process') {
+      const own = this.ownWords?.ofProcess(record) ?? null;
+      if (own !== null) return own.map((text) => this.#line(record, this.#names.label(record.subject), text));
+    }
     return fresh.map(({ label, text }) => this.#line(record, label, text));
   }
 
   #stepLines(record: StepRecord): readonly string[] {
     const { node, input, cause, effects } = record;
-    const own = this.ownWords?.(record);
-    const lines = effects.flatMap((effect, place) =>
-      unprintedEffects.includes(effect.type)
-        ? []
-        : this.#line(record, this.#names.label(node), own?.effects[place] ?? this.#effectText(node, effect)),
-    );
+    const own = this.ownWords?.ofStep(record);
+    const lines = effects.flatMap((effect, place) => {
+      const isUnprinted = unprintedEffects.includes(effect.type);
+      const text = own?.effects[place] ?? (isUnprinted ? null : this.#effectText(node, effect));
+      return text === null ? [] : this.#line(record, this.#names.label(node), text);
+    });
     if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
     for (const copy of sentCopiesOf(record))
       if (this.#sent.add(copy).end === 'no receiver') pushAll(lines, this.#noReceiverLines(record, copy));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
-    const note = this.#notes.get(place) ?? '';
+    const note = own?.arrival ?? this.#notes.get(place) ?? '';
     this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [this.#line(record, this.#route(cause, node), `${this.#describe(input.message)}${note}`), ...lines];
   }
 
   #noReceiverLines(record: TraceRecord, { key, to, message }: SentCopy): readonly string[] {
-    if (isHeartbeat(message) || key.from === to) return [];
+    if (isHeartbeat(message) || key.from === to || this.ownWords?.showsOnlyArrivals === true) return [];
     return [
       this.#line(record, this.#route(key, to), `${this.#describe(message)}, but ${this.#names.label(to)} is down`),
     ];
@@ -162,8 +164,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   }
 
   #line({ atMs }: TraceRecord, who: string, text: string): string {
-    const seconds = `${Math.trunc(atMs / 1000)}.${String(Math.trunc(atMs) % 1000).padStart(3, '0')}`;
-    return `${seconds.padStart(8)}  ${who.padStart(routeColumnWidth)}  ${printable(text)}`;
+    return `${secondsOf(atMs).padStart(8)}  ${who.padStart(routeColumnWidth)}  ${printable(text)}`;
   }
 }
 

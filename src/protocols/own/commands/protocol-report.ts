@@ -12,8 +12,6 @@ import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { shrinkFailure } from '../lab/search.js';
 import { hindranceText } from '../check/checks.js';
-import { createOwnTrafficWords } from '../lab/traffic-words.js';
-import { stateWords } from '../view/own-protocol-words.js';
 import { recordingLine } from '../../../schema/released-names.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { errorReason } from '../../../system/system-reason.js';
@@ -24,7 +22,7 @@ import { printNotice } from '../../../cli/basics/say.js';
 import { writeRecording } from '../../../cli/output/record-file.js';
 import { printLines, printResult } from '../../../cli/output/verdict-lines.js';
 import type { RunResult } from '../../../cli/output/watch.js';
-import { createTrafficFormatter } from '../../../cli/prove/traffic-lines.js';
+import { stateLines, stepLines } from './step-lines.js';
 
 /** What the command line asks for. `given` are the faults of `--set`. */
 export type ProtocolJob = {
@@ -132,35 +130,6 @@ function shrunkText(
     return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;
   const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(run.events, 'step')}`;
   return `the run is shrunk ${sizes}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;
-}
-
-/** Of a long run that a sweep found, or that was shrunk or cut off, only the beginning and the end are printed. */
-const linesAtEachEndMax = 40;
-const wholeStateLengthMax = 90;
-
-function stepLines({ run, shrunk }: ShownRun, isAskedFor: boolean): readonly string[] {
-  const traffic = createTrafficFormatter(createOwnTrafficWords(shrunk === null ? 0 : wholeStateLengthMax));
-  const lines = run.records.flatMap((record) => traffic.formatRecord(record));
-  const isWhole =
-    (isAskedFor && shrunk === null && !run.isCutOff) ||
-    (shrunk?.isByHand === true && run.verdict.violations[0]?.property !== 'progress');
-  const leftOut = lines.length - 2 * linesAtEachEndMax;
-  if (isWhole || leftOut <= 1) return lines;
-  return lines.toSpliced(linesAtEachEndMax, leftOut, `(${formatThousands(leftOut)} lines are left out)`);
-}
-
-const statesShownMax = 9;
-
-function stateLines({ states, records }: ProtocolRun): readonly string[] {
-  const latest = new Map<number, string>();
-  for (const record of records.filter((each) => each.kind === 'step'))
-    for (const effect of record.effects) if (effect.type === 'state') latest.set(record.node, effect.text);
-  const words = states
-    .slice(0, statesShownMax)
-    .map((state, node) => (state === null ? 'down' : stateWords(latest.get(node) ?? '{}')));
-  if (words.every((each) => each === '')) return [];
-  const more = states.length > words.length ? [`  and ${states.length - words.length} more`] : [];
-  return ['the nodes at the end:', ...words.map((each, node) => `  n${node}: ${each}`), ...more];
 }
 
 export const faultLines = ({ faults, configuration }: ProtocolRun): readonly string[] => [

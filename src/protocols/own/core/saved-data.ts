@@ -25,7 +25,7 @@ export class SavedData {
     for (const record of recovered) {
       if (record.type !== 'log-snapshot') continue;
       const { slot, text } = record;
-      this.#note(slot === 0 ? text : textAfter(this.#json ?? '', JSON.parse(text)), slot, text);
+      this.#note(dataAfter(this.#json ?? '', record), slot, text);
     }
   }
 
@@ -70,9 +70,17 @@ export const wholeSave = (json: string): Effect => ({
   record: { type: 'checkpoint', records: [snapshotOf(0, json)] },
 });
 
-/** Returns what the effect writes to the disk: the data, or a change. Null if it writes nothing. */
-export function writtenText(effect: Effect): string | null {
+/** Returns the data as JSON after this record is written. */
+export function dataAfter(json: string, record: PersistRecord): string {
+  if (record.type !== 'log-snapshot') return json;
+  return record.slot === 0 ? record.text : textAfter(json, JSON.parse(record.text));
+}
+
+/** Returns the record with the data, or with its change. Null if the effect writes nothing. */
+export function writtenRecord(effect: Effect): (PersistRecord & { readonly type: 'log-snapshot' }) | null {
   if (effect.type !== 'persist') return null;
   const [record] = effect.record.type === 'checkpoint' ? effect.record.records : [effect.record];
-  return record?.type === 'log-snapshot' ? record.text : null;
+  return record?.type === 'log-snapshot' ? record : null;
 }
+
+export const writtenText = (effect: Effect): string | null => writtenRecord(effect)?.text ?? null;

@@ -1,36 +1,130 @@
-/** How `sim` prints the effects of a user's protocol. */
+/** How `sim` prints the steps of a user's protocol. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
-import type { StepRecord } from '../../../schema/trace.js';
+import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
+import { secondsOf, type StepTexts, type TrafficWords } from '../../../sim/traffic-words.js';
+import { loopbackPace } from '../../../sim/world/world.js';
+import { messageKeyText } from '../../../views/trace/step.js';
 import { decisionWords } from '../../../views/words/words.js';
+import { dataAfter, writtenRecord } from '../core/saved-data.js';
 import { stateWords } from '../view/own-protocol-words.js';
 import { TimerNames } from '../view/timer-names.js';
+import type { ProtocolRun } from './run-protocol.js';
 
-type StepTexts = { readonly cause: string | null; readonly effects: readonly (string | null)[] };
+/** A longer state or disk is printed by the fields that change. */
+const wholeLengthMax = 90;
+/** Saved data may hold a whole log, which grows at its end. */
+const diskLengthMax = 400;
+const diskStartLength = 80;
 
-/**
- * Returns a function that names the timer of a step, and gives a text for each effect, or null for one that is printed
- * as usual. Of a state, only what changes is printed, unless all of it has at most `wholeStateLengthMax` characters.
- */
-export function createOwnTrafficWords(wholeStateLengthMax: number): (step: StepRecord) => StepTexts {
-  const timerNames = new TimerNames();
-  const states = new Map<NodeId, string>();
-  const effectText = (node: NodeId, effect: Effect): string | null => {
+/** `isByHand`: the run has only the steps that its failure needs. A shrunk run repeats short states whole. */
+export type Shrinking = { readonly isByHand: boolean } | null;
+
+export class OwnTrafficWords implements TrafficWords {
+  readonly showsOnlyArrivals: boolean;
+  readonly #timerNames = new TimerNames();
+  readonly #states = new Map<NodeId, string>();
+  readonly #disks = new Map<NodeId, string>();
+  /** A step is recorded after its disk write. This is when it began, by its effects. */
+  readonly #takenAtMs: ReadonlyMap<readonly Effect[], number>;
+  /** When the messages of each step left, by its node, incarnation and sequence number. */
+  readonly #stepTimes = new Map<string, number>();
+  readonly #changedAtMs = new Map<NodeId, number>();
+  readonly #arrived = new Set<string>();
+  /** The exits that a restart follows at once, and the nodes whose line for it is still to come. */
+  readonly #briefExits: ReadonlySet<TraceRecord>;
+  readonly #restarting = new Set<NodeId>();
+
+  constructor(
+    { records, history }: Pick<ProtocolRun, 'records' | 'history'>,
+    private readonly shrunk: Shrinking,
+  ) {
+    this.showsOnlyArrivals = shrunk?.isByHand === true;
+    this.#takenAtMs = new Map(history.flatMap((each) => (each.kind === 'step' ? [[each.effects, each.atMs]] : [])));
+    this.#briefExits = new Set(records.filter((record, index) => isRestartOf(record, records[index + 1])));
+  }
+
+  ofProcess(record: TraceRecord & { readonly kind: 'process' }): readonly string[] | null {
+    const { event, subject } = record;
+    if (event.type === 'ending' || event.type === 'ready') return [];
+    if (event.type !== 'exited' || !event.expected) return null;
+    if (!this.#briefExits.has(record)) return [event.signal === null ? 'stops' : 'crashes'];
+    this.#restarting.add(subject);
+    return [];
+  }
+
+  ofStep(step: StepRecord): StepTexts {
+    const { node, incarnation, sequence, atMs, effects } = step;
+    const [cause, arrival] = [this.#causeOf(step), this.#arrivalOf(step)];
+    this.#stepTimes.set(`${node} ${incarnation} ${sequence}`, atMs);
+    if (effects.some(({ type }) => type === 'state')) this.#changedAtMs.set(node, atMs);
+    const texts = effects.map((effect) => this.#effectText(node, effect));
+    // All saves of a step are one write.
+    const lastSave = effects.findLastIndex(({ type }) => type === 'persist');
+    if (lastSave >= 0) texts[lastSave] = this.#saveText(step);
+    return { cause, arrival, effects: texts };
+  }
+
+  #causeOf(step: StepRecord): string | null {
+    const { node, input, effects } = step;
+    const timer = this.#timerNames.fold(step);
+    if (input.type !== 'boot') return timer === null || effects.length === 0 ? null : `timer "${timer}"`;
+    const disk = input.recovered.reduce(dataAfter, '');
+    this.#states.delete(node);
+    this.#disks.set(node, disk);
+    if (input.incarnation === 1) return null;
+    const held = disk === '' ? 'is empty' : `holds ${shortenedDisk(stateWords(disk) || disk)}`;
+    return `${this.#restarting.delete(node) ? 'crashes and restarts' : 'restarts'}; its disk ${held}`;
+  }
+
+  /** A message is late if a sound network would have been quicker, or if the steps let its sender move on first. */
+  #arrivalOf({ cause, node, effects, atMs: recordedAtMs }: StepRecord): string {
+    if (cause === null) return '';
+    const atMs = this.#takenAtMs.get(effects) ?? recordedAtMs;
+    const copy = `${messageKeyText(cause)} ${node}`;
+    const again = this.#arrived.has(copy) ? ', again' : '';
+    this.#arrived.add(copy);
+    const sentAtMs = this.#stepTimes.get(`${cause.from} ${cause.incarnation} ${cause.step}`) ?? atMs;
+    const hasMovedOn = this.showsOnlyArrivals && (this.#changedAtMs.get(cause.from) ?? 0) > sentAtMs;
+    const isLate = hasMovedOn || atMs - sentAtMs > loopbackPace.baseDelayMaxMs;
+    return isLate ? `${again}  (sent at ${secondsOf(sentAtMs)})` : again;
+  }
+
+  #effectText(node: NodeId, effect: Effect): string | null {
     if (effect.type === 'decide') return decisionWords(effect);
     if (effect.type === 'invoke') return `asks ${effect.operation}`;
     if (effect.type === 'respond') return `gets the answer ${effect.result}`;
     if (effect.type === 'print') return effect.text;
     if (effect.type !== 'state') return null;
-    const whole = stateWords(effect.text);
-    const changes = whole.length <= wholeStateLengthMax ? whole : stateWords(effect.text, states.get(node));
-    states.set(node, effect.text);
-    return `state: ${changes}`;
-  };
-  return (step) => {
-    const { node, input, effects } = step;
-    if (input.type === 'boot') states.delete(node);
-    const timer = timerNames.fold(step);
-    const cause = timer === null || effects.length === 0 ? null : `timer "${timer}"`;
-    return { cause, effects: effects.map((effect) => effectText(node, effect)) };
-  };
+    const text = `state: ${this.#wholeOrChanges(effect.text, this.#states.get(node))}`;
+    this.#states.set(node, effect.text);
+    return text;
+  }
+
+  #saveText({ node, effects }: StepRecord): string {
+    const before = this.#disks.get(node) ?? '';
+    const after = effects.flatMap((effect) => writtenRecord(effect) ?? []).reduce(dataAfter, before);
+    this.#disks.set(node, after);
+    if (after === before) return 'saves the same data again';
+    return `saves ${shortenedDisk(this.#wholeOrChanges(after, before) || after)}`;
+  }
+
+  #wholeOrChanges(json: string, earlierJson: string | undefined): string {
+    const whole = stateWords(json);
+    return this.shrunk !== null && whole.length <= wholeLengthMax ? whole : stateWords(json, earlierJson);
+  }
+}
+
+const isRestartOf = (exit: TraceRecord, next: TraceRecord | undefined): boolean =>
+  exit.kind === 'process' &&
+  next?.kind === 'process' &&
+  exit.event.type === 'exited' &&
+  next.event.type === 'spawned' &&
+  next.subject === exit.subject &&
+  next.atMs === exit.atMs;
+
+function shortenedDisk(text: string): string {
+  if (text.length <= diskLengthMax) return text;
+  const [start, end] = [text.slice(0, diskStartLength), text.slice(diskStartLength - diskLengthMax)];
+  return `${start.toWellFormed()} ... ${end.toWellFormed()}`;
 }
