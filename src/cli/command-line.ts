@@ -210,6 +210,7 @@ function createProgram(version: string): Command {
     )
     .option('--seed <number>', 'seed for all random choices, such as faults and timeouts', parseSeed)
     .option('--record <file>', 'save all events of the run to this file')
+    .option('--steps <recording>', 'with a protocol file of your own: take the steps of this recording again')
     .addOption(
       new Option(
         '--netem <where>',

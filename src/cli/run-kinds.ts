@@ -78,14 +78,14 @@ function simKind({ first = '', own }: Call): RunKind {
     const [name, ...set] = own.strokes === true ? ([`${run} with random steps`] as const) : ([run, 'set'] as const);
     return {
       name: `${name} of your own protocol`,
-      uses: ['json', 'seed', 'record', ...set],
+      uses: ['json', 'seed', 'record', 'steps', ...set],
       ignores: ['small', 'quirk'],
     };
   }
   // --seeds draws random faults anyway.
   const swarm = own.seeds === undefined ? [] : ['swarm'];
   const name = own.seeds === undefined ? 'a simulation without the dashboard' : 'a sweep over seeds';
-  return { name, uses: ['json', 'set', 'app', 'seed', 'record'], ignores: swarm };
+  return { name, uses: ['json', 'set', 'app', 'seed', 'record', 'steps'], ignores: swarm };
 }
 
 async function attachKind({ own, general }: Call): Promise<RunKind> {

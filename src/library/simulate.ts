@@ -14,6 +14,7 @@ import {
 } from '../protocols/log/core/apps/custom.js';
 import { createMachine } from '../protocols/machines.js';
 import { appSettings } from '../preset/app-settings.js';
+import { readRecordingSync } from '../recording/read.js';
 import { writeWholeLines } from '../system/line-file.js';
 import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -28,6 +29,8 @@ import {
   noFaults,
   noModelText,
   readProtocol,
+  readSchedule,
+  takeSteps,
   clientsOf,
   idleFaultsOf,
   ownLayoutOf,
@@ -61,8 +64,9 @@ import { replacedFaultsWarning } from '../preset/overrides.js';
 export function simulatePreset(options: SimulateOptions, presetsFolder: string): Run {
   const { protocol } = options;
   const common = ['protocol', 'seed', 'seeds', 'keepGoing', 'faults'];
+  checkStepsOption(options);
   if (protocol === undefined) warnOfUnusedFields('simulate()', options, ['preset', 'app', ...common]);
-  else warnOfUnusedFields('simulate() of a protocol', options, common);
+  else warnOfUnusedFields('simulate() of a protocol', options, [...common, 'steps']);
   const seeds = searchOptionsOf(options);
   if (protocol !== undefined) return simulateProtocol(protocol, seeds, options);
   const { seed = 1, faults = seeds === null ? undefined : 'random' } = options;
@@ -79,6 +83,17 @@ export function simulatePreset(options: SimulateOptions, presetsFolder: string):
       return runSeed({ ...run, onResult }, repetition, mode);
     }),
   );
+}
+
+/** A test that passes without having taken its steps would be worse than none, so these are no mere warnings. */
+function checkStepsOption({ steps, protocol, seed, seeds, faults }: SimulateOptions): void {
+  if (steps === undefined) return;
+  if (typeof steps !== 'string')
+    throw new TypeError(`steps: expected the path of a recording, found ${inspect(steps, { depth: -1 })}`);
+  if (protocol === undefined) throw new TypeError('"steps" needs "protocol": the protocol that is to take them');
+  const [other] = Object.entries({ seed, seeds, faults }).find(([, value]) => value !== undefined) ?? [];
+  if (other !== undefined)
+    throw new TypeError(`give "steps" or "${other}", not both: the recording fixes the steps, the faults and the seed`);
 }
 
 type Search = SeedSearchOptions<never>;
@@ -209,7 +224,11 @@ function prepareRun(
   };
 }
 
-function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed = 1, faults }: SimulateOptions): Run {
+function simulateProtocol(
+  given: Protocol | string,
+  seeds: Search | null,
+  { seed = 1, faults, steps }: SimulateOptions,
+): Run {
   const protocol = protocolOf(given);
   const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog: runUserCode };
   const isRandom = faults === 'random' || (faults === undefined && seeds !== null);
@@ -229,6 +248,23 @@ function simulateProtocol(given: Protocol | string, seeds: Search | null, { seed
     warn(noModelText);
     return run;
   };
+  if (steps !== undefined) {
+    const recording = readRecordingSync(steps);
+    if (!recording.ok) throw new TypeError(`steps: ${recording.reason}`);
+    const schedule = readSchedule(recording.records, protocol);
+    if (typeof schedule === 'string') throw new TypeError(`steps: ${steps} ${schedule}`);
+    const { run, ending, text, notes, recordCounts } = takeSteps(setup, schedule);
+    for (const note of notes) warn(note);
+    const result = telling(createRun(finish(schedule.seed, run)));
+    // Unanswered requests violate no property, but a test of the verdict must fail as long as the recorded run does.
+    const verdict =
+      result.verdict.holds && ending !== 'gone' ? { ...result.verdict, holds: false, text } : result.verdict;
+    return {
+      ...result,
+      verdict,
+      steps: { ending, text, asked: schedule.steps.length, taken: recordCounts.length - 1 },
+    };
+  }
   if (seeds === null) return telling(createRun(finish(seed, runOneSeed(setup, isRandom ? 'swarm' : 'plain', planned))));
   const modes = isRandom ? searchModes : (['plain'] as const);
   const found = search(seeds, 'first', (seed, repetition, offer) => {

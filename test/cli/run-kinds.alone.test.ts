@@ -28,7 +28,7 @@ const hostOptions =
   '--latency --latency-dist --loss --nemesis --nemesis-interval --topology --availability --consistency-models ' +
   '--key-count --max-txn-length --max-writes-per-key --log-stderr --log-net-send --log-net-recv --test-count --cwd ' +
   '--junit --course --config --values --acceptors --settle --may-leave --headless --json --no-color';
-const sweepOptions = '--json --set --app --seed --record --strokes --small --shrink --out --quirk --keep-going';
+const sweepOptions = '--steps --json --set --app --seed --record --strokes --small --shrink --out --quirk --keep-going';
 const watching = '--headless --json --no-color';
 
 const kinds: readonly Kind[] = [
@@ -76,7 +76,7 @@ const kinds: readonly Kind[] = [
     words: 'sim in/protocol.cjs --seeds 1..2',
     reaching:
       '--json --set --seed --record --swarm --strokes --shrink --out --keep-going --repeat-every --cores --shard ' +
-      '--report --merge',
+      '--report --merge --steps',
   },
   { words: 'sim --merge in/report.json', reaching: '--json --report --seeds' },
   {

@@ -17,6 +17,8 @@ export type RunOptions = {
   readonly pace?: string;
   readonly seed?: string;
   readonly record?: string;
+  /** The recording whose steps a protocol file takes again. */
+  readonly steps?: string;
   /** The state machine that the replicas run. If it comes from the user's file, that file has already been loaded. */
   readonly app?: AppName;
   /** Who simulates packet loss: `kernel`, or by default this program itself. */

@@ -2,6 +2,7 @@
 import { pushAll } from '../../collections/long-lists.js';
 import { protocolPathOf } from '../basics/load-run.js';
 import { once } from 'node:events';
+import { resolve } from 'node:path';
 import { undecidedReason } from '../../checker/expectation.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { DecisionUnit } from '../../paxos/layout.js';
@@ -50,7 +51,7 @@ export async function runSimCommand(
   if (options.merge !== undefined) return mergeReportFiles(nameOrPath, options.merge, options);
   if (nameOrPath === undefined)
     return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
-  const problem = optionsProblem(options, isProtocolFile(nameOrPath));
+  const problem = stepsProblem(nameOrPath, options) ?? optionsProblem(options, isProtocolFile(nameOrPath));
   if (problem !== null) return exitWithUsageError(problem);
   if (isProtocolFile(nameOrPath)) return simulateProtocolFile(protocolPathOf(nameOrPath, installation), options);
   const loaded = await loadSimulatedPreset(nameOrPath, options, installation);
@@ -116,6 +117,19 @@ async function loadSimulatedPreset(
 }
 
 type SimCommandOptions = RunOptions & SimOptions;
+
+function stepsProblem(name: string, options: SimCommandOptions): string | null {
+  const { steps, seeds, seed, swarm, strokes, shrink, set, record } = options;
+  if (steps === undefined) return null;
+  if (!isProtocolFile(name))
+    return `--steps needs a protocol file, such as ./mine.mjs, but ${name} is none. To see a recording, use "paxos-tui replay"`;
+  const [other] =
+    Object.entries({ seeds, seed, swarm, strokes, shrink, set: set[0] }).find(([, value]) => value !== undefined) ?? [];
+  if (other !== undefined)
+    return `give --steps or --${other}, not both: the recording fixes the steps, the faults and the seed`;
+  const isOverwritten = record !== undefined && resolve(record) === resolve(steps);
+  return isOverwritten ? `--record ${record} would overwrite the recording of --steps; name another file` : null;
+}
 
 /** With `isOwnProtocol`, a sweep shrinks its first failure, and can save it. */
 function optionsProblem(options: SimCommandOptions, isOwnProtocol: boolean): string | null {

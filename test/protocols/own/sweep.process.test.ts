@@ -38,6 +38,34 @@ test('a failure is shrunk, and the printed commands repeat it and open it', asyn
   expect(readFileSync(join(folder, 'again.ndjson'), 'utf8')).toBe(readFileSync(recording, 'utf8'));
 });
 
+test('a failed search prints the command that takes its steps again, which ends in one of three ways', async () => {
+  const sim = async (...words: string[]) => {
+    const program = start(['sim', 'my file.cjs', ...words], { cwd: folder });
+    return { code: (await program.exit).code, stdout: program.stdout(), stderr: program.stderr() };
+  };
+  const write = (sent: string, decided: string): void =>
+    writeFileSync(
+      join(folder, 'my file.cjs'),
+      `module.exports = { nodes: 2, create: (id) => ({ message: () => [{ decide: ${decided} }],
+        start: () => (id === 0 ? [{ decide: 0 }, { send: { type: '${sent}' }, to: 1 }] : []) }) };`,
+    );
+  write('ok', '1');
+  const searched = await sim('--seeds', '1..3', '--cores', '1', '--json');
+  const { recording, stepsCommand } = JSON.parse(searched.stdout).failure;
+  expect(stepsCommand).toBe(`paxos-tui sim 'my file.cjs' --steps '${recording}'`);
+  expect(searched.stderr).toContain(stepsCommand);
+  expect(await sim('--steps', recording)).toMatchObject({ code: 1, stdout: expect.stringMatching(/still there\n$/) });
+  write('ok', '0');
+  expect(await sim('--steps', recording)).toMatchObject({ code: 0, stdout: expect.stringMatching(/is gone\n$/) });
+  write('no', '0');
+  expect(await sim('--steps', recording)).toMatchObject({
+    code: 4,
+    stdout: expect.stringContaining('no longer sends ok'),
+  });
+  expect(await sim('--steps', recording, '--seed', '2')).toMatchObject({ code: 2, stdout: '' });
+  expect(await sim('--steps', recording, '--record', recording)).toMatchObject({ code: 2, stdout: '' });
+});
+
 test('shards that keep going are merged, unless the file has changed between them', async () => {
   writeProtocol('split.cjs', '[{ decide: id }]');
   const shard = (part: number, report: string) =>

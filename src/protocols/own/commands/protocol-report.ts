@@ -10,9 +10,11 @@ import type { Assumptions } from '../../../paxos/settings/assumptions.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
+import { stepNumbersOf } from '../lab/schedule.js';
 import { shrinkFailure } from '../lab/search.js';
 import { hindranceText } from '../check/checks.js';
 import { recordingLine } from '../../../schema/released-names.js';
+import type { TraceRecord } from '../../../schema/trace.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { errorReason } from '../../../system/system-reason.js';
 import { runUserCode } from '../../../system/user-code.js';
@@ -37,6 +39,10 @@ export type ShownRun = {
   readonly mode: RunMode;
   readonly run: ProtocolRun;
   readonly shrunk: { readonly isByHand: boolean; readonly eventsBefore: number } | null;
+  /** The numbers by which `--steps` knows the steps. */
+  readonly numbers?: ReadonlyMap<TraceRecord, number>;
+  /** What repeats the run, if its seed does not. */
+  readonly command?: string;
 };
 
 export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): ProtocolSetup => ({
@@ -49,8 +55,9 @@ export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): Protocol
 /** Shrinks the run, if it fails in a way that can be shrunk. */
 export function shrunkRunOf(job: ProtocolJob, seed: number, mode: RunMode, run: ProtocolRun): ShownRun {
   const smaller = shrinkFailure(setupOf(job, seed), mode, run);
-  const shrunk = smaller === null ? null : { isByHand: smaller.isByHand, eventsBefore: run.events };
-  return { seed, mode, run: smaller?.run ?? run, shrunk };
+  if (smaller === null) return { seed, mode, run, shrunk: null };
+  const shrunk = { isByHand: smaller.isByHand, eventsBefore: run.events };
+  return { seed, mode, run: smaller.run, shrunk, numbers: stepNumbersOf(smaller.run.records) };
 }
 
 export function commandOf({ file, given, options }: ProtocolJob, seed: number | null, mode: RunMode): string {
@@ -60,6 +67,15 @@ export function commandOf({ file, given, options }: ProtocolJob, seed: number | 
     ...(mode === 'plain' ? [] : [`--${mode}`]),
     ...(given === noFaults ? [] : options.set.flatMap((each) => ['--set', each])),
   ])}`;
+}
+
+export const stepsCommandOf = (file: string, recording: string): string =>
+  `paxos-tui ${shellQuoted(['sim', file, '--steps', recording])}`;
+
+/** Returns the line that tells how to check a fix, if the saved run has a failure to look for. */
+export function stepsAdvice({ file }: ProtocolJob, { run, shrunk }: ShownRun, recording: string | null): string[] {
+  if (recording === null || (shrunk === null && run.verdict.state !== 'violated')) return [];
+  return [`after an edit, take the same steps again: ${stepsCommandOf(file, recording)}`];
 }
 
 export function printWarnings(file: string, warnings: Iterable<string>): void {
@@ -80,14 +96,14 @@ export function resultOf(run: ProtocolRun): RunResult {
 
 /**
  * Writes the run to the files of `--record` and `--out`. Without these, a run that was shrunk goes to a temporary
- * folder, so that one command opens it.
+ * folder, so that one command opens it, or takes its steps again.
  */
 export function saveRun(
   { file, options }: ProtocolJob,
   { seed, run, shrunk }: ShownRun,
 ): { readonly file: string | null; readonly problem: string | null } {
   const files = [options.record, options.out].filter((each) => each !== undefined);
-  if (files.length === 0 && shrunk !== null && options.json !== true) {
+  if (files.length === 0 && shrunk !== null) {
     try {
       files.push(join(mkdtempSync(join(tmpdir(), 'paxos-tui-run-')), `${parse(file).name}-${seed}.ndjson`));
     } catch (error) {
@@ -98,24 +114,41 @@ export function saveRun(
   return { file: problem === null ? (files[0] ?? null) : null, problem };
 }
 
-/** Prints the steps, the verdict, and the command that opens `recording` in the dashboard. */
-export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | null): void {
+const repeatCommandOf = (job: ProtocolJob, { seed, mode, shrunk, command }: ShownRun): string =>
+  command ?? `${commandOf(job, seed, mode)}${shrunk === null ? '' : ' --shrink'}`;
+
+export function printStepsAndVerdict(job: ProtocolJob, shown: ShownRun): void {
   const { options } = job;
-  const { seed, mode, run, shrunk } = shown;
+  const { seed, run, shrunk } = shown;
   const { records, verdict } = run;
-  const command = `${commandOf(job, seed, mode)}${shrunk === null ? '' : ' --shrink'}`;
+  const command = repeatCommandOf(job, shown);
   if (shrunk !== null) printLines([shrunkText(shrunk, run, assumptionsOf(job.protocol))], options);
   const lines = options.json === true ? records.map(recordingLine) : stepLines(shown, options.seeds === undefined);
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
   if (options.json !== true && verdict.state !== 'violated' && run.outcome.state === 'failed')
     printLines(stateLines(run), options);
   printResult(verdict, resultOf(run), `${seed} (repeat with: ${command})`, options);
-  if (options.json === true) return;
+}
+
+/** Prints the steps, the verdict, and the commands that open `recording` and take its steps again. */
+export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | null): void {
+  const { options } = job;
+  const { run } = shown;
+  const [{ verdict }, command] = [run, repeatCommandOf(job, shown)];
+  printStepsAndVerdict(job, shown);
+  const advice = stepsAdvice(job, shown, recording);
+  if (options.json === true) {
+    printLines(advice, options);
+    return;
+  }
   const needed = faultLines(run).map((line) => `  ${line}`);
   const replay = (file: string): string =>
     `paxos-tui ${shellQuoted(['replay', file, ...(verdict.state === 'violated' ? ['--evidence'] : [])])}`;
   const watch = recording === null ? `${command} --record run.ndjson; ${replay('run.ndjson')}` : replay(recording);
-  printLines([...(needed.length > 0 ? ['with these faults:', ...needed] : []), `to watch this run: ${watch}`], options);
+  printLines(
+    [...(needed.length > 0 ? ['with these faults:', ...needed] : []), ...advice, `to watch this run: ${watch}`],
+    options,
+  );
 }
 
 function shrunkText(
@@ -126,7 +159,7 @@ function shrunkText(
   if (!isByHand) return 'the run is shrunk to the fewest faults that break it:';
   const late = 'late, or lost in a crash';
   const until = (run.lastFaultMs / 1000).toFixed(3);
-  if (run.verdict.violations[0]?.property === 'progress')
+  if ((run.verdict.violations[0]?.property ?? 'progress') === 'progress')
     return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;
   const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(run.events, 'step')}`;
   return `the run is shrunk ${sizes}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;

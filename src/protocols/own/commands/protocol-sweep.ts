@@ -26,6 +26,8 @@ import {
   setupOf,
   type ShownRun,
   shrunkRunOf,
+  stepsAdvice,
+  stepsCommandOf,
 } from './protocol-report.js';
 import type { Sweep, SweepResult } from '../../../cli/prove/seeds.js';
 import { reportExitCode } from '../../../cli/prove/seeds-report-file.js';
@@ -60,9 +62,12 @@ function failureLines(job: ProtocolJob, { seed, mode, verdict, outcome, differen
     `seed ${seed} FAILED`,
     ...unclaimedFaults(verdict).map((sentence) => `  ${sentence}`),
     `  ${(difference ?? reason ?? outcome.text).slice(0, lineLengthMax)}`,
-    `  see it: ${commandOf(job, seed, mode)}${violation === undefined ? '' : ' --shrink'}`,
+    `  see it: ${commandOf(job, seed, mode)}${isShrunk({ verdict, outcome }) ? ' --shrink' : ''}`,
   ];
 }
+
+const isShrunk = ({ verdict, outcome }: Pick<ProtocolFailure, 'verdict' | 'outcome'>): boolean =>
+  verdict.state === 'violated' || outcome.state === 'failed';
 
 function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): string | null {
   const { options } = job;
@@ -71,7 +76,7 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
   const warnings = new Set([...Object.values(report.warnings ?? {}), ...idleFaultWarnings(report.idleFaults ?? [])]);
   const file = options.record ?? options.out;
   // A run that was cut off took long, and its steps tell no more than its reason.
-  const isWorthRepeating = failure?.difference === null && (failure.verdict.state !== 'unknown' || file !== undefined);
+  const isWorthRepeating = failure?.difference === null && (isShrunk(failure) || file !== undefined);
   const shown = isWorthRepeating ? runAgain(job, failure, warnings) : null;
   printWarnings(job.file, warnings);
   if (shown === null && file !== undefined) printNotice(`there is no failing run to save in ${file}`);
@@ -123,6 +128,7 @@ function printJson(
   const result = { file: job.file, first, last, state, ...counts, ...assumedBy(job) };
   const told = failure === undefined ? {} : { failure: failureJson(job, failure, shown, recording) };
   process.stdout.write(`${JSON.stringify({ ...result, ...told })}\n`);
+  if (shown !== null) printLines(stepsAdvice(job, shown, recording), job.options);
 }
 
 function stateOfCode(code: number): string {
@@ -135,12 +141,13 @@ function failureJson(job: ProtocolJob, failure: ProtocolFailure, shown: ShownRun
   const { verdict, outcome } = shown?.run ?? failure;
   return {
     seed,
-    command: `${commandOf(job, seed, mode)}${verdict.state === 'violated' ? ' --shrink' : ''}`,
+    command: `${commandOf(job, seed, mode)}${isShrunk(failure) ? ' --shrink' : ''}`,
     ...(verdict.leftAssumptions === undefined ? {} : { leftAssumptions: verdict.leftAssumptions }),
     violations: verdict.violations,
     unknown: difference === null ? verdict.unknown : [difference],
     outcome,
     faults: shown === null ? [] : faultLines(shown.run),
     recording,
+    stepsCommand: recording === null ? null : stepsCommandOf(job.file, recording),
   };
 }

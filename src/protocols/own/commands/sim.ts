@@ -33,6 +33,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   const given = givenFaultsOf(file, protocol, options);
   if (typeof given === 'string') return exitWithUsageError(given);
   const job = { file, protocol, given, options };
+  if (options.steps !== undefined) return (await import('./sim-steps.js')).simulateSteps(job, options.steps);
   if (options.seeds !== undefined) {
     const [{ simulateMany }, { protocolSweep }] = await Promise.all([
       import('../../../cli/prove/seeds.js'),

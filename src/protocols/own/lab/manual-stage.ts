@@ -4,6 +4,7 @@
  * early, and the timers of one node keep their order. What the protocol's assumptions rule out does not happen.
  */
 import { createHeap } from '../../../collections/heap.js';
+import { retainItems } from '../../../collections/update.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
@@ -28,12 +29,21 @@ import type { Stage, StageOptions } from './stage.js';
 /** Yields after each event that it causes. Once it returns, the faults are over. */
 export type Director = (stage: ManualStage) => Iterator<void, void>;
 
-type PendingTimer = {
+export type PendingTimer = {
   readonly node: NodeId;
   readonly incarnation: number;
   readonly timer: Timer;
   readonly afterMs: number;
   readonly dueAtMs: number;
+};
+
+/** For a director that takes the steps of a recording, whose times it keeps. */
+type Timing = {
+  /** How long a delivery or a crash takes. */
+  readonly moveMs: number;
+  readonly watchesAfterWork: boolean;
+  /** Timers up to this length excuse no stall. */
+  readonly fairTimerMs: number;
 };
 
 /** A longer timer never fires at a director's wish. Otherwise a timeout that doubles would outgrow the clock. */
@@ -45,7 +55,8 @@ const fairTimeoutMs = goalWithinMs / 10;
 
 export class ManualStage implements Stage {
   readonly nodes: SimulatedNodes;
-  readonly watchesAfterWork = false;
+  readonly watchesAfterWork: boolean;
+  cutOffReason: string | null = null;
   /** What the nodes have sent since the director last emptied this list. */
   readonly sent: Datagram[] = [];
   /** Each node's timers, in the order in which they are due. */
@@ -61,13 +72,18 @@ export class ManualStage implements Stage {
   #eventCount = 0;
   #lastFaultMs = Number.POSITIVE_INFINITY;
   #longestTimeoutMs = 0;
+  #isCalm = false;
+  #released: readonly Datagram[] = [];
+  readonly #latestTimers = new Map<NodeId, PendingTimer>();
 
   /** Without `calmsDown`, the run ends with the director's last move. */
   constructor(
     readonly options: StageOptions,
     director: Director,
     private readonly calmsDown: boolean,
+    private readonly timing: Timing = { moveMs: 1, watchesAfterWork: false, fairTimerMs: 0 },
   ) {
+    this.watchesAfterWork = timing.watchesAfterWork;
     this.#random = seededRandom(hashNumbers(options.seed, 0xca13));
     const { assumptions } = options;
     const isAssumed = assumptions.orderedLinks || assumptions.noLoss || assumptions.noDuplicates;
@@ -88,12 +104,14 @@ export class ManualStage implements Stage {
   nowMs = (): number => this.#nowMs;
   eventCount = (): number => this.#eventCount;
   lastFaultMs = (): number => this.#lastFaultMs;
-  nextAtMs = (): number | null => (this.#isCalm() ? this.#calm.nextAtMs() : this.#nowMs);
+  nextAtMs = (): number | null => (this.#isCalm ? this.#calm.nextAtMs() : this.#nowMs);
   fairFromMs = (): number =>
-    this.calmsDown && this.#longestTimeoutMs <= fairTimeoutMs ? this.#lastFaultMs : Number.POSITIVE_INFINITY;
+    this.calmsDown && this.#longestTimeoutMs <= Math.max(fairTimeoutMs, this.timing.fairTimerMs)
+      ? this.#lastFaultMs
+      : Number.POSITIVE_INFINITY;
 
   advance(): void {
-    if (!this.#isCalm()) {
+    if (!this.#isCalm) {
       if (this.#moves.next().done === true) this.#calmDown();
       return;
     }
@@ -109,6 +127,16 @@ export class ManualStage implements Stage {
     this.#nowMs = Math.max(this.#nowMs, atMs);
   }
 
+  /** The time for the goal begins. The director may go on, but only as a sound network would. */
+  endFaults(): void {
+    this.#lastFaultMs = Math.min(this.#lastFaultMs, this.#nowMs);
+  }
+
+  /** These messages are not lost, but arrive once the director has returned, if they still can. */
+  release(datagrams: readonly Datagram[]): void {
+    this.#released = datagrams.filter((datagram) => this.arrivalsUpTo(datagram).length > 0);
+  }
+
   /** Returns the messages that must arrive before this one, and then this one. Empty if it can arrive no more. */
   arrivalsUpTo(datagram: Datagram): readonly Datagram[] {
     return this.#links?.arrivalsUpTo(datagram) ?? [datagram];
@@ -121,13 +149,32 @@ export class ManualStage implements Stage {
 
   /** The message must be the first of its `arrivalsUpTo`. */
   deliver(datagram: Datagram): void {
-    this.#nowMs++;
+    this.#nowMs += this.timing.moveMs;
     this.#links?.noteDelivered(datagram);
     this.#deliver(datagram);
   }
 
   hasTimer(node: NodeId): boolean {
     return this.#timersOf(node).some(({ timer }) => !this.options.isCancelled(node, timer));
+  }
+
+  /** Returns the node's timers that are not cancelled, in the order in which they are due. */
+  timersOf(node: NodeId): readonly PendingTimer[] {
+    const timers = this.#timersOf(node);
+    retainItems(timers, ({ timer }) => !this.options.isCancelled(node, timer));
+    return timers;
+  }
+
+  /** Returns the timer that the node has set last, unless it has fired. */
+  latestTimerOf(node: NodeId): PendingTimer | undefined {
+    return this.#timersOf(node).find((timer) => timer === this.#latestTimers.get(node));
+  }
+
+  /** Waits until one of `timersOf` is due, and fires it. */
+  fire(pending: PendingTimer): void {
+    retainItems(this.#timersOf(pending.node), (timer) => timer !== pending);
+    this.waitUntil(pending.dueAtMs);
+    this.#fire(pending);
   }
 
   /** Fires the node's next timer, and with `untilSent` those after it, until the node sends something. */
@@ -156,30 +203,38 @@ export class ManualStage implements Stage {
 
   /** Kills a node that `mayCrash`, and starts it again on its disk unless it or every node stays down. */
   crash(node: NodeId, staysDown = false): void {
-    this.#nowMs++;
-    this.#timers.delete(node);
-    this.#links?.noteCrash(node);
-    if (staysDown || this.options.assumptions.noRestarts) endNode(this.nodes, node, 'kill', true);
-    else restartNode(this.nodes, node, false, true);
-    this.#endEvent();
+    if (staysDown || this.options.assumptions.noRestarts)
+      this.#end(node, () => endNode(this.nodes, node, 'kill', true));
+    else this.restart(node, false);
   }
 
-  #isCalm(): boolean {
-    return this.#lastFaultMs !== Number.POSITIVE_INFINITY;
+  /** Starts a node that is down or `mayCrash`. */
+  restart(node: NodeId, wipe: boolean): void {
+    this.#end(node, () => restartNode(this.nodes, node, wipe, true));
+  }
+
+  #end(node: NodeId, endProcess: () => void): void {
+    this.#nowMs += this.timing.moveMs;
+    this.#timers.delete(node);
+    this.#links?.noteCrash(node);
+    endProcess();
+    this.#endEvent();
   }
 
   /** Whatever the director has not delivered is lost, if it may be. */
   #calmDown(): void {
-    this.#lastFaultMs = this.#nowMs;
+    this.endFaults();
+    this.#isCalm = true;
     if (!this.calmsDown) return;
-    for (const datagram of this.#links?.owed() ?? []) this.#send(datagram);
+    const arriving = new Set([...this.#released, ...(this.#links?.owed() ?? [])]);
+    for (const datagram of this.inLinkOrder([...arriving])) this.#send(datagram);
     for (const pending of [...this.#timers.values()].flat())
       if (!this.options.isCancelled(pending.node, pending.timer)) this.#setTimer(pending);
   }
 
   #send(datagram: Datagram): void {
     const { baseDelayMinMs, baseDelayMaxMs } = loopbackPace;
-    if (this.#isCalm()) {
+    if (this.#isCalm) {
       const atMs = this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs);
       this.#calm.push(this.#links?.dueAtMs(datagram, atMs) ?? atMs, datagram);
       return;
@@ -189,11 +244,12 @@ export class ManualStage implements Stage {
   }
 
   #setTimer(pending: PendingTimer): void {
-    if (this.#isCalm()) {
+    if (this.#isCalm) {
       this.#longestTimeoutMs = Math.max(this.#longestTimeoutMs, pending.afterMs);
       this.#calm.push(Math.max(this.#nowMs, pending.dueAtMs), pending);
       return;
     }
+    this.#latestTimers.set(pending.node, pending);
     const timers = this.#timersOf(pending.node);
     timers.splice(timers.findLastIndex(({ dueAtMs }) => dueAtMs <= pending.dueAtMs) + 1, 0, pending);
   }

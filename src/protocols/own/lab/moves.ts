@@ -2,15 +2,10 @@
 import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { diskWriteOf } from '../../../paxos/effect.js';
-import type { Message } from '../../../paxos/message.js';
-import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
+import type { TraceRecord } from '../../../schema/trace.js';
 import type { Datagram } from '../../../sim/world/process.js';
-import { TimerNames } from '../view/timer-names.js';
 import type { ManualStage } from './manual-stage.js';
-
-type TakenStep = Pick<StepRecord, 'kind' | 'atMs' | 'node' | 'input' | 'effects'>;
-/** A step as it was taken, or the end of a process. The trace lacks a step if its node is killed during the write. */
-export type Happening = TakenStep | { readonly kind: 'exit'; readonly atMs: number; readonly node: NodeId };
+import { bodyOf, firstStart, type Happening, stepsOf, type TakenStep } from './steps.js';
 
 /** A move keeps its `id` when others are left out. It happens no earlier than `atMs`. */
 export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: number } & (
@@ -20,38 +15,25 @@ export type Move = { readonly id: number; readonly node: NodeId; readonly atMs: 
   | { readonly type: 'message'; readonly from: NodeId; readonly body: string; readonly sentBy: number }
 );
 
-/** Stands for the first start of all nodes. */
-const firstStart = -1;
-
 /** A crash takes its move at the restart, or at the exit if the node stays down. */
 export function movesOf(history: readonly Happening[], records: readonly TraceRecord[]): readonly Move[] {
-  const undone = undoneSteps(history, records);
-  const latest = new Map(history.map((happening) => [happening.node, happening]));
-  const senders = new Map<Message, number>();
-  const timers = new TimerNames();
-  const moves: Move[] = [];
-  for (const happening of history) {
-    const { node, atMs } = happening;
-    if (happening.kind === 'exit') {
-      if (latest.get(node) === happening) moves.push({ id: moves.length, node, atMs, type: 'crash', staysDown: true });
-      continue;
-    }
-    const { input, effects } = happening;
-    // A cancelled timer takes no move.
-    if ((timers.fold(happening) === null && input.type === 'timer' && effects.length === 0) || undone.has(happening))
-      continue;
-    const move = moveOf(happening, moves.length, senders);
-    for (const effect of effects) if (effect.type === 'send') senders.set(effect.message, move?.id ?? firstStart);
-    if (move !== null) moves.push(move);
-  }
-  return moves;
+  const { steps } = stepsOf(lastingHistoryOf(history, records));
+  const restarts = new Map(steps.flatMap(({ type, node, number }) => (type === 'restart' ? [[node, number]] : [])));
+  return steps.flatMap((step): Move | [] => {
+    const { number: id, node, atMs } = step;
+    if (step.type === 'message')
+      return { id, node, atMs, type: 'message', from: step.from, body: step.body, sentBy: step.sentBy };
+    if (step.type === 'timer') return { id, node, atMs, type: 'timer', didSend: step.sent.length > 0 };
+    const staysDown = step.type === 'crash' && id > (restarts.get(node) ?? 0);
+    return staysDown || step.type === 'restart' ? { id, node, atMs, type: 'crash', staysDown } : [];
+  });
 }
 
 /**
- * Returns the steps that a kill has cut, and whose write the restart did not find. Nothing is left of them, so they
- * take no move: on a manual stage, every write is finished.
+ * Leaves out the steps that a kill has cut, and whose write the restart did not find. Nothing is left of them, and on a
+ * manual stage, every write is finished.
  */
-function undoneSteps(history: readonly Happening[], records: readonly TraceRecord[]): ReadonlySet<Happening> {
+export function lastingHistoryOf(history: readonly Happening[], records: readonly TraceRecord[]): readonly Happening[] {
   const recorded = new Set(records.flatMap((record) => (record.kind === 'step' ? [record.effects] : [])));
   const cutByNode = new Map<NodeId, TakenStep[]>();
   const undone = new Set<Happening>();
@@ -66,18 +48,7 @@ function undoneSteps(history: readonly Happening[], records: readonly TraceRecor
     }
     if (!recorded.has(step.effects)) cut.push(step);
   }
-  return undone;
-}
-
-/** A simulation hands on each message as the object that was sent. */
-function moveOf(step: TakenStep, id: number, senders: ReadonlyMap<Message, number>): Move | null {
-  const { node, atMs, input, effects } = step;
-  if (input.type === 'boot')
-    return input.incarnation === 1 ? null : { id, node, atMs, type: 'crash', staysDown: false };
-  if (input.type !== 'message')
-    return { id, node, atMs, type: 'timer', didSend: effects.some(({ type }) => type === 'send') };
-  const sentBy = senders.get(input.message) ?? firstStart;
-  return { id, node, atMs, type: 'message', from: input.from, body: bodyOf(input.message), sentBy };
+  return history.filter((happening) => !undone.has(happening));
 }
 
 type SentMessage = { readonly datagram: Datagram; readonly sentBy: number; isDelivered: boolean };
@@ -131,8 +102,6 @@ function closestMessage(
     ofMove[0]
   );
 }
-
-export const bodyOf = (message: Message): string => (message.type === 'json' ? message.body : '');
 
 /** The first string among the values of a message, as in `{"type":"vote"}` or `["vote"]`, tells its kind. */
 export const kindOf = (json: string): string => /(?:^|[:[])"([^"]*)"/.exec(json)?.[1] ?? '';

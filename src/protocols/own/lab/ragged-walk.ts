@@ -11,7 +11,8 @@ import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { pick } from '../../../sim/schedules/faults.js';
 import type { Datagram } from '../../../sim/world/process.js';
-import { bodyOf, kindOf } from './moves.js';
+import { kindOf } from './moves.js';
+import { bodyOf } from './steps.js';
 import { shuffled, type Steps, type Walker } from './walker.js';
 
 /** How many of a broadcast's receivers hear it. A message to one node is heard unless the reach is `none`. */

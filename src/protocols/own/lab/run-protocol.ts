@@ -4,7 +4,7 @@
  */
 import { type AnswerCheck, OwnProtocolOutcome } from '../check/own-protocol-outcome.js';
 import { createJudge } from '../../../checker/judge.js';
-import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
+import type { ExpectationState, Verdict, Violation } from '../../../checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
@@ -18,7 +18,7 @@ import { limitText } from '../view/own-protocol-words.js';
 import { completeSync, isDown, isUp } from '../../../sim/world/nodes.js';
 import { createProtocolClient } from '../core/protocol-client.js';
 import { ManualStage } from './manual-stage.js';
-import type { Happening } from './moves.js';
+import type { Happening } from './steps.js';
 import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
@@ -35,13 +35,15 @@ import type { Hindrance } from '../../../checker/verdict/progress.js';
 import { createTimedStage, type Stage, type StageOptions } from './stage.js';
 import { walkAtRandom } from './walk.js';
 import { UserChecks } from '../core/user-checks.js';
-import { protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
+import { type NodeHost, protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 
 export type ProtocolSetup = {
   readonly protocol: UserProtocol;
   readonly name: string;
   readonly seed: number;
   readonly watchdog: RunUserCode;
+  /** In place of the stage's clock and the seed's random numbers. `start` counts the node's starts from 1. */
+  readonly hostOf?: (node: NodeId, start: number) => NodeHost;
 };
 
 export type ProtocolRun = {
@@ -61,6 +63,7 @@ export type ProtocolRun = {
   readonly answers: AnswerCheck;
   /** Whether the run was stopped before its end: at a limit, or because a check could not be evaluated. */
   readonly isCutOff: boolean;
+  readonly cutOffReason: string | null;
   /** Sentences about things in the user's code that do not work as they seem to. */
   readonly warnings: readonly string[];
   /** The topic of each warning whose words differ from run to run. */
@@ -80,7 +83,14 @@ export const runProtocol = (setup: ProtocolSetup, faults: ProtocolFaults): Proto
 export const walkProtocol = (setup: ProtocolSetup): ProtocolRun =>
   runOnStage(setup, (options) => new ManualStage(options, (stage) => walkAtRandom(stage, setup.seed), true));
 
-type CreateStage = (options: StageOptions) => Stage;
+/** Whether both violate the same property, and if that is one of the user's invariants, the same invariant. */
+export function isSameViolation({ invariants = {} }: UserProtocol, a: Violation, b: Violation): boolean {
+  if (a.property !== b.property) return false;
+  return a.text === b.text || [a, b].every(({ text }) => !Object.hasOwn(invariants, text));
+}
+
+/** `records` grows with the run. */
+type CreateStage = (options: StageOptions, records: readonly TraceRecord[]) => Stage;
 
 /** Runs until the first violation, until nothing is left to happen, or until the work is done. */
 export function runOnStage(setup: ProtocolSetup, createStage: CreateStage, faults = noFaults): ProtocolRun {
@@ -199,6 +209,7 @@ class ProtocolRunner {
       hasDecision: this.#outcome.hasDecision,
       answers: this.#outcome.answerCheck,
       isCutOff: reason !== null,
+      cutOffReason: reason,
       warnings: [...this.#warnings],
       warningTopics: this.#warningTopics,
     };
@@ -216,6 +227,7 @@ class ProtocolRunner {
       const excess = this.#size.excess(stage.eventCount());
       if (excess === null) {
         stage.advance();
+        this.#cutOffReason ??= stage.cutOffReason ?? null;
         return true;
       }
       if (this.#afterWorkEndMs !== null) this.#report({ type: 'ended-early', ...excess });
@@ -255,7 +267,7 @@ class ProtocolRunner {
   }
 
   #startStage(): Stage {
-    return this.createStage({
+    const options: StageOptions = {
       preset: this.#preset,
       seed: this.setup.seed,
       assumptions: assumptionsOf(this.setup.protocol),
@@ -265,7 +277,8 @@ class ProtocolRunner {
       isSentToSelf: () => true,
       createMachine: ({ self }) => this.#watched(self, this.#createMachine(self)),
       isCancelled: (node, timer) => this.#machines.get(node)?.hasCancelled(timer) ?? false,
-    });
+    };
+    return this.createStage(options, this.#records);
   }
 
   #createMachine(self: NodeId): Machine {
@@ -274,10 +287,11 @@ class ProtocolRunner {
     const start = (this.#startCounts.get(self) ?? 0) + 1;
     this.#startCounts.set(self, start);
     const random = seededRandom(hashNumbers(seed, 0x5eed, self, start));
-    const machine = new ProtocolMachine(protocol, self, {
+    const host = this.setup.hostOf?.(self, start) ?? {
       now: () => this.#nowMs(),
       random: () => random.next() / 2 ** 32,
-    });
+    };
+    const machine = new ProtocolMachine(protocol, self, host);
     this.#machines.set(self, machine);
     return {
       step: (input) => {
@@ -339,8 +353,8 @@ class ProtocolRunner {
   #onRecord(record: TraceRecord): void {
     const last = this.#lastStep;
     if (last !== null && (record.kind !== 'step' || record.effects === notTaken)) return;
-    if (record.kind === 'process' && record.event.type === 'exited')
-      this.#history.push({ kind: 'exit', atMs: record.atMs, node: record.subject });
+    if (record.kind === 'process')
+      this.#history.push({ kind: 'process', atMs: record.atMs, node: record.subject, event: record.event });
     if (record.kind !== 'step') this.#append(record);
     else if (record.effects === last?.effects) {
       last.record = record;

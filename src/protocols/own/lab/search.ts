@@ -8,6 +8,9 @@ import { isPrinted } from '../core/printed-lines.js';
 import { clientsOf } from '../core/client-requests.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';
+import { lastingHistoryOf } from './moves.js';
+import { scheduleOf } from './schedule.js';
+import { takeSteps } from './take-steps.js';
 import { shrinkFaults, shrinkSteps } from './shrink.js';
 import { type IdleFault, IdleFaults } from '../../../views/trace/idle-faults.js';
 
@@ -56,15 +59,32 @@ export function idleFaultsOf(run: ProtocolRun, { events, lasting }: ProtocolFaul
 /** `isByHand` means that `run` has only the steps that the violation needs, and that all other messages were lost. */
 export type ShrunkRun = { readonly run: ProtocolRun; readonly isByHand: boolean };
 
-/** Returns null unless the run violates a property, or leaves work undone under random faults. */
+/** Returns null unless the run violates a property, or leaves work undone in a search. */
 export function shrinkFailure(setup: ProtocolSetup, mode: RunMode, run: ProtocolRun): ShrunkRun | null {
   const [violation] = run.verdict.violations;
-  if (violation === undefined && (mode !== 'swarm' || run.outcome.state !== 'failed')) return null;
+  const isUndone =
+    run.outcome.state === 'failed' && (mode === 'swarm' || (mode === 'strokes' && isFailure(setup, mode, run)));
+  if (violation === undefined && !isUndone) return null;
   const fewerFaults = mode === 'strokes' ? run : shrinkFaults(setup, run);
   // The faults that stall a cluster tell more than the messages that arrived in spite of them.
   const isStallUnderFaults = mode !== 'strokes' && (violation === undefined || violation.property === 'progress');
-  const fewerSteps = isStallUnderFaults ? null : shrinkSteps(setup, fewerFaults);
-  return { run: fewerSteps ?? fewerFaults, isByHand: fewerSteps !== null };
+  const byHand =
+    (isStallUnderFaults ? null : shrinkSteps(setup, fewerFaults)) ?? withUnrecordedSteps(setup, fewerFaults);
+  return { run: byHand ?? fewerFaults, isByHand: byHand !== null || mode === 'strokes' };
+}
+
+/**
+ * A step is not recorded if its node is killed during the write. If the failure needs such a step, returns a run that
+ * has it, so that the recording can be taken again. Otherwise returns null.
+ */
+function withUnrecordedSteps(setup: ProtocolSetup, { records, history }: ProtocolRun): ProtocolRun | null {
+  const [start] = records;
+  const lasting = lastingHistoryOf(history, records);
+  const isStep = ({ kind }: { readonly kind: string }): boolean => kind === 'step';
+  if (start?.kind !== 'run' || lasting.filter(isStep).length === records.filter(isStep).length) return null;
+  if (takeSteps(setup, scheduleOf(start, records)).ending === 'still there') return null;
+  const { ending, run } = takeSteps(setup, scheduleOf(start, records, lasting));
+  return ending === 'still there' ? run : null;
 }
 
 export type ProtocolSeed = {

@@ -7,5 +7,7 @@ export { modelOf } from '../core/user-model.js';
 export { noFaults } from './protocol-faults.js';
 export type { ProtocolRun } from './run-protocol.js';
 export { idleFaultsOf, type ProtocolSeed, runOneSeed, runProtocolSeed, searchModes, shrinkFailure } from './search.js';
+export { readSchedule } from './schedule.js';
+export { takeSteps } from './take-steps.js';
 export { clientsOf } from '../core/client-requests.js';
 export { ownLayoutOf } from '../layout.js';

@@ -3,22 +3,18 @@ import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
 import { ManualStage } from './manual-stage.js';
 import { type Move, movesOf, playMoves } from './moves.js';
 import { noFaults, withOneFaultLess } from './protocol-faults.js';
-import { type ProtocolRun, type ProtocolSetup, runOnStage, runProtocol } from './run-protocol.js';
+import { isSameViolation, type ProtocolRun, type ProtocolSetup, runOnStage, runProtocol } from './run-protocol.js';
 
 export const notRepeatedWarning =
   'the failure did not happen again with the same seed, so the protocol is not deterministic. ' +
   'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
 
-/**
- * Whether both runs violate the same property, and if that is one of the user's invariants, the same invariant. Runs
- * without a violation are alike if both leave work undone, and no more stands in the way of the other.
- */
+/** Runs without a violation are alike if both leave work undone, and no more stands in the way of the other. */
 function isAlike({ protocol }: ProtocolSetup, one: ProtocolRun, other: ProtocolRun): boolean {
   const [a, b] = [one, other].map(({ verdict }) => verdict.violations[0]);
   if (a === undefined)
     return b === undefined && other.outcome.state === 'failed' && other.obstacles.length <= one.obstacles.length;
-  if (a.property !== b?.property) return false;
-  return a.text === b.text || [a, b].every(({ text }) => !Object.hasOwn(protocol.invariants ?? {}, text));
+  return b !== undefined && isSameViolation(protocol, a, b);
 }
 
 /**
@@ -55,7 +51,7 @@ const windowLengthMax = 6;
  */
 export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): ProtocolRun | null {
   // A stall shows only in the calm after the faults, which is played anew each time.
-  const isStall = violating.verdict.violations[0]?.property === 'progress';
+  const isStall = (violating.verdict.violations[0]?.property ?? 'progress') === 'progress';
   const best: { run: ProtocolRun | null; moves: readonly Move[] } = { run: null, moves: [] };
   let eventsSpent = 0;
   const keepsViolation = (moves: readonly Move[]): boolean => {

@@ -12,6 +12,8 @@ export type Stage = {
   readonly nodes: SimulatedNodes;
   /** Whether the run goes on for a while after the nodes have done their work. */
   readonly watchesAfterWork: boolean;
+  /** Set if the stage cannot go on as it should. The run then ends as unknown. */
+  readonly cutOffReason?: string | null;
   nowMs(): number;
   eventCount(): number;
   /** Returns the time of the next event, or null if there is none. */

@@ -1,0 +1,142 @@
+/** Takes the steps of a recording again, and says what has become of its failure. */
+import type { TraceRecord } from '../../../schema/trace.js';
+import { formatQuantity } from '../../../views/words/words.js';
+import { modelOf } from '../core/user-model.js';
+import { noFaults } from './protocol-faults.js';
+import { isSameViolation, type ProtocolRun, type ProtocolSetup, runOnStage } from './run-protocol.js';
+import type { Schedule } from './schedule.js';
+import type { StageOptions } from './stage.js';
+import { StepTaker } from './step-taker.js';
+import { firstStart, type Step } from './steps.js';
+
+/** Only 'gone' is a pass. It is also the ending if neither the recording nor this run has a failure. */
+export type Ending = 'still there' | 'another failure' | 'gone' | 'not taken' | 'unknown';
+
+export type TakenSteps = {
+  readonly run: ProtocolRun;
+  readonly ending: Ending;
+  /** The ending as a sentence. */
+  readonly text: string;
+  /** Sentences about the ways in which the run differs from the recording, though the steps do not show it. */
+  readonly notes: readonly string[];
+  /** The number of records before the first step, and after each one that was taken. */
+  readonly recordCounts: readonly number[];
+  /** The record of each step that was taken, with its number. */
+  readonly numbers: ReadonlyMap<TraceRecord, number>;
+};
+
+export function takeSteps(given: Omit<ProtocolSetup, 'seed'>, schedule: Schedule): TakenSteps {
+  // A run may be repeated, if the machine was too busy for it.
+  let taker = new StepTaker(schedule, []);
+  const createStage = (options: StageOptions, records: readonly TraceRecord[]) => {
+    taker = new StepTaker(schedule, records);
+    return taker.createStage(options);
+  };
+  const setup: ProtocolSetup = { ...given, seed: schedule.seed, hostOf: (node, start) => taker.hostOf(node, start) };
+  const run = runOnStage(setup, createStage, { ...noFaults, clientWaits: schedule.clientWaits });
+  const numbers = new Map<TraceRecord, number>();
+  for (const [index, step] of schedule.steps.slice(0, taker.ownRecordCounts.length).entries()) {
+    const record = recordOf(step, run.records, taker.ownRecordCounts[index] ?? 0);
+    if (record !== undefined) numbers.set(record, step.number);
+  }
+  const taken = Math.min(taker.ownRecordCounts.length, schedule.steps.length);
+  const ending = endingOf(setup, schedule, run, taker.refusal !== null, taken);
+  return {
+    // The steps themselves show when the clients ask.
+    run: { ...run, faults: noFaults },
+    ending,
+    text: endingText(ending, schedule, run, taken),
+    notes: notesOf(setup, schedule, taker),
+    recordCounts: Array.from({ length: taken + 1 }, (_, index) => taker.recordCounts[index] ?? run.records.length),
+    numbers,
+  };
+}
+
+function recordOf({ type }: Step, records: readonly TraceRecord[], from: number): TraceRecord | undefined {
+  const isOfProcess = type === 'crash' || type === 'pause' || type === 'resume' || type === 'disk';
+  for (let place = from; place < records.length; place++) {
+    const record = records[place];
+    if (isOfProcess ? record?.kind === 'process' && record.event.type !== 'ending' : record?.kind === 'step')
+      return record;
+  }
+  return undefined;
+}
+
+function endingOf(
+  setup: ProtocolSetup,
+  schedule: Schedule,
+  run: ProtocolRun,
+  isRefused: boolean,
+  taken: number,
+): Ending {
+  const { failure, steps } = schedule;
+  const [violation] = run.verdict.violations;
+  const wasStall =
+    failure.kind === 'undone' || (failure.kind === 'violation' && failure.violation.property === 'progress');
+  if (violation !== undefined) {
+    const isSame = failure.kind === 'violation' && isSameViolation(setup.protocol, failure.violation, violation);
+    return isSame || (wasStall && violation.property === 'progress') ? 'still there' : 'another failure';
+  }
+  if (isRefused) return 'not taken';
+  if (run.isCutOff || taken < steps.length) return 'unknown';
+  if (run.outcome.state === 'failed' && wasStall) return 'still there';
+  // As after a walk, only requests are owed, and only if nothing stands in the way.
+  const isWorkOwed = schedule.configuration.clients.length > 0 && run.obstacles.length === 0;
+  if (run.outcome.state === 'failed' && isWorkOwed) return 'another failure';
+  return run.verdict.state === 'unknown' || failure.kind === 'unknown' ? 'unknown' : 'gone';
+}
+
+function endingText(ending: Ending, { failure, steps }: Schedule, run: ProtocolRun, taken: number): string {
+  const { verdict, outcome } = run;
+  const all = taken === 1 ? 'the 1 step was taken' : `all ${formatQuantity(taken, 'step')} were taken`;
+  const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} taken`;
+  const done = steps.length === 0 ? 'the recording needs no steps' : taken === steps.length ? all : part;
+  const { violation = null } = failure.kind === 'violation' ? failure : {};
+  const recorded = violation === null || violation.property === 'progress' ? 'stall' : 'violation';
+  switch (ending) {
+    case 'still there':
+      return `${done}, and the ${recorded} is still there`;
+    case 'not taken':
+      return `${run.cutOffReason}. So this run does not show that the bug is gone`;
+    case 'another failure': {
+      const found = verdict.state === 'violated' ? 'another violation came' : `work is left undone (${outcome.text})`;
+      if (failure.kind === 'undone') return `${done}, and ${found}; the recording has a stall`;
+      return `${done}, and ${found}; the recording has ${violation === null ? 'no violation' : `${violation.property}: ${violation.text}`}`;
+    }
+    case 'unknown':
+      return failure.kind === 'unknown' && verdict.state !== 'unknown'
+        ? `${done}, but the recording shows no failure to look for: ${failure.reason}`
+        : `${done}, but safety is unknown. So this run does not show that the bug is gone`;
+    case 'gone':
+      return failure.kind === 'none'
+        ? `${done}; neither the recording nor this run has a failure`
+        : `${done}, and the ${recorded} is gone`;
+  }
+}
+
+function notesOf({ protocol }: ProtocolSetup, schedule: Schedule, taker: StepTaker): readonly string[] {
+  const { failure, findings, configuration, steps } = schedule;
+  const notes: string[] = [];
+  const [preceded, ...others] = [...taker.precededSteps].filter((number) => number <= steps.length);
+  if (preceded !== undefined)
+    notes.push(
+      `before step ${preceded}${others.length === 0 ? '' : ` and ${formatQuantity(others.length, 'later step')}`}, ` +
+        'a timer or message that the recording does not have there had to come first. It has no number',
+    );
+  if (taker.firstOverdrawn !== null) {
+    const { number, node } = taker.firstOverdrawn;
+    notes.push(
+      `${number === firstStart ? 'at its start' : `in step ${number}`}, ${configuration.names?.[node]} draws more ` +
+        'random numbers than in the recording. The first ones are the recorded ones, and the order of the steps stays',
+    );
+  }
+  const { property = null, text = '' } = failure.kind === 'violation' ? failure.violation : {};
+  const wasInvariant = findings.some((each) => each.type === 'checks' && each.invariants.includes(text));
+  if (property === 'invariants' && wasInvariant && !Object.hasOwn(protocol.invariants ?? {}, text))
+    notes.push(`the protocol no longer has the invariant that the recording violates: ${text}`);
+  if (property === 'progress' && protocol.goal === undefined)
+    notes.push('the protocol no longer has the goal that the recording misses');
+  if (property === 'linearizability' && modelOf(protocol) === null)
+    notes.push('the protocol no longer has the model that the recording violates');
+  return notes;
+}

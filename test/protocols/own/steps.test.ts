@@ -1,0 +1,263 @@
+/** The steps of a recording are taken again, on a protocol that may have changed. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import raft from '../../../examples/raft.mjs';
+import { simulate } from '../../../src/library.js';
+import type { NodeHost, Protocol, ProtocolEffect, Run, SimulateOptions } from '../../../src/library/paxos-tui.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
+import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
+import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
+import { type ProtocolRun, runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
+import { readSchedule, stepNumbersOf } from '../../../src/protocols/own/lab/schedule.js';
+import { isFailure, runInMode, searchModes, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
+import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
+import { watchdog } from '../../../src/system/watchdog.js';
+import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
+import { lateSave, lock, mute } from './mendable.js';
+
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+let savedCount = 0;
+function saved(run: Run): string {
+  const file = join(folder, `${savedCount++}.ndjson`);
+  run.save(file);
+  return file;
+}
+
+const setupOf = (protocol: Protocol, seed = 1) => ({ protocol: protocol as UserProtocol, name: 't', seed, watchdog });
+
+function takenAgain(protocol: Protocol, { records }: ProtocolRun) {
+  const schedule = readSchedule(records, protocol as UserProtocol);
+  if (typeof schedule === 'string') throw new Error(schedule);
+  return takeSteps(setupOf(protocol), schedule);
+}
+
+describe('from a search to its fix', () => {
+  const ofRaft = (bug: RaftBug) => ({ name: bug, wrong: writeBrokenRaft(folder, bug), right: raft as Protocol });
+  test.each([
+    { ...ofRaft('unsaved-vote'), seed: 237, mended: /no longer sends vote to n\d in step \d/ },
+    { ...ofRaft('vote-for-any-log'), seed: 4, mended: /no longer sends vote to n\d in step \d/ },
+    { ...ofRaft('vote-of-old-term'), seed: 268, mended: /the violation is gone/ },
+    { ...ofRaft('figure-8'), seed: 86, mended: /the violation is gone/ },
+    { name: 'lock', wrong: lock(false), right: lock(true), seed: 4, mended: /no longer sends ok/ },
+    { name: 'late save', wrong: lateSave(false), right: lateSave(true), seed: 1735, mended: /the violation is gone/ },
+    { name: 'mute', wrong: mute(false), right: mute(true), seed: 2, mended: /the stall is gone/ },
+  ])('$name', ({ wrong, right, seed, mended }) => {
+    const steps = saved(simulate({ protocol: wrong, seeds: `${seed}..${seed}` }));
+    const [before, after] = [simulate({ protocol: wrong, steps }), simulate({ protocol: right, steps })];
+    expect(before.steps?.ending).toBe('still there');
+    expect(before.verdict.holds).toBe(false);
+    expect(after.steps?.text).toMatch(mended);
+    expect(after.verdict.violations).toEqual([]);
+    expect(after.verdict.holds).toBe(after.steps?.ending === 'gone');
+  });
+});
+
+test.each([
+  ['lock', lock(false), 6],
+  ['mute', mute(false), 6],
+])('each failure of %s comes again with the same numbers, shrunk or not', (_name, protocol, seeds) => {
+  let failures = 0;
+  for (let seed = 1; seed <= (isLong ? 500 : seeds); seed++)
+    for (const mode of searchModes) {
+      const setup = setupOf(protocol, seed);
+      const run = runInMode(setup, mode, noFaults);
+      if (!isFailure(setup, mode, run)) continue;
+      failures++;
+      const shrunk = shrinkFailure(setup, mode, run)?.run;
+      expect(shrunk, `${mode} ${seed}`).toBeDefined();
+      for (const recorded of [run, shrunk ?? run]) {
+        const { ending, numbers } = takenAgain(protocol, recorded);
+        expect(ending, `${mode} ${seed}`).toBe('still there');
+        expect([...numbers.values()], `${mode} ${seed}`).toEqual([...stepNumbersOf(recorded.records).values()]);
+      }
+    }
+  expect(failures).toBeGreaterThan(0);
+});
+
+type Edit = {
+  readonly atStart?: (host: NodeHost) => readonly ProtocolEffect[];
+  readonly offer?: (value: number) => readonly unknown[];
+  readonly decides?: (offered: number) => unknown;
+  readonly exports?: Partial<Protocol>;
+};
+
+/** n0 decides a random number at its timer, and offers it to n1. Wrong: n1 decides its negative. */
+const offering = ({
+  atStart,
+  offer = (value) => [{ type: 'offer', value }],
+  decides = (value) => -value,
+  exports,
+}: Edit = {}): Protocol => ({
+  paxosTuiFormat: 2,
+  nodes: 2,
+  create: (id, _nodes, _disk, ...[host]) => ({
+    start: () => (id === 0 && host !== undefined ? (atStart?.(host) ?? [{ timer: 'offer', afterMs: 50 }]) : []),
+    timer(name) {
+      if (name !== 'offer') return [{ log: name }];
+      const value = 1 + (host?.random() ?? 0);
+      return [
+        { decide: value },
+        { log: `${value} at ${host?.now()}` },
+        ...offer(value).map((send) => ({ send, to: 1 })),
+      ];
+    },
+    message(_from, message) {
+      const { type, value } = message as { type: string; value: number };
+      return type === 'offer' ? [{ decide: decides(value) }] : [{ log: type }];
+    },
+  }),
+  ...exports,
+});
+
+describe('the rule', () => {
+  const recorded = simulate({ protocol: offering() });
+  const steps = saved(recorded);
+  const again = (edit: Edit) => simulate({ protocol: offering(edit), steps });
+  const timer = { timer: 'offer', afterMs: 50 };
+  const withHello = (value: number) => [{ type: 'hello' }, { type: 'offer', value }];
+
+  test.each<[string, Edit, string]>([
+    ['a fix', { decides: (value) => value }, 'all 2 steps were taken, and the violation is gone'],
+    ['a further field', { offer: (value) => [{ by: 'me', type: 'offer', value }] }, 'is still there'],
+    ['a further message before it', { offer: withHello }, 'is still there'],
+    ['a longer timer', { atStart: () => [{ ...timer, afterMs: 90_000 }] }, 'is still there'],
+    [
+      'another type',
+      { offer: (value) => [{ type: 'bid', value }] },
+      'step 2 cannot be taken (n1 gets offer from n0): n0 no longer sends offer to n1 in step 1',
+    ],
+    [
+      'the same message from another step',
+      { atStart: () => [timer, { send: { type: 'offer', value: 1 }, to: 1 }], offer: () => [] },
+      'n0 no longer sends offer to n1 in step 1',
+    ],
+    [
+      'another timer',
+      { atStart: () => [{ ...timer, timer: 'bid' }] },
+      'step 1 cannot be taken (the timer "offer" of n0 fires): n0 no longer has that timer',
+    ],
+    [
+      'another violation',
+      { exports: { invariants: { never: () => false } } },
+      '0 of 2 steps were taken, and another violation came; the recording has agreement: n1 decided',
+    ],
+  ])('%s', (_name, edit, text) => expect(again(edit).steps?.text).toContain(text));
+
+  test('a run that could not take its steps does not hold, nor does its recording prove anything', () => {
+    const run = again({ offer: () => [] });
+    expect(run.steps).toMatchObject({ ending: 'not taken', asked: 2, taken: 1 });
+    expect(run.verdict.holds).toBe(false);
+    expect(simulate({ protocol: offering({ decides: (value) => value }), steps: saved(run) }).steps?.ending).toBe(
+      'unknown',
+    );
+  });
+
+  test('a step reads the time and the numbers that it read, whatever earlier steps draw', () => {
+    const drawing: Edit = { atStart: (host) => [{ ...timer, afterMs: 10 * host.random() }] };
+    expect(again(drawing).log).toEqual(recorded.log);
+    expect(takenAgain(offering(drawing), runProtocol(setupOf(offering()), noFaults)).notes).toEqual([
+      expect.stringContaining('at its start, n0 draws more random numbers'),
+    ]);
+  });
+
+  test('a timer never fires early, nor before an earlier one', () => {
+    const { log } = again({
+      atStart: () => [
+        { ...timer, afterMs: 70 },
+        { timer: 'new', afterMs: 60 },
+      ],
+    });
+    expect(log).toEqual(['n0: new', expect.stringMatching(/ at 70$/)]);
+  });
+
+  test('a new message comes first on an ordered link that loses nothing, and otherwise after the steps', () => {
+    const assumptions = { orderedLinks: true, noLoss: true };
+    expect(again({ offer: withHello, exports: { assumptions } }).log).toContain('n1: hello');
+    expect(again({ offer: withHello }).log).not.toContain('n1: hello');
+    expect(again({ offer: withHello, decides: (value) => value }).log).toContain('n1: hello');
+  });
+
+  test.each<[string, SimulateOptions['faults'], Protocol['assumptions']]>([
+    ['no crashes', [{ at: '1ms', restart: 'n1' }], { nodesDownMax: 0 }],
+    ['no restarts', [{ at: '1ms', restart: 'n1' }], { noRestarts: true }],
+    ['no duplicates', [{ at: '1ms', do: 'duplicate 100%' }], { noDuplicates: true }],
+  ])('a step is not taken against the assumption of %s', (words, faults = [], assumptions = {}) => {
+    const decides = (value: number) => value;
+    const faulty = saved(simulate({ protocol: offering({ decides }), faults }));
+    const textOf = (exports = {}) => simulate({ protocol: offering({ decides, exports }), steps: faulty }).steps?.text;
+    expect(textOf()).toContain('neither the recording nor this run has a failure');
+    expect(textOf({ assumptions })).toContain(`the protocol assumes ${words}`);
+  });
+
+  test('a recording that is cut short before its violation proves nothing', () => {
+    const cut = join(folder, 'cut.ndjson');
+    const text = readFileSync(steps, 'utf8');
+    writeFileSync(cut, text.slice(0, text.lastIndexOf('"kind":"step"')));
+    const run = simulate({ protocol: offering({ decides: (value) => value }), steps: cut });
+    expect(run.steps?.ending).toBe('unknown');
+    expect(run.verdict.holds).toBe(false);
+  });
+
+  test.each<[string, SimulateOptions, string]>([
+    ['no protocol', { steps }, '"steps" needs "protocol"'],
+    ['seeds', { protocol: offering(), steps, seeds: 3 }, 'give "steps" or "seeds", not both'],
+    ['no file', { protocol: offering(), steps: 'none.ndjson' }, 'none.ndjson: there is no such file'],
+    ['more nodes', { protocol: { ...offering(), nodes: 3 }, steps }, 'but the protocol has 3 nodes and 0 clients'],
+    ['a preset', { protocol: offering(), steps: saved(simulate({ preset: 'run' })) }, 'which is no protocol file'],
+  ])('simulate refuses steps with %s', (_name, options, text) => expect(() => simulate(options)).toThrow(text));
+});
+
+test('a stall that needs a lost message comes again, and a retry mends it', () => {
+  const goal = (nodes: readonly object[]) => nodes.some((node) => 'isGreeted' in node);
+  const greeting = (retries: boolean): Protocol => ({
+    nodes: 2,
+    goal,
+    create(id) {
+      const greet = () => [
+        { decide: 1 },
+        { send: 'hello', to: 1 },
+        ...(retries ? [{ timer: 'greet', afterMs: 50 }] : []),
+      ];
+      const node = {
+        start: () => (id === 0 ? greet() : []),
+        timer: greet,
+        message: () => void Object.assign(node, { isGreeted: true }),
+      };
+      return node;
+    },
+  });
+  const steps = saved(simulate({ protocol: greeting(false), seeds: 20 }));
+  expect(simulate({ protocol: greeting(false), steps }).verdict.violations).toMatchObject([{ property: 'progress' }]);
+  expect(simulate({ protocol: greeting(true), steps }).steps?.ending).toBe('gone');
+});
+
+test('a stall that needs a step which a kill kept from the trace is saved with that step', () => {
+  const protocol: Protocol = {
+    nodes: 1,
+    goal: ([node]) => node !== undefined && 'isDone' in node && node.isDone === true,
+    create(_id, _nodes, disk) {
+      const node = {
+        isDone: false,
+        start: () => (disk === undefined ? [{ timer: 'save', afterMs: 10 }] : []),
+        timer() {
+          node.isDone = true;
+          return [{ save: 1 }, { decide: 1 }];
+        },
+      };
+      return node;
+    },
+  };
+  const events = [{ atMs: 11, action: { type: 'restart', node: nodeId(0), wipe: false } }] as const;
+  const endings = Array.from({ length: 12 }, (_, seed) => {
+    const setup = setupOf(protocol, seed);
+    const run = runProtocol(setup, { rules: [], events });
+    const shrunk = shrinkFailure(setup, 'swarm', run)?.run;
+    return shrunk === undefined ? [] : [run, shrunk].map((each) => takenAgain(protocol, each).ending).join(', then ');
+  });
+  expect(new Set(endings.flat())).toEqual(new Set(['not taken, then still there', 'still there, then still there']));
+});
