@@ -2,16 +2,13 @@
 import { expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
 import type { Protocol, ProtocolModel } from '../../../src/library/paxos-tui.js';
-import { nodeId } from '../../../src/paxos/ballot.js';
-import { createAnswerJudge } from '../../../src/protocols/own/check/answer-judge.js';
 import { ModelStates } from '../../../src/protocols/own/check/model-states.js';
 import { clientOfRequest, typedIdOf } from '../../../src/protocols/own/core/client-requests.js';
-import { answerBody } from '../../../src/protocols/own/core/protocol-client.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
-import type { StepRecord } from '../../../src/schema/trace.js';
 import { runUserCode } from '../../../src/system/user-code.js';
+import { type Event, judgeOf, stepOf } from './answer-events.js';
 import { serviceOf } from './services.js';
 
 const services = ['counter', 'queue', 'lock'] as const;
@@ -38,33 +35,9 @@ const store: ProtocolModel<Map<string, string>, string> = {
   },
 };
 
-/** A call, or with `answer` its answer. The client is node 1 or 2. */
-type Event = { readonly atMs: number; readonly id: number; readonly client: number } & (
-  | { readonly request: string }
-  | { readonly answer: unknown }
-);
-
 function findingOf(events: readonly Event[], model: ProtocolModel = store) {
-  const judge = createAnswerJudge({ paxosTuiFormat: 2, nodes: 1, model } as unknown as UserProtocol, () => {});
-  const findings = events.map((event, sequence) => {
-    const { atMs, id, client } = event;
-    const isCall = 'request' in event;
-    const body = isCall
-      ? JSON.stringify({ type: 'request', id, request: event.request })
-      : answerBody(id, JSON.stringify(event.answer));
-    const [message, from] = [{ type: 'json', body } as const, nodeId(0)];
-    const step: Pick<StepRecord, 'input' | 'effects'> = isCall
-      ? {
-          input: { type: 'timer', timer: { type: 'operation-retry', attempt: 1 } },
-          effects: [{ type: 'send', to: [from], message }],
-        }
-      : {
-          input: { type: 'message', from, message },
-          effects: [{ type: 'respond', session: 0, sequence: id, result: '' }],
-        };
-    return judge.fold({ kind: 'step', node: nodeId(client), incarnation: 1, sequence, atMs, cause: null, ...step });
-  });
-  return findings.find((finding) => finding !== null) ?? null;
+  const judge = judgeOf(model);
+  return events.map((event, place) => judge.fold(stepOf(event, place))).find((finding) => finding !== null) ?? null;
 }
 
 /** One request after the other, from 10 ms on. */
@@ -115,9 +88,10 @@ test('of a long history that is all needed, the end is shown', () => {
 });
 
 test('a search with too many orders gives no pass', () => {
-  const list: ProtocolModel<unknown[]> = { create: () => [], apply: (items, item) => void items.push(item) };
+  const list: ProtocolModel<unknown[]> = { create: () => [], apply: (items, item) => items.push(item) };
   const open = Array.from({ length: 10 }, (_, at) => ({ atMs: 0, id: 100 + at, client: 2, request: `${at}` }));
-  expect(findingOf([...open, ...inTurn(['last', null])], list)).toMatchObject({
+  expect(findingOf([...open, ...inTurn(['last', 11])], list)).toBeNull();
+  expect(findingOf([...open, ...inTurn(['last', 12])], list)).toMatchObject({
     type: 'answers-unjudged',
     reason: expect.stringContaining('too many orders'),
   });

@@ -6,9 +6,9 @@
  * are one operation, even across a restart of the client. Steps must come in causal order: then a request is known
  * before any answer that depends on it.
  */
-import { LinearizabilitySearch } from '../../../checker/verdict/linearizability-search.js';
 import { shortenedText } from '../../../checker/verdict/violations.js';
 import type { NodeId } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import type { StepRecord } from '../../../schema/trace.js';
@@ -16,12 +16,10 @@ import { readClientMessage } from '../core/protocol-client.js';
 import { modelOf } from '../core/user-model.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { canonicalText, recordableText } from '../core/user-values.js';
-import { GuardedModel, ModelFailure, operationOf, WorkSpent } from './guarded-model.js';
+import { GuardedModel, ModelFailure, operationOf, type Stepwise, WorkSpent } from './guarded-model.js';
 import { placeOf } from './node-copy.js';
-import { explainWrongAnswer, type TimedEvent } from './wrong-answer.js';
-
-/** Keeps the search for one answer well below the time limit of a step. */
-const triesPerAnswerMax = 100_000;
+import { OrderSearch, type TimedEvent } from './order-search.js';
+import { explainWrongAnswer } from './wrong-answer.js';
 
 /** Of many runs, a search shows only the first warning on each topic. */
 type Warn = (text: string, topic: string) => void;
@@ -29,7 +27,15 @@ type Warn = (text: string, topic: string) => void;
 export type AnswerJudge = {
   /** The user's function that is running. It stays set if the function never returns. */
   readonly runningCall: string | null;
+  /** Judges the step at once, however long that takes. */
   fold(record: StepRecord): ProtocolFinding | null;
+  /**
+   * Under the watchdog, `add` the step, and call `work` while the judge `isBusy`. Each call runs the model about once,
+   * so a long search is never taken for an endless loop of the user's.
+   */
+  add(record: StepRecord): void;
+  readonly isBusy: boolean;
+  work(): ProtocolFinding | null;
 };
 
 export function createAnswerJudge(protocol: UserProtocol, warn: Warn): AnswerJudge {
@@ -38,37 +44,64 @@ export function createAnswerJudge(protocol: UserProtocol, warn: Warn): AnswerJud
 }
 
 class History implements AnswerJudge {
-  /** In the order of time. */
-  readonly #events: TimedEvent[] = [];
+  readonly #search: OrderSearch;
   readonly #called = new Set<number>();
   readonly #answered = new Set<number>();
-  #search: LinearizabilitySearch | null = null;
-  #searchedCount = 0;
+  readonly #unread: StepRecord[] = [];
+  #judging: Stepwise<ProtocolFinding | null> | null = null;
   #hasFinding = false;
 
   constructor(
     private readonly model: GuardedModel,
     private readonly nodeCount: number,
-  ) {}
+  ) {
+    this.#search = new OrderSearch(model);
+  }
 
   get runningCall(): string | null {
     return this.model.runningCall;
   }
 
+  get isBusy(): boolean {
+    return this.#judging !== null;
+  }
+
   fold(record: StepRecord): ProtocolFinding | null {
-    if (this.#hasFinding) return null;
+    this.add(record);
+    let finding: ProtocolFinding | null = null;
+    while (this.isBusy) finding = this.work();
+    return finding;
+  }
+
+  add(record: StepRecord): void {
+    if (this.#hasFinding) return;
+    if (this.isBusy) this.#unread.push(record);
+    else this.#read(record);
+  }
+
+  work(): ProtocolFinding | null {
+    const next = this.#judging?.next();
+    if (next?.done !== true) return null;
+    this.#judging = null;
+    this.#hasFinding = next.value !== null;
+    for (const record of this.#unread.splice(0)) this.add(record);
+    return next.value;
+  }
+
+  #read(record: StepRecord): void {
     const { node, input, effects } = record;
     if (node < this.nodeCount) {
       // A client that was killed may not have reported its last request.
       if (input.type === 'message' && input.from >= this.nodeCount) this.#noteCall(input.from, input.message, record);
-      return null;
+      for (const effect of effects) {
+        const sent = answerIn(effect, this.nodeCount);
+        if (sent !== null) this.#search.noteSent(sent.id, sent.result);
+      }
+      return;
     }
-    const isAnswered = input.type === 'message' && effects.some(({ type }) => type === 'respond');
-    if (isAnswered) this.#noteAnswer(input.message, record);
+    if (input.type === 'message' && effects.some(({ type }) => type === 'respond'))
+      this.#noteAnswer(input.message, record);
     for (const effect of effects) if (effect.type === 'send') this.#noteCall(node, effect.message, record);
-    const finding = isAnswered ? this.#judge() : null;
-    this.#hasFinding = finding !== null;
-    return finding;
   }
 
   #noteCall(client: NodeId, message: Message, record: StepRecord): void {
@@ -76,7 +109,7 @@ class History implements AnswerJudge {
     if (read?.type !== 'request' || this.#called.has(read.id)) return;
     this.#called.add(read.id);
     const operation = operationOf(client - this.nodeCount, read.json);
-    this.#insert({ type: 'call', id: read.id, operation, client, json: read.json, step: placeOf(record) });
+    this.#search.add({ type: 'call', id: read.id, operation, client, json: read.json, step: placeOf(record) });
   }
 
   #noteAnswer(message: Message, record: StepRecord): void {
@@ -85,29 +118,16 @@ class History implements AnswerJudge {
     this.#answered.add(read.id);
     const { id, json } = read;
     const result = canonicalText(JSON.parse(json));
-    this.#insert({ type: 'answer', id, result, client: record.node, json, step: placeOf(record) });
+    const answer = { type: 'answer', id, result, client: record.node, json, step: placeOf(record) } as const;
+    this.#search.add(answer);
+    this.#judging = this.#judge(answer);
   }
 
-  /** Each process reports by itself, so an event may come after later ones. The search then begins anew. */
-  #insert(event: TimedEvent): void {
-    const place = this.#events.findLastIndex(({ step }) => step.atMs <= event.step.atMs) + 1;
-    this.#events.splice(place, 0, event);
-    if (place < this.#searchedCount) [this.#search, this.#searchedCount] = [null, 0];
-  }
-
-  #judge(): ProtocolFinding | null {
+  *#judge(answer: TimedEvent): Stepwise<ProtocolFinding | null> {
     try {
-      // The budget of the search is renewed only when no request is open, which never happens among busy clients.
-      this.#search ??= new LinearizabilitySearch(this.model, Number.POSITIVE_INFINITY);
-      for (const event of this.#events.slice(this.#searchedCount)) {
-        this.#searchedCount++;
-        this.model.allowWork(triesPerAnswerMax);
-        this.#search.addEvent(event);
-        if (this.#search.finding === 'linearizable') continue;
-        this.model.assertDeterministic();
-        return explainWrongAnswer(this.model, this.#events.slice(0, this.#searchedCount));
-      }
-      return null;
+      if (yield* this.#search.findOrder()) return null;
+      yield* this.model.assertDeterministic();
+      return yield* explainWrongAnswer(this.model, yield* this.#historyToWrongAnswer(answer));
     } catch (error) {
       if (error instanceof ModelFailure) return { type: 'answers-unjudged', reason: recordableText(error.message) };
       if (!(error instanceof WorkSpent)) throw error;
@@ -117,16 +137,28 @@ class History implements AnswerJudge {
       return { type: 'answers-unjudged', reason };
     }
   }
+
+  /** If the newest answer was reported late, the first that no order explains may be one that came after it. */
+  *#historyToWrongAnswer(newest: TimedEvent): Stepwise<readonly TimedEvent[]> {
+    const { history } = this.#search;
+    const lastAnswerAt = history.findLastIndex(({ type }) => type === 'answer');
+    for (let at = history.lastIndexOf(newest); at < lastAnswerAt; at++) {
+      if (history[at]?.type !== 'answer') continue;
+      const shorter = this.#search.until(at);
+      if (!(yield* shorter.findOrder())) return shorter.history;
+    }
+    return history.slice(0, lastAnswerAt + 1);
+  }
 }
 
 /** Without a model, we can only tell that two answers to one request differ. A read that is repeated may do that. */
 function compareAnswers(nodeCount: number, warn: Warn): AnswerJudge {
   const firstAnswers = new Map<number, string>();
   let hasWarned = false;
-  const compare = (message: Message): void => {
-    const read = clientMessageIn(message);
+  const compare = (effect: Effect): void => {
+    const read = answerIn(effect, nodeCount);
     if (read === null) return;
-    const answer = canonicalText(JSON.parse(read.json));
+    const answer = read.result;
     const first = firstAnswers.get(read.id) ?? answer;
     firstAnswers.set(read.id, first);
     if (first === answer) return;
@@ -137,14 +169,16 @@ function compareAnswers(nodeCount: number, warn: Warn): AnswerJudge {
       'different-answers',
     );
   };
-  return {
-    runningCall: null,
-    fold({ effects }) {
-      for (const effect of effects)
-        if (!hasWarned && effect.type === 'send' && (effect.to[0] ?? 0) >= nodeCount) compare(effect.message);
-      return null;
-    },
+  const fold = ({ effects }: StepRecord): null => {
+    for (const effect of effects) if (!hasWarned) compare(effect);
+    return null;
   };
+  return { runningCall: null, isBusy: false, fold, add: fold, work: () => null };
+}
+
+function answerIn(effect: Effect, nodeCount: number): { readonly id: number; readonly result: string } | null {
+  const read = effect.type === 'send' && (effect.to[0] ?? 0) >= nodeCount ? clientMessageIn(effect.message) : null;
+  return read === null ? null : { id: read.id, result: canonicalText(JSON.parse(read.json)) };
 }
 
 const clientMessageIn = (message: Message): ReturnType<typeof readClientMessage> =>

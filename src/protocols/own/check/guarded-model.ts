@@ -9,12 +9,15 @@ import { ModelStates, UncopyablePart } from './model-states.js';
 
 /** The model gave no result. The message is one sentence for its author. */
 export class ModelFailure extends Error {}
-/** The search has done the work that `allowWork` allowed. */
+/** The search has done all the work that it may do. */
 export class WorkSpent extends Error {}
+
+/** Yields after each call of the model, so that the time limit of a user's function covers no more than that call. */
+export type Stepwise<Result> = Generator<void, Result, void>;
 
 type Outcome = ReturnType<SequentialModel['apply']>;
 
-/** Work is counted in tried requests. One whose outcome is not known yet costs more, the larger the state is. */
+/** A tried request whose outcome is not known yet costs more, the larger the state is. */
 const charactersPerTry = 30;
 const keptCharactersMax = 10_000_000;
 
@@ -24,12 +27,14 @@ export const operationOf = (client: number, requestJson: string): string => `[${
 export class GuardedModel implements SequentialModel {
   /** The user's function that is running. It stays set if the function never returns. */
   runningCall: string | null = null;
+  /** The work so far, in tried requests. */
+  work = 0;
   readonly #states = new ModelStates();
   /** By state and operation, since many orders lead through the same states. */
   readonly #outcomes = new Map<string, Map<string, Outcome>>();
   #keptCharacters = 0;
   #initialState: string | null = null;
-  #workLeft = 0;
+  #workMax = Number.POSITIVE_INFINITY;
 
   constructor(private readonly model: UserModel) {}
 
@@ -39,19 +44,19 @@ export class GuardedModel implements SequentialModel {
   }
 
   get hasWorkLeft(): boolean {
-    return this.#workLeft > 0;
+    return this.work < this.#workMax;
   }
 
   allowWork(tries: number): void {
-    this.#workLeft = tries;
+    this.#workMax = this.work + tries;
   }
 
   apply(state: string, operation: string): Outcome {
-    if (--this.#workLeft < 0) throw new WorkSpent();
+    if (++this.work > this.#workMax) throw new WorkSpent();
     const known = this.#outcomes.get(state)?.get(operation);
     if (known !== undefined) return known;
     const outcome = this.#execute(state, operation);
-    this.#workLeft -= outcome.state.length / charactersPerTry;
+    this.work += outcome.state.length / charactersPerTry;
     this.#keptCharacters += outcome.state.length + outcome.result.length;
     if (this.#keptCharacters > keptCharactersMax) {
       this.#outcomes.clear();
@@ -62,7 +67,7 @@ export class GuardedModel implements SequentialModel {
   }
 
   /** Repeats the calls so far. A model that keeps its data outside of `state` would accuse a correct protocol. */
-  assertDeterministic(): void {
+  *assertDeterministic(): Stepwise<void> {
     const advice = 'Keep all of its data in the state, and use no clock or random numbers';
     if (this.#create() !== this.initialState)
       throw new ModelFailure(`your model is not deterministic: create() returned two different states. ${advice}`);
@@ -72,6 +77,7 @@ export class GuardedModel implements SequentialModel {
         charactersLeft -= state.length;
         if (charactersLeft < 0) return;
         const again = this.#execute(state, operation);
+        yield;
         if (again.state === before.state && again.result === before.result) continue;
         const what = `apply() did two different things in one state, ${givenText(operation)}`;
         throw new ModelFailure(`your model is not deterministic: ${what}. ${advice}`);

@@ -127,6 +127,11 @@ export class ProtocolMonitor implements RunMonitor {
     const ready = this.#ready.splice(0).values();
     const printed = new PrintedLines();
     const judgeNext = (): boolean => {
+      if (this.#answers.isBusy) {
+        const finding = this.#answers.work();
+        if (finding !== null) this.#report(finding);
+        return true;
+      }
       const record = this.#hasCopies ? ready.next().value : undefined;
       if (record !== undefined) this.#judge(record);
       this.#print(printed.take());
@@ -152,8 +157,7 @@ export class ProtocolMonitor implements RunMonitor {
     this.#goal?.noteTime(record.atMs);
     if (record.kind === 'process') this.#foldProcess(record);
     if (record.kind === 'step' && record.node < this.protocol.nodes) this.#judgeStep(record);
-    const ofAnswers = record.kind === 'step' ? this.#answers.fold(record) : null;
-    if (ofAnswers !== null) this.#report(ofAnswers);
+    if (record.kind === 'step') this.#answers.add(record);
     this.#goal?.fold(record);
     if (!this.#hasCopies || this.#goal?.isAsked !== true) return;
     const { isReached, failure } = this.#checks.evaluateGoal(this.#runningNodes());

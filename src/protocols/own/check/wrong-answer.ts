@@ -5,18 +5,11 @@
  * about the wrong answer: all earlier answers still fit, and the model allows the same answers in its place. If an
  * earlier state would have given the wrong answer, as with a stale read, what led to that state stays too.
  */
-import {
-  type HistoryEvent,
-  LinearizabilitySearch,
-  type SequentialModel,
-} from '../../../checker/verdict/linearizability-search.js';
-import type { NodeId } from '../../../paxos/ballot.js';
+import type { SequentialModel } from '../../../checker/verdict/linearizability-search.js';
 import type { ProtocolFinding, ShownOperation, StepPlace } from '../../../schema/protocol-finding.js';
 import { recordableText } from '../core/user-values.js';
-import { type GuardedModel, ModelFailure, WorkSpent } from './guarded-model.js';
-
-/** `json` is the request or the answer. */
-export type TimedEvent = HistoryEvent & { readonly client: NodeId; readonly json: string; readonly step: StepPlace };
+import { type GuardedModel, ModelFailure, type Stepwise, WorkSpent } from './guarded-model.js';
+import { OrderSearch, type TimedEvent } from './order-search.js';
 
 /** The answers that the last operation could get. `wasOnceRight`: some state on the way gives its wrong answer. */
 type Alternatives = { readonly allowed: readonly string[]; readonly wasOnceRight: boolean };
@@ -27,9 +20,9 @@ const operationsShownMax = 8;
 const allowedShownMax = 5;
 
 /** The last event of `history` is the first answer that no order explains. */
-export function explainWrongAnswer(model: GuardedModel, history: readonly TimedEvent[]): ProtocolFinding {
+export function* explainWrongAnswer(model: GuardedModel, history: readonly TimedEvent[]): Stepwise<ProtocolFinding> {
   model.allowWork(triesMax);
-  const whole = alternativesIn(model, history);
+  const whole = yield* alternativesIn(model, history);
   const wrongId = history.at(-1)?.id;
   let kept = history;
   for (let before = Number.POSITIVE_INFINITY; whole !== null && kept.length < before && model.hasWorkLeft; ) {
@@ -38,14 +31,14 @@ export function explainWrongAnswer(model: GuardedModel, history: readonly TimedE
     for (const ids of groupsOf(others)) {
       if (!model.hasWorkLeft) break;
       const fewer = kept.filter(({ id }) => !ids.has(id));
-      if (fewer.length < kept.length && isAlike(alternativesIn(model, fewer), whole)) kept = fewer;
+      if (fewer.length < kept.length && isAlike(yield* alternativesIn(model, fewer), whole)) kept = fewer;
     }
   }
   const operations = operationsIn(kept, wrongId);
   const { allowed = [] } = whole ?? {};
   return {
     type: 'answer-wrong',
-    operations: operations.slice(-operationsShownMax),
+    operations: latestOf(operations),
     earlierCount: Math.max(0, operations.length - operationsShownMax),
     allowed: allowed.slice(0, allowedShownMax).map(recordableText),
     allowedCount: allowed.length,
@@ -67,13 +60,16 @@ function* groupsOf(ids: readonly number[]): Generator<ReadonlySet<number>> {
 }
 
 /** Returns null if the model cannot tell. */
-function alternativesIn(model: GuardedModel, history: readonly TimedEvent[]): Alternatives | null {
+function* alternativesIn(model: GuardedModel, history: readonly TimedEvent[]): Stepwise<Alternatives | null> {
   const last = history.at(-1);
   const call = history.find(({ id }) => id === last?.id);
   if (last?.type !== 'answer' || call?.type !== 'call') return null;
   const states = new Set([model.initialState]);
   // The last operation, named '', accepts any answer, and writes it on the first line of the state.
-  const noting: SequentialModel = {
+  const noting: SequentialModel & { readonly work: number } = {
+    get work() {
+      return model.work;
+    },
     initialState: `\n${model.initialState}`,
     apply(noted, operation) {
       const end = noted.indexOf('\n');
@@ -84,27 +80,53 @@ function alternativesIn(model: GuardedModel, history: readonly TimedEvent[]): Al
         : { state: `${noted.slice(0, end)}\n${state}`, result };
     },
   };
-  const search = new LinearizabilitySearch(noting, Number.POSITIVE_INFINITY);
-  const isAllowed = orNull(() => {
-    for (const event of history)
-      search.addEvent(event === call ? { ...call, operation: '' } : event === last ? { ...last, result: '' } : event);
-    return search.finding === 'linearizable';
-  });
-  if (isAllowed !== true) return null;
-  return {
-    allowed: [...new Set(search.states.map((noted) => noted.slice(0, noted.indexOf('\n'))))].sort(),
-    wasOnceRight: [...states].some((state) => orNull(() => model.apply(state, call.operation).result) === last.result),
+  const search = new OrderSearch(noting);
+  for (const event of history)
+    search.add(
+      event === call ? { ...call, operation: '', json: '' } : event === last ? { ...last, result: '' } : event,
+    );
+  const allowed = new Set<string>();
+  const noteAndGoOn = (noted: string): boolean => {
+    allowed.add(noted.slice(0, noted.indexOf('\n')));
+    return false;
   };
+  try {
+    yield* search.findOrder(noteAndGoOn);
+  } catch (error) {
+    if (isOfNoUse(error)) return null;
+    throw error;
+  }
+  if (allowed.size === 0) return null;
+  return { allowed: [...allowed].sort(), wasOnceRight: yield* isGivenIn(states, model, call.operation, last.result) };
+}
+
+function* isGivenIn(
+  states: Iterable<string>,
+  model: GuardedModel,
+  operation: string,
+  result: string,
+): Stepwise<boolean> {
+  for (const state of states) {
+    try {
+      if (model.apply(state, operation).result === result) return true;
+    } catch (error) {
+      if (!isOfNoUse(error)) throw error;
+    }
+    yield;
+  }
+  return false;
 }
 
 /** A model may throw in a history that never happened. That only means that this history is of no use. */
-function orNull<Result>(find: () => Result): Result | null {
-  try {
-    return find();
-  } catch (error) {
-    if (error instanceof ModelFailure || error instanceof WorkSpent) return null;
-    throw error;
-  }
+const isOfNoUse = (error: unknown): boolean => error instanceof ModelFailure || error instanceof WorkSpent;
+
+/** Answers say more than requests that are still open, of which many clients have many. */
+function latestOf(operations: readonly ShownOperation[]): readonly ShownOperation[] {
+  const open = operations.filter(({ answer }) => answer === null);
+  const answered = operations.filter(({ answer }) => answer !== null);
+  answered.sort((a, b) => (a.answer?.step.atMs ?? 0) - (b.answer?.step.atMs ?? 0));
+  const shown = new Set([...open, ...answered].slice(-operationsShownMax));
+  return operations.filter((each) => shown.has(each));
 }
 
 /** In the order of the calls, but with the wrong one last. */

@@ -167,10 +167,14 @@ class ProtocolRunner {
   }
 
   run(limitMs: number): ReturnType<RunUserCode> {
+    let goesOn = true;
     const advance = (): boolean => {
-      const goesOn = this.#advance();
+      if (this.#answers.isBusy) {
+        const finding = this.#answers.work();
+        if (finding !== null) this.#report(finding);
+      } else goesOn = this.#advance();
       for (const text of this.#printedByChecks.take()) this.#note(text);
-      return goesOn;
+      return goesOn || this.#answers.isBusy;
     };
     const print = (line: string): void => {
       if (!this.#checks.isSeekingCulprits) (this.#isInStep ? this.#printed : this.#printedByChecks).add(line);
@@ -384,8 +388,7 @@ class ProtocolRunner {
     const rules = broken.map(({ invariant }) => brokenRule(invariant));
     this.#append(rules.length === 0 ? record : { ...record, effects: [...record.effects, ...rules] });
     if (failure !== null) this.#cutOffReason = `after ${stepText(record)}, ${failure}`;
-    const ofAnswers = this.#answers.fold(record);
-    if (ofAnswers !== null) this.#report(ofAnswers);
+    this.#answers.add(record);
   }
 
   #nodeSource(): NodeSource {
