@@ -26,19 +26,23 @@ import { addHostsCommands, addReplicaCommand } from '../standalone/commands/repl
 import { reportOptionsWithoutEffect } from './run-kinds.js';
 import { runPreset } from './run/run.js';
 import type { RunOptions } from './basics/run-options.js';
-import { exitWithUsageError } from './basics/say.js';
+import { exitWithUsageError, printNotice } from './basics/say.js';
 import { addTourCommand } from './play/tour-command.js';
 import { paceNames } from '../faults/pace.js';
 import { otherSystemAdvice } from '../preset/foreign/other-commands.js';
-import { type AppName, appNames } from '../paxos/settings/app.js';
+import { PrintedLines } from '../paxos/printed-lines.js';
+import { appNames } from '../paxos/settings/app.js';
+import { errorMessageOf } from '../paxos/user-error.js';
 import { posixProblem } from '../system/platform.js';
 import { isSeedText, seedMax } from '../system/seed.js';
-import { loadStateMachine } from '../system/user-module.js';
+import { installAppModule } from '../system/user-app.js';
+import { importUserModule } from '../system/user-module.js';
+import { printable } from '../views/words/printable.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
 
 /** These commands start or write shell scripts, and signal whole groups of processes. */
 const posixCommands = ['host', 'hunt', 'grade', 'course', 'course-kit'];
-const needsPosixCode = 'paxos-tui.needsPosix';
+const wholeSentenceCode = 'paxos-tui.wholeSentence';
 
 /** Runs the command line. Resolves to the exit code. */
 export async function runCommandLine(words: readonly string[], installation: Installation): Promise<number> {
@@ -57,13 +61,13 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   program.hook('preSubcommand', (_, command) => {
     const isPosix = posixCommands.includes(command.name()) && !words.includes('--help') && !words.includes('-h');
     const problem = isPosix ? posixProblem(`the command "${command.name()}"`) : null;
-    if (problem !== null) throw new CommanderError(exitCodes.badInput, needsPosixCode, problem);
+    if (problem !== null) throw new CommanderError(exitCodes.badInput, wholeSentenceCode, problem);
   });
   try {
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.code === needsPosixCode) return exitWithUsageError(error.message);
+    if (error.code === wholeSentenceCode) return exitWithUsageError(error.message);
     return error.exitCode === 0
       ? exitCodes.success
       : exitWithUsageError(usageErrorText(error, program, words, installation));
@@ -74,6 +78,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
 /** Returns the parser of the command line, with every command and its action. */
 export function defineCommands(installation: Installation, setExitCode: (code: number) => void): Command {
   const program = createProgram(installation.version);
+  program.hook('preAction', loadAppOption);
   program.hook('preAction', reportOptionsWithoutEffect);
   program.action(async (nameOrPath: string | undefined) => {
     setExitCode(await runPreset(nameOrPath ?? null, program.opts<RunOptions>(), installation));
@@ -233,20 +238,27 @@ function createProgram(version: string): Command {
     .configureOutput({ outputError: () => {} }); // We print errors ourselves, as one sentence.
 }
 
-/**
- * Parses --app. If it is the file of a state machine, loads the file, so that this process and its workers can use it.
- */
-function parseApp(text: string): AppName {
-  const name = appNames.find((each) => each === text);
-  if (name !== undefined) return name;
-  if (!/[./]/.test(text))
-    throw new InvalidArgumentError(`expected one of ${appNames.join(', ')}, or a file such as ./counter.js`);
+/** A file stays its path until `loadAppOption` has loaded it. */
+function parseApp(text: string): string {
+  if (/[./]/.test(text) || appNames.some((name) => name === text)) return text;
+  throw new InvalidArgumentError(`expected one of ${appNames.join(', ')}, or a file such as ./counter.js`);
+}
+
+/** Loads the file that --app names, so that this process and its workers can run it as the app `custom`. */
+async function loadAppOption(program: Command): Promise<void> {
+  const { app } = program.opts<{ readonly app?: string }>();
+  if (app === undefined || appNames.some((name) => name === app)) return;
+  const printed = new PrintedLines();
   try {
-    loadStateMachine(text);
+    const module = await importUserModule(app, printed.add);
+    for (const warning of module.warnings) printNotice(warning);
+    installAppModule(module, app);
   } catch (error) {
-    throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+    throw new CommanderError(exitCodes.badInput, wholeSentenceCode, `--app ${app}: ${errorMessageOf(error)}`);
+  } finally {
+    for (const line of printed.take()) process.stderr.write(`${app}: ${printable(line)}\n`);
   }
-  return 'custom';
+  program.setOptionValueWithSource('app', 'custom', 'cli');
 }
 
 function parseSeed(text: string): string {

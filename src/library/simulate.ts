@@ -6,21 +6,17 @@ import type { Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { labelOf } from '../paxos/configuration.js';
 import type { ClusterLayout } from '../paxos/layout.js';
-import {
-  customApp,
-  registerCustomApp,
-  stateMachineProblem,
-  watchCustomApp,
-} from '../protocols/log/core/apps/custom.js';
+import { customApp, registerCustomApp, watchCustomApp } from '../protocols/log/core/apps/custom.js';
 import { createMachine } from '../protocols/machines.js';
 import { appSettings } from '../preset/app-settings.js';
 import { readRecordingSync } from '../recording/read.js';
 import { writeWholeLines } from '../system/line-file.js';
 import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { loadStateMachine, requireUserModule } from '../system/user-module.js';
 import { afterEscapedWork } from '../system/escaped-work.js';
-import { runUserCode } from '../system/user-code.js';
+import { installApp, installAppModule } from '../system/user-app.js';
+import { requireUserModule, type UserModule } from '../system/user-module.js';
+import { runRepeatable, runUserCode } from '../system/user-code.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { printable } from '../views/words/printable.js';
 import {
@@ -170,23 +166,17 @@ function withApp<Result>(
   const before = customApp();
   try {
     registerStateMachine(app);
-    return watchCustomApp(seed, warn, () => use(appSettings('custom')));
+    return watchCustomApp(seed, warn, () => runRepeatable(() => use(appSettings('custom'))));
   } finally {
     registerCustomApp(before);
   }
 }
 
 function registerStateMachine(app: StateMachine | string): void {
-  if (typeof app !== 'string') {
-    const problem = stateMachineProblem(app);
-    if (problem !== null) throw new TypeError(`app: ${problem}`);
-    registerCustomApp({ stateMachine: app, file: null });
-    return;
-  }
-  try {
-    loadStateMachine(app);
-  } catch (error) {
-    throw new TypeError(`${app}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+  if (typeof app !== 'string') refusing('app', () => installApp(app));
+  else {
+    const module = moduleOf(app);
+    refusing(app, () => installAppModule(module, app));
   }
 }
 
@@ -277,26 +267,32 @@ function simulateProtocol(
 }
 
 function protocolOf(given: Protocol | string): UserProtocol {
-  const refusing = <Result>(subject: string, read: () => Result): Result => {
-    try {
-      return read();
-    } catch (error) {
-      throw new TypeError(`${subject}: ${errorMessageOf(error)}`, { cause: error });
-    }
-  };
-  if (typeof given !== 'string') return refusing('protocol', () => readProtocol({ main: given }, runUserCode));
-  const printed: string[] = [];
-  const module = refusing(given, () => requireUserModule(given, (line) => printed.push(line)));
-  for (const line of printed) process.stderr.write(`${given}: ${printable(line)}\n`);
-  for (const warning of module.warnings) warn(warning);
+  const module = typeof given === 'string' ? moduleOf(given) : { main: given };
   return refusing('protocol', () => readProtocol(module, runUserCode));
+}
+
+function moduleOf(path: string): UserModule {
+  const printed: string[] = [];
+  const module = refusing(path, () => requireUserModule(path, (line) => printed.push(line)));
+  for (const line of printed) process.stderr.write(`${path}: ${printable(line)}\n`);
+  for (const warning of module.warnings) warn(warning);
+  return module;
+}
+
+function refusing<Result>(subject: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw new TypeError(`${subject}: ${errorMessageOf(error)}`, { cause: error });
+  }
 }
 
 function createRun({ configuration, seed, records, verdict, outcome, states = [], idleFaults = [] }: FinishedRun): Run {
   const warnings = idleFaultWarnings(idleFaults);
   for (const warning of warnings) warn(warning);
   const nameOf = (node: NodeId): string => labelOf(configuration, node);
-  const log = configuration.guests === undefined ? [] : logIn(records, nameOf);
+  const isUsersCode = configuration.guests !== undefined || configuration.log?.app === 'custom';
+  const log = isUsersCode ? logIn(records, nameOf) : [];
   return {
     seed,
     verdict: toVerdict(verdict, nameOf),
@@ -312,7 +308,7 @@ function createRun({ configuration, seed, records, verdict, outcome, states = []
   };
 }
 
-/** What a user's protocol has logged or printed. */
+/** What a user's code has logged or printed. */
 const logIn = (records: readonly TraceRecord[], nameOf: (node: NodeId) => string): readonly string[] =>
   records.flatMap((record) => {
     if (record.kind !== 'step') return record.kind === 'note' && record.level === 'info' ? [record.text] : [];

@@ -45,3 +45,13 @@ export class UserCodeError extends Error {
 /** Goes by the name, since an error that comes from another thread has lost its class. */
 export const isUserCodeError = (error: unknown): error is Error =>
   error instanceof Error && error.name === 'UserCodeError';
+
+/** No sensible step takes this long. */
+export const userCodeLimitMs = 3_000;
+
+/** `what` is, for example, `message() function of n1`. */
+export type RunningCode = { readonly what: string; readonly given: string | null };
+
+export const unfinishedCallText = ({ what, given }: RunningCode, isStarved: boolean): string =>
+  `your ${what} did not return within ${userCodeLimitMs / 1000} s${given === null ? '' : ` (${given})`}. ` +
+  `Look for an endless loop${isStarved ? ', unless the process was paused or this computer is very busy' : ''}`;

@@ -9,7 +9,6 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
 import { canHookRequire, importAnew, type ReadModule, requireThroughHooks } from './modules/hooks.js';
 import { loadProblemText, unaidedProblemText } from './modules/load-problem.js';
 import {
@@ -76,8 +75,8 @@ async function importModule(file: string, print: Print): Promise<UserModule> {
   }
 }
 
-/** Loads the file at once, and only once. With `print` null, it may print. */
-export function requireUserModule(file: string, print: Print | null): UserModule {
+/** Loads the file at once, and only once. */
+export function requireUserModule(file: string, print: Print): UserModule {
   const load = new ModuleLoad(file);
   const release = quietly(print);
   try {
@@ -105,14 +104,6 @@ export function requireUserModule(file: string, print: Print | null): UserModule
   } finally {
     release();
   }
-}
-
-/** Loads a user's state machine from the file, and registers it under the app name `custom`. */
-export function loadStateMachine(file: string): void {
-  const { main: stateMachine } = requireUserModule(file, null);
-  const problem = stateMachineProblem(stateMachine);
-  if (problem !== null) throw new Error(problem);
-  registerCustomApp({ stateMachine: stateMachine as UserStateMachine, file: resolve(file) });
 }
 
 export const userFileDigest = (file: string): string => digestOfBytes(readFileSync(file));
@@ -213,13 +204,13 @@ function attempt(load: () => object): Attempt {
 }
 
 /** Until the result is called, Node.js does not warn of the features that loading uses. */
-function quietly(print: Print | null): () => void {
+function quietly(print: Print): () => void {
   const { emitWarning } = process;
-  const release = print === null ? null : captureConsole(print);
+  const release = captureConsole(print);
   process.emitWarning = () => {};
   return () => {
     process.emitWarning = emitWarning;
-    release?.();
+    release();
   };
 }
 

@@ -21,7 +21,7 @@ export function watchdog(step: () => boolean, limitMs: number): 'done' | 'endles
   };
   try {
     do context.slice = slice;
-    while (script.runInContext(context, isDebugged() ? {} : { timeout: limitMs + sliceMs }));
+    while (script.runInContext(context, isDebugged ? {} : { timeout: limitMs + sliceMs }));
     return 'done';
   } catch (error) {
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
@@ -32,6 +32,6 @@ export function watchdog(step: () => boolean, limitMs: number): 'done' | 'endles
 }
 
 /** A step may stand at a breakpoint for any time. */
-const isDebugged = (): boolean =>
+export const isDebugged: boolean =
   process.env.VSCODE_INSPECTOR_OPTIONS !== undefined ||
   [...process.execArgv, process.env.NODE_OPTIONS ?? ''].some((option) => option.includes('--inspect'));

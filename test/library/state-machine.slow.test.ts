@@ -57,3 +57,26 @@ test.each([
   const { code, stderr } = await run('replicas', '--headless', '--app', app);
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(sentence) });
 });
+
+/** Unless the count is 1, the sample command passes. */
+const loopingAt = (count: number): string =>
+  writeModule(
+    `loops-${count}.mjs`,
+    `await null;
+    export const create = () => ({ count: 0 });
+    export function apply(state) { if (++state.count === ${count}) for (;;); }
+    export const commands = ['add'];`,
+  );
+const load = ['--set', 'clients=[{load: {operations: 1000, outstanding: 50}}]'];
+
+test.each([
+  ['at once', ['sim', 'replicas', '--app', loopingAt(1)]],
+  ['in a simulation', ['sim', 'replicas', '--app', loopingAt(500), ...load]],
+  ['in a thread of a search', ['sim', 'replicas', '--seeds', '1..1', '--app', loopingAt(2)]],
+  ['in a walk', ['sim', 'replicas', '--strokes', '--app', loopingAt(2)]],
+  ['in a real replica', ['replicas', '--headless', '--app', loopingAt(500), ...load]],
+])('a state machine that never returns is named with its command: %s', async (_, words) => {
+  const { code, stderr } = await run(...words);
+  expect(stderr).toContain('your apply() function did not return within 3 s (given the command "add")');
+  expect(code).toBe(2);
+});

@@ -25,8 +25,8 @@ test('a device or a huge file is not loaded as a module', () => {
   const file = path.join(folder, 'huge.cjs');
   writeFileSync(file, '');
   truncateSync(file, fileBytesMax.module + 1);
-  expect(() => requireUserModule(file, null)).toThrow('the limit is 64 MiB');
-  expect(() => requireUserModule('/dev/null', null)).toThrow('is not a file');
+  expect(() => requireUserModule(file, () => {})).toThrow('the limit is 64 MiB');
+  expect(() => requireUserModule('/dev/null', () => {})).toThrow('is not a file');
 });
 
 async function linesOf(chunks: Iterable<string>): Promise<string[]> {

@@ -44,7 +44,7 @@ export function overridesOf({ set, pace, seed, app }: RunOptions): readonly stri
 
 /** Returns the words that repeat --app in a command line. */
 export const appArguments = ({ app }: Pick<RunOptions, 'app'>): readonly string[] =>
-  app === undefined ? [] : ['--app', app === 'custom' ? (customApp()?.file ?? app) : app];
+  app === undefined ? [] : ['--app', app === 'custom' ? (customApp()?.file?.path ?? app) : app];
 
 export const isProtocolFile = (name: string): boolean => /\.[cm]?[jt]s$/.test(name);
 

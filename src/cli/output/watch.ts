@@ -16,6 +16,7 @@ import { exitCodes } from '../basics/exit-codes.js';
 import { isColourWanted } from '../basics/output-mode.js';
 import { createLogPrinter, type LogPrinter } from './log-printer.js';
 import type { RunOptions } from '../basics/run-options.js';
+import { userCodeExitCode } from '../../schema/control.js';
 
 export type SessionWatch = {
   /** Returns the verdict so far. */
@@ -31,8 +32,8 @@ export type SessionWatch = {
   result(elapsedMs: number | null): RunResult;
   /** Prints the records that were held back for reordering. */
   flush(): void;
-  /** If a worker exited with an internal error, returns a sentence about it; otherwise null. */
-  fatalError(): string | null;
+  /** Not null if a worker exited with an internal error, or with one in the user's state machine. */
+  fatalError(): FatalError | null;
   /** Whether the last record has arrived. */
   isOver(): boolean;
   /** Time of the latest record. */
@@ -64,6 +65,8 @@ export type WatchContext = {
   readonly isSilent?: boolean;
 };
 
+type FatalError = { readonly sentence: string; readonly exitCode: number };
+
 /** Prints and checks the records of a session. `onRecords` is called after each batch. */
 export function watchSession(
   session: Pick<Session, 'subscribe'>,
@@ -82,7 +85,7 @@ export function watchSession(
   let preset: Preset | null = null;
   /** Address of the cluster, or null for a simulation. */
   let url: string | null = null;
-  let ownFault: string | null = null;
+  let ownFault: FatalError | null = null;
   let isOver = false;
   let isCutOff = false;
   let isSaved = false;
@@ -130,7 +133,7 @@ export function watchSession(
     for (const record of records) {
       if (isShutdown(record)) beforeEnd ??= resultAt(lastAtMs);
       if (isWhole || beforeEnd === null || !isRequestedExit(record)) shown.push(record);
-      if (record.kind === 'process') ownFault ??= fatalErrorIn(record);
+      if (record.kind === 'process') ownFault ??= fatalErrorIn(record, preset);
       judge.fold(record);
       expectation.fold(record);
       if (record.kind === 'run') ({ preset, url } = record);
@@ -151,9 +154,13 @@ const isRequestedExit = (record: TraceRecord): boolean =>
   (record.event.type === 'ending' ||
     (record.event.type === 'exited' && record.event.expected && record.event.crashPoint === null));
 
-function fatalErrorIn({ subject, event }: ProcessRecord): string | null {
-  if (event.type !== 'exited' || event.code !== exitCodes.fatalError) return null;
-  return `internal error in node ${subject}: ${event.stderrTail}`;
+function fatalErrorIn({ subject, event }: ProcessRecord, preset: Preset | null): FatalError | null {
+  if (event.type !== 'exited') return null;
+  // For a user's protocol, the verdict tells of this exit.
+  if (event.code === userCodeExitCode && preset?.configuration.log?.app === 'custom')
+    return { sentence: event.stderrTail, exitCode: exitCodes.badInput };
+  if (event.code !== exitCodes.fatalError) return null;
+  return { sentence: `internal error in node ${subject}: ${event.stderrTail}`, exitCode: exitCodes.fatalError };
 }
 
 function createRunPrinter(options: RunOptions, isLive: boolean): LogPrinter {

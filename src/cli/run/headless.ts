@@ -104,7 +104,8 @@ async function judgeCluster(
     const isViolated = watch.verdict().state === 'violated';
     if (isViolated) keptPath ??= options.record ?? cluster.keepTrace(null);
     const isOpen = !isViolated && (cluster.isRestarting() || watch.result(elapsedMs()).expectation.state === 'open');
-    if (isOpen) {
+    if (watch.fatalError()?.exitCode === exitCodes.badInput) settle();
+    else if (isOpen) {
       cancelLastWatch?.();
       cancelLastWatch = null;
     } else if (isViolated || !watchesOn) settle();
@@ -153,8 +154,8 @@ async function judgeCluster(
   if (verdict.state !== 'violated') for (const warning of idleFaultWarnings(idleFaults)) printNotice(warning);
   const ownFault = watch.fatalError();
   if (ownFault !== null && verdict.state !== 'violated') {
-    printNotice(ownFault);
-    return exitCodes.fatalError;
+    printNotice(ownFault.sentence);
+    return ownFault.exitCode;
   }
   return exitCodeOf(verdict, result);
 }

@@ -26,7 +26,7 @@ const processTimeoutMs = 60_000;
 
 /** Resolves once the workers are spawned. */
 export async function startDrivenCluster(plan: ClusterPlan, onRecords: RecordsListener): Promise<DrivenCluster> {
-  const { preset, pace } = readPlan(plan);
+  const { preset, pace } = await readPlan(plan);
   const pathOf = (file: string): string => join(plan.packageFolder, file);
   const started = await startCluster(preset, {
     workerPath: pathOf('dist/worker.cjs'),

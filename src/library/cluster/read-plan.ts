@@ -6,23 +6,24 @@ import { errorMessageOf } from '../../paxos/user-error.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { Preset } from '../../schema/preset.js';
 import { drawSeed } from '../../system/seed.js';
-import { loadStateMachine } from '../../system/user-module.js';
+import { installAppModule } from '../../system/user-app.js';
+import { importUserModule } from '../../system/user-module.js';
 import { readPreset } from '../preset.js';
 import type { ClusterPlan } from './calls.js';
 
 /** Throws a one-sentence TypeError if the plan is invalid. */
-export function readPlan(plan: ClusterPlan): { readonly preset: Preset; readonly pace: PaceName } {
-  const overrides = [...settingsOfApp(plan.app), ...plan.overrides];
+export async function readPlan(plan: ClusterPlan): Promise<{ readonly preset: Preset; readonly pace: PaceName }> {
+  const overrides = [...(await settingsOfApp(plan.app)), ...plan.overrides];
   const preset = readPreset(plan.preset, join(plan.packageFolder, 'presets'), drawSeed(), {}, overrides);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
   return { preset, pace: isPaced ? preset.pace : (preset.headlessPace ?? 'full') };
 }
 
-function settingsOfApp(app: string | null): readonly string[] {
+async function settingsOfApp(app: string | null): Promise<readonly string[]> {
   if (app === null) return [];
   const builtIn = appNames.find((name) => name === app);
   try {
-    if (builtIn === undefined) loadStateMachine(app);
+    if (builtIn === undefined) installAppModule(await importUserModule(app, () => {}), app);
   } catch (error) {
     const expected = /[./]/.test(app) ? '' : `; expected ${appNames.join(', ')}, or the file of a state machine`;
     throw new TypeError(`app: ${app}: ${errorMessageOf(error)}${expected}`, { cause: error });

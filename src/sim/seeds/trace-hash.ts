@@ -1,4 +1,5 @@
 /** Hashes a whole trace to 64 bits, to compare two runs of a seed. Only integer arithmetic is used. */
+import { withoutPrints } from '../../paxos/printed-lines.js';
 import { toReleasedRecord } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
 
@@ -25,8 +26,12 @@ export function createTraceHash(): TraceHash {
   };
 }
 
-/** Removes the build id (`core`) and the folder of the preset's file: neither makes it another run. */
+/** Removes the build id (`core`), the folder of the preset's file, and printed lines: none makes it another run. */
 function withoutCircumstances(record: TraceRecord): TraceRecord {
+  if (record.kind === 'step') {
+    const effects = withoutPrints(record.effects);
+    return effects === record.effects ? record : { ...record, effects };
+  }
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;
   return { ...rest, preset: { ...rest.preset, name: rest.preset.name.replace(/^.*[\\/]/s, '') } };

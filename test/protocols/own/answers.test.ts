@@ -118,6 +118,7 @@ test.each<[string, object]>([
   ['apply() function threw an error: Unexpected token', { create: () => ({}), apply: () => JSON.parse('x') }],
   ['must return an object that apply() can change', { create: () => 0, apply: () => 0 }],
   ['must not be async', { create: () => ({}), apply: async () => 0 }],
+  ['set a timer of its own', { create: () => ({}), apply: () => void setTimeout(() => {}) }],
   ['state has a function', { create: () => ({ get: () => 1 }), apply: () => 0 }],
   ['private members', { create: () => new Hidden(), apply: () => 0 }],
   ['is a Map', { create: () => ({}), apply: () => new Map() }],

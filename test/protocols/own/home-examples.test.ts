@@ -51,7 +51,7 @@ async function simulateRaft(overrides: readonly string[] = []) {
 
 test('at full speed, the dashboard takes the steps that `sim` takes with the same seed', async () => {
   const { recordsUpTo } = await simulateRaft(['pace=full']);
-  const protocol = requireUserModule(`${installation.examplesFolder}/raft.mjs`, null).main as UserProtocol;
+  const protocol = requireUserModule(`${installation.examplesFolder}/raft.mjs`, () => {}).main as UserProtocol;
   const { records } = runProtocol({ protocol, name: 'raft', seed: 1, watchdog }, noFaults);
   const firstSteps = (all: readonly TraceRecord[]) => all.filter(({ kind }) => kind === 'step').slice(0, 60);
   expect(firstSteps(recordsUpTo(200))).toEqual(firstSteps(records));

@@ -192,7 +192,10 @@ test('a step of the search runs the model at most twice, also while it explains 
   const calls: number[] = [];
   const judge = judgeOf({
     create,
-    apply: (state, line, client) => (calls.push(0), apply(state as State, line as string, client)),
+    apply(state, line, client) {
+      calls.push(0);
+      return apply(state as State, line as string, client);
+    },
   });
   const events = historyOf(services.counter, seededRandom(1), { ...busy, requests: 40, sentPercent: 0 });
   let [callsMax, finding]: [number, ProtocolFinding | null] = [0, null];

@@ -43,7 +43,7 @@ const bugs: readonly { bug: RaftBug; seed: number; invariant: string | undefined
 ];
 
 test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ bug, seed, invariant, stepsMax }) => {
-  const setup = setupOf(requireUserModule(writeBrokenRaft(folder, bug), null).main, seed);
+  const setup = setupOf(requireUserModule(writeBrokenRaft(folder, bug), () => {}).main, seed);
   const { run, isByHand } = shrunk(setup, 'strokes', walkProtocol(setup));
   expect([isByHand, run.verdict.violations]).toMatchObject([true, [{ property: 'invariants', text: invariant }]]);
   expect(run.events).toBeLessThanOrEqual(stepsMax);

@@ -92,6 +92,7 @@ import { acceptProposal, handlePrepare, sendRejection } from './acceptor.js';
 import { completeChanges, recordFollowerStatus } from './membership/membership-change.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { forwardReply, handleCommands, handleRead, redirectOrForward, serveReads } from './requests.js';
+import { withPrintedLines } from './apps/custom.js';
 import { createMembership } from './membership/membership.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import { ignored } from '../../../paxos/recorded/ignored-reasons.js';
@@ -119,14 +120,15 @@ export function createReplicaMachine(
   { stepReplica, stepClient } = { stepReplica: step, stepClient: stepLogClient },
 ): Machine {
   const replicas = replicasOf(log);
-  if (replicas.includes(self)) {
+  const createReplicaNode = (): Machine => {
     const node = logNodeFunctions.create(self, log, bugs);
     return {
       step: (input) => stepReplica(node, input),
       dumpState: () => dumpReplicaState(node.replica, node.bootstrap),
       pendingWork: () => pendingWorkOfReplica(node.replica),
     };
-  }
+  };
+  if (replicas.includes(self)) return log.app === 'custom' ? withPrintedLines(createReplicaNode) : createReplicaNode();
   const { app, batchMax } = log;
   const { workload = null, afterMs: startDelayMs = 0 } = client ?? {};
   const logClient = createLogClient({ self, replicas, app, workload, startDelayMs, batchMax, bugs });

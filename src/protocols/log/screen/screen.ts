@@ -266,6 +266,8 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
 }
 
 function operationProblem(operation: string, app: AppName): string | null {
+  // A user's state machine knows no usage, and a command that never returns would end the dashboard.
+  if (app === 'custom') return null;
   const result = startApp(app, null).execute(operation);
   const kind = results.read(result)?.kind;
   if (invalidArgumentKinds.some((each) => each === kind)) return `${capitalized(failureReason(result) ?? result)}.`;

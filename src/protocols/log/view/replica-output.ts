@@ -127,6 +127,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     disk === null || memberOf(configuration, self, disk) !== null;
   const linesOf = (effect: Effect, input: Input): Line[] => {
     if (effect.type === 'applied') return appliedLines(effect);
+    if (effect.type === 'print') return [{ kind: 'news', text: printable(effect.text) }];
     if (effect.type !== 'snapshot') return formatEffect(effect, input).map(news);
     const text = `copied another replica's state (a snapshot of all slots below ${effect.decree})`;
     return effect.installed ? [{ kind: 'progress', text }] : [];

@@ -27,6 +27,7 @@ import { findSentMessage, hasEffect, receiversOf } from '../../../views/trace/st
 import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
 import { results } from '../../../paxos/recorded/results.js';
+import { plainEffectSentence } from '../../../views/sentences/plain-sentences.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(record: StepRecord, naming: Naming, logTracker: LogTracker): readonly Sentence[] {
@@ -204,6 +205,8 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
       return membersSentence(effect.configuration, logContext);
     case 'blocked':
       return blockedSentence(effect, logContext);
+    case 'print':
+      return plainEffectSentence(effect, logContext);
     case 'chat-log':
       return debug(
         `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} to its copy of the chat`,

@@ -2,6 +2,7 @@
 import type { SequentialModel } from '../../../checker/verdict/linearizability-search.js';
 import { shortenedText } from '../../../checker/verdict/violations.js';
 import { getOrAdd } from '../../../collections/update.js';
+import { type EscapedWork, escapedWorkText, watchCall } from '../../../paxos/user-code-watch.js';
 import { userErrorText } from '../../../paxos/user-error.js';
 import type { UserModel } from '../core/user-model.js';
 import { canonicalText, isSilencedPromise, jsonProblem, toJson } from '../core/user-values.js';
@@ -106,15 +107,17 @@ export class GuardedModel implements SequentialModel {
   #call(name: keyof UserModel, operation: string | null, call: () => unknown): unknown {
     const what = `model's ${name}() function`;
     this.runningCall = what;
+    const escaped: EscapedWork[] = [];
     let returned: unknown;
     try {
-      returned = call();
+      returned = watchCall(call, (work) => escaped.push(work));
     } catch (error) {
       throw new ModelFailure(userErrorText(what, error, operation === null ? null : givenText(operation)));
     } finally {
       this.runningCall = null;
     }
     if (isSilencedPromise(returned)) throw new ModelFailure(`your ${what} returned a promise; it must not be async`);
+    if (escaped[0] !== undefined) throw new ModelFailure(escapedWorkText(what, escaped[0]));
     return returned;
   }
 

@@ -67,7 +67,10 @@ export class OrderSearch {
     this.history.splice(place, 0, event);
     const request = this.#requests.get(event.id);
     if (event.type === 'call') {
-      const kind = getOrAdd(this.#kinds, event.json, () => ({ number: this.#kinds.size + 1, operations: new Set() }));
+      const kind = getOrAdd(this.#kinds, event.json, () => ({
+        number: this.#kinds.size + 1,
+        operations: new Set<string>(),
+      }));
       kind.operations.add(event.operation);
       this.#requests.set(event.id, { call: event, kind, result: null, sent: null });
     } else if (request !== undefined) request.result = event.result;

@@ -6,7 +6,7 @@
  * earlier state would have given the wrong answer, as with a stale read, what led to that state stays too.
  */
 import type { SequentialModel } from '../../../checker/verdict/linearizability-search.js';
-import type { ProtocolFinding, ShownOperation, StepPlace } from '../../../schema/protocol-finding.js';
+import type { ProtocolFinding, ShownOperation } from '../../../schema/protocol-finding.js';
 import { recordableText } from '../core/user-values.js';
 import { type GuardedModel, ModelFailure, type Stepwise, WorkSpent } from './guarded-model.js';
 import { OrderSearch, type TimedEvent } from './order-search.js';

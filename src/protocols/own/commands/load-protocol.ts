@@ -6,7 +6,7 @@ import type { UserFile } from '../../../schema/control.js';
 import { takeLateRejections } from '../../../system/escaped-work.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { importUserModule } from '../../../system/user-module.js';
-import { PrintedLines } from '../core/printed-lines.js';
+import { PrintedLines } from '../../../paxos/printed-lines.js';
 import { readProtocol } from '../core/read-protocol.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 

@@ -2,7 +2,8 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Machine } from '../../../paxos/machine-options.js';
-import { PrintedLines } from './printed-lines.js';
+import { PrintedLines } from '../../../paxos/printed-lines.js';
+import { type RunningCode, unfinishedCallText, userCodeLimitMs } from '../../../paxos/user-error.js';
 import { createProtocolClient } from './protocol-client.js';
 import { ProtocolMachine, type UserCall } from './protocol-machine.js';
 import type { NodeHost, UserProtocol } from './user-protocol.js';
@@ -23,9 +24,6 @@ export type NodeSurroundings = {
   /** Called with one sentence when a step was interrupted or cannot be judged. The node takes no further step. */
   stop(reason: string): void;
 };
-
-/** No sensible step takes this long. */
-export const userCodeLimitMs = 3_000;
 
 export function createGuardedMachine(protocol: UserProtocol, self: NodeId, around: NodeSurroundings): Machine {
   if (self >= protocol.nodes) return createProtocolClient(protocol, self);
@@ -53,14 +51,7 @@ export function createGuardedMachine(protocol: UserProtocol, self: NodeId, aroun
   };
 }
 
-/** `what` is, for example, `message() function of n1`. */
-export type RunningCode = { readonly what: string; readonly given: string | null };
-
 export const nodeCallText = (call: UserCall | null, node: NodeId): RunningCode => ({
   what: call === null ? `node n${node}` : `${call.name}() function of n${node}`,
   given: call?.given ?? null,
 });
-
-export const unfinishedCallText = ({ what, given }: RunningCode, isStarved: boolean): string =>
-  `your ${what} did not return within ${userCodeLimitMs / 1000} s${given === null ? '' : ` (${given})`}. ` +
-  `Look for an endless loop${isStarved ? ', unless the process was paused or this computer is very busy' : ''}`;

@@ -1,7 +1,8 @@
 /** Where a user's protocol enters: checks what was exported, and sets aside what is not meant for us. */
 import { watchCall } from '../../../paxos/user-code-watch.js';
 import { fieldsForOwnRequests } from './format-1-guesses.js';
-import { type RunUserCode, userCodeLimitMs } from './guarded-machine.js';
+import { userCodeLimitMs } from '../../../paxos/user-error.js';
+import type { RunUserCode } from './guarded-machine.js';
 import { createNode, protocolProblem, type UserProtocol } from './user-protocol.js';
 
 /** `main` is the protocol. The mark of the format may also stand beside it, among the `exports` of its file. */

@@ -1,12 +1,7 @@
 /** Turns a user's values into text: decisions to compare, data to save, and states to show. */
-import { digestOfText } from '../../../paxos/encoding/digest.js';
+import { recordableText } from '../../../paxos/printed-lines.js';
 
-/** A text in a recording may have 70,000 characters. */
-const textLengthMax = 60_000;
-
-/** Shortens a text so that a recording can hold it. Different texts stay different. */
-export const recordableText = (text: string): string =>
-  text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}... (digest ${digestOfText(text)})`;
+export { recordableText };
 
 /**
  * Returns the same text for two decisions exactly if they are the same value. The order of fields, and of the members

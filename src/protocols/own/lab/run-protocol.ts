@@ -23,7 +23,7 @@ import { noFaults, type ProtocolFaults } from './protocol-faults.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import type { NodeSource } from '../core/all-nodes.js';
 import type { RunUserCode } from '../core/guarded-machine.js';
-import { PrintedLines } from '../core/printed-lines.js';
+import { PrintedLines } from '../../../paxos/printed-lines.js';
 import { brokenRule, ProtocolMachine } from '../core/protocol-machine.js';
 import { clientsOf, requestCountOf, requestListsOf } from '../core/client-requests.js';
 import { type AnswerJudge, createAnswerJudge } from '../check/answer-judge.js';

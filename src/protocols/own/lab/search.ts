@@ -4,7 +4,7 @@ import type { TraceRecord } from '../../../schema/trace.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../../sim/seeds/seeds.js';
 import { assumptionsOf } from '../core/assumptions.js';
-import { isPrinted } from '../core/printed-lines.js';
+import { isPrinted } from '../../../paxos/printed-lines.js';
 import { clientsOf } from '../core/client-requests.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';

@@ -6,7 +6,15 @@
  */
 import type { App, AppName } from '../../../../paxos/settings/app.js';
 import { operationLengthMax } from '../../../../paxos/encoding/command.js';
-import { errorMessageOf, isUserCodeError, UserCodeError, userErrorText } from '../../../../paxos/user-error.js';
+import type { Machine } from '../../../../paxos/machine-options.js';
+import { PrintedLines } from '../../../../paxos/printed-lines.js';
+import {
+  errorMessageOf,
+  isUserCodeError,
+  type RunningCode,
+  UserCodeError,
+  userErrorText,
+} from '../../../../paxos/user-error.js';
 
 /** The state machine that a user writes. Its functions must give the same results on all replicas. */
 export type UserStateMachine = {
@@ -20,14 +28,20 @@ export type UserStateMachine = {
   readonly commands?: readonly string[];
 };
 
+/** Hands the lines that the call prints to `print`, and ends the run with `describe()` if it never returns. */
+type CallUserCode = <Result>(call: () => Result, print: (line: string) => void, describe: () => RunningCode) => Result;
+
 type CustomApp = {
   readonly stateMachine: UserStateMachine;
   /**
    * The file that contains the state machine, so that worker processes and threads can load it, too. Null if the state
    * machine was passed through the library API.
    */
-  readonly file: string | null;
+  readonly file: { readonly path: string; readonly digests: { readonly [path: string]: string } } | null;
+  readonly callUserCode: CallUserCode;
 };
+
+type CalledApp = Omit<CustomApp, 'file'>;
 
 let registered: CustomApp | null = null;
 
@@ -58,12 +72,32 @@ export function watchCustomApp<Result>(seed: number, warn: (text: string) => voi
   }
 }
 
+const dropLine = (): void => {};
+/** The checker, the screens and the clients run copies of the state machine, whose lines nobody wants to see again. */
+let print: (line: string) => void = dropLine;
+
+/** What the state machine prints in this replica becomes lines of its steps. */
+export function withPrintedLines(createReplica: () => Machine): Machine {
+  const printed = new PrintedLines();
+  const printing = <Result>(run: () => Result): Result => {
+    print = printed.add;
+    try {
+      return run();
+    } finally {
+      print = dropLine;
+    }
+  };
+  const replica = printing(createReplica);
+  return { ...replica, step: (input) => printed.before(printing(() => replica.step(input))) };
+}
+
 /** Calls a function of the user. `given` describes its input. */
-function callUser<Result>(name: string, given: string | null, call: () => Result): Result {
+function callUser<Result>(app: CalledApp, name: string, given: string | null, call: () => Result): Result {
+  const what = `${name}() function`;
   try {
-    return call();
+    return app.callUserCode(call, print, () => ({ what, given }));
   } catch (error) {
-    throw new UserCodeError(userErrorText(`${name}() function`, error, given), { cause: error });
+    throw new UserCodeError(userErrorText(what, error, given), { cause: error });
   }
 }
 
@@ -73,11 +107,13 @@ const givenCommand = (command: string): string => `given the command ${JSON.stri
 type CustomState = { value: unknown };
 
 export const custom: App<CustomState> = {
-  create: () => ({ value: callUser('create', null, () => registered?.stateMachine.create()) }),
+  create: () => ({ value: registered === null ? undefined : createState(registered) }),
   execute({ value }, command) {
     if (registered === null) return '';
+    const { stateMachine, callUserCode } = registered;
+    const describe = (): RunningCode => ({ what: 'apply() function', given: givenCommand(command) });
     try {
-      return resultText(registered.stateMachine.apply(value, command));
+      return callUserCode(() => resultText(stateMachine.apply(value, command)), print, describe);
     } catch (error) {
       onApplyError?.(userErrorText('apply() function', error, givenCommand(command)));
       return resultText(`failed: ${errorMessageOf(error)}`);
@@ -86,8 +122,8 @@ export const custom: App<CustomState> = {
   // Any command of a user's state machine might change the state, so none is treated as a read: each takes a slot.
   isRead: () => false,
   read: () => '',
-  save: ({ value }) => (registered === null ? '' : saveState(registered.stateMachine, value)),
-  load: (text) => ({ value: registered === null ? null : restoreState(registered.stateMachine, text) }),
+  save: ({ value }) => (registered === null ? '' : saveState(registered, value)),
+  load: (text) => ({ value: registered === null ? null : restoreState(registered, text) }),
 };
 
 /** Converts a result to one line that fits in a message. */
@@ -96,11 +132,17 @@ const resultText = (result: unknown): string =>
     .replace(/[\p{Cc}\p{Surrogate}]/gu, ' ')
     .slice(0, operationLengthMax);
 
-const saveState = ({ snapshot }: UserStateMachine, state: unknown): string =>
-  snapshot === undefined ? plainDataText(state) : String(callUser('snapshot', null, () => snapshot(state)));
+const createState = (app: CalledApp): unknown => callUser(app, 'create', null, () => app.stateMachine.create());
 
-const restoreState = ({ restore = JSON.parse }: UserStateMachine, text: string): unknown =>
-  callUser('restore', `given ${text.slice(0, 200)}`, () => restore(text));
+function saveState(app: CalledApp, state: unknown): string {
+  const { snapshot } = app.stateMachine;
+  return snapshot === undefined ? plainDataText(state) : callUser(app, 'snapshot', null, () => String(snapshot(state)));
+}
+
+function restoreState(app: CalledApp, text: string): unknown {
+  const { restore = JSON.parse } = app.stateMachine;
+  return callUser(app, 'restore', `given ${text.slice(0, 200)}`, () => restore(text));
+}
 
 /**
  * Converts the state to JSON. Throws for a Map, a class instance or a function, because JSON would leave out their
@@ -121,19 +163,19 @@ const plainDataText = (state: unknown): string =>
  * Smoke-tests a user's state machine: applies its sample commands, and checks that the state survives a snapshot and
  * restore. Returns a description of the problem, or null if the test passes.
  */
-export function stateMachineProblem(given: unknown): string | null {
+export function stateMachineProblem(given: unknown, callUserCode: CallUserCode): string | null {
   const { create, apply, snapshot, restore, commands = [] } = (given ?? {}) as Partial<UserStateMachine>;
   if (typeof create !== 'function' || typeof apply !== 'function')
     return 'expected a state machine with the functions create() and apply(state, command)';
   if (typeof snapshot !== typeof restore) return 'expected both snapshot(state) and restore(text), or neither';
   if (!Array.isArray(commands) || commands.some((command) => typeof command !== 'string'))
     return 'commands: expected an array of strings';
-  const stateMachine = given as UserStateMachine;
+  const app = { stateMachine: given as UserStateMachine, callUserCode };
   try {
-    const state = callUser('create', null, create);
-    for (const command of commands) callUser('apply', givenCommand(command), () => apply(state, command));
-    const saved = saveState(stateMachine, state);
-    const again = saveState(stateMachine, restoreState(stateMachine, saved));
+    const state = createState(app);
+    for (const command of commands) callUser(app, 'apply', givenCommand(command), () => apply(state, command));
+    const saved = saveState(app, state);
+    const again = saveState(app, restoreState(app, saved));
     return again === saved ? null : `restore() must undo snapshot(), but the state ${saved} came back as ${again}`;
   } catch (error) {
     return errorMessageOf(error);

@@ -1,0 +1,26 @@
+/**
+ * Makes a user's state machine the app `custom` of this thread. Each function throws an Error with a one-sentence
+ * message if the state machine cannot be used.
+ */
+import { resolve } from 'node:path';
+import { userCodeLimitMs } from '../paxos/user-error.js';
+import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
+import { callUserCode, runRepeatable } from './user-code.js';
+import { importSameModule, type UserModule } from './user-module.js';
+
+type UserFile = { readonly path: string; readonly digests: UserModule['digests'] };
+
+/** `file` is null for a state machine that a program has passed to the library. */
+export function installApp(given: unknown, file: UserFile | null = null): void {
+  const problem = runRepeatable(() => stateMachineProblem(given, callUserCode), userCodeLimitMs);
+  if (problem !== null) throw new Error(problem);
+  registerCustomApp({ stateMachine: given as UserStateMachine, file, callUserCode });
+}
+
+export const installAppModule = ({ main, digests }: UserModule, path: string): void =>
+  installApp(main, { path: resolve(path), digests });
+
+/** In a worker or a thread. Replicas with other code than the checker's would be accused of not being deterministic. */
+export async function loadSameApp({ path, digests }: UserFile): Promise<void> {
+  installAppModule(await importSameModule(path, digests, 'Start paxos-tui again to run the new code'), path);
+}
