@@ -203,13 +203,41 @@ describe('the rule', () => {
     expect(run.verdict.holds).toBe(false);
   });
 
+  const withoutNames = join(folder, 'old.ndjson');
+  writeFileSync(withoutNames, readFileSync(steps, 'utf8').replace(/,\{"type":"timer-named"[^}]*\}/, ''));
+
   test.each<[string, SimulateOptions, string]>([
+    ['timers without names', { protocol: offering(), steps: withoutNames }, 'did not record the names of timers'],
     ['no protocol', { steps }, '"steps" needs "protocol"'],
     ['seeds', { protocol: offering(), steps, seeds: 3 }, 'give "steps" or "seeds", not both'],
     ['no file', { protocol: offering(), steps: 'none.ndjson' }, 'none.ndjson: there is no such file'],
     ['more nodes', { protocol: { ...offering(), nodes: 3 }, steps }, 'but the protocol has 3 nodes and 0 clients'],
     ['a preset', { protocol: offering(), steps: saved(simulate({ preset: 'run' })) }, 'which is no protocol file'],
   ])('simulate refuses steps with %s', (_name, options, text) => expect(() => simulate(options)).toThrow(text));
+});
+
+test('a stall that needs one message to overtake another is shrunk to that step', () => {
+  const protocol: Protocol = {
+    nodes: 2,
+    assumptions: { noLoss: true, noDuplicates: true, nodesDownMax: 0 },
+    paxosTuiFormat: 2,
+    goal: (nodes) => nodes.some((node) => 'heard' in node && node.heard === 'ab'),
+    create(id) {
+      const node = {
+        heard: '',
+        start: () => [{ decide: 1 }, ...(id === 0 ? ['a', 'b'].map((send) => ({ send, to: 1 })) : [])],
+        message(_from: number, letter: unknown) {
+          node.heard += letter;
+          return [];
+        },
+      };
+      return node;
+    },
+  };
+  for (const first of [1, 11, 21]) {
+    const steps = saved(simulate({ protocol, seeds: `${first}..${first + 9}` }));
+    expect(simulate({ protocol, steps }).steps).toMatchObject({ ending: 'still there', asked: 1 });
+  }
 });
 
 test('a stall that needs a lost message comes again, and a retry mends it', () => {
@@ -243,8 +271,10 @@ test('a stall that needs a step which a kill kept from the trace is saved with t
     create(_id, _nodes, disk) {
       const node = {
         isDone: false,
-        start: () => (disk === undefined ? [{ timer: 'save', afterMs: 10 }] : []),
-        timer() {
+        // The long timer keeps the shrinker from playing the steps by hand.
+        start: () => [disk === undefined ? { timer: 'save', afterMs: 10 } : { timer: 'idle', afterMs: 2_000 }],
+        timer(name: string) {
+          if (name === 'idle') return [{ timer: 'idle', afterMs: 2_000 }];
           node.isDone = true;
           return [{ save: 1 }, { decide: 1 }];
         },

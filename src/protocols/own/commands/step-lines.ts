@@ -27,8 +27,10 @@ type RunToPrint = {
   readonly numbers?: ReadonlyMap<TraceRecord, number>;
 };
 
-export function stepLines({ run, shrunk, numbers }: RunToPrint, isAskedFor: boolean): readonly string[] {
-  const traffic = createTrafficFormatter(new OwnTrafficWords(run, shrunk));
+export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFor: boolean): readonly string[] {
+  // Steps that are taken again are printed as the search printed them.
+  const shrunk = given ?? (numbers === undefined ? null : { isByHand: true });
+  const traffic = createTrafficFormatter(new OwnTrafficWords(run, shrunk, numbers));
   const width = numbers === undefined ? 0 : `${numbers.size}.`.length + 1;
   const all = run.records.map((record): Printed => {
     const [texts, number] = [traffic.formatRecord(record), numbers?.get(record)];

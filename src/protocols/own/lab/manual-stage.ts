@@ -37,13 +37,14 @@ export type PendingTimer = {
   readonly dueAtMs: number;
 };
 
-/** For a director that takes the steps of a recording, whose times it keeps. */
 type Timing = {
-  /** How long a delivery or a crash takes. */
-  readonly moveMs: number;
-  readonly watchesAfterWork: boolean;
+  /** How long a delivery or a crash takes: 1 ms, unless the director keeps the times of a recording. */
+  readonly moveMs?: number;
+  readonly watchesAfterWork?: boolean;
   /** Timers up to this length excuse no stall. */
-  readonly fairTimerMs: number;
+  readonly fairTimerMs?: number;
+  /** Whether no message overtakes another in the calm. */
+  readonly keepsOrder?: boolean;
 };
 
 /** A longer timer never fires at a director's wish. Otherwise a timeout that doubles would outgrow the clock. */
@@ -73,6 +74,7 @@ export class ManualStage implements Stage {
   #lastFaultMs = Number.POSITIVE_INFINITY;
   #longestTimeoutMs = 0;
   #isCalm = false;
+  #latestArrivalMs = 0;
   #released: readonly Datagram[] = [];
   readonly #latestTimers = new Map<NodeId, PendingTimer>();
 
@@ -81,9 +83,9 @@ export class ManualStage implements Stage {
     readonly options: StageOptions,
     director: Director,
     private readonly calmsDown: boolean,
-    private readonly timing: Timing = { moveMs: 1, watchesAfterWork: false, fairTimerMs: 0 },
+    private readonly timing: Timing = {},
   ) {
-    this.watchesAfterWork = timing.watchesAfterWork;
+    this.watchesAfterWork = timing.watchesAfterWork ?? false;
     this.#random = seededRandom(hashNumbers(options.seed, 0xca13));
     const { assumptions } = options;
     const isAssumed = assumptions.orderedLinks || assumptions.noLoss || assumptions.noDuplicates;
@@ -106,7 +108,7 @@ export class ManualStage implements Stage {
   lastFaultMs = (): number => this.#lastFaultMs;
   nextAtMs = (): number | null => (this.#isCalm ? this.#calm.nextAtMs() : this.#nowMs);
   fairFromMs = (): number =>
-    this.calmsDown && this.#longestTimeoutMs <= Math.max(fairTimeoutMs, this.timing.fairTimerMs)
+    this.calmsDown && this.#longestTimeoutMs <= Math.max(fairTimeoutMs, this.timing.fairTimerMs ?? 0)
       ? this.#lastFaultMs
       : Number.POSITIVE_INFINITY;
 
@@ -149,7 +151,7 @@ export class ManualStage implements Stage {
 
   /** The message must be the first of its `arrivalsUpTo`. */
   deliver(datagram: Datagram): void {
-    this.#nowMs += this.timing.moveMs;
+    this.#nowMs += this.timing.moveMs ?? 1;
     this.#links?.noteDelivered(datagram);
     this.#deliver(datagram);
   }
@@ -214,7 +216,7 @@ export class ManualStage implements Stage {
   }
 
   #end(node: NodeId, endProcess: () => void): void {
-    this.#nowMs += this.timing.moveMs;
+    this.#nowMs += this.timing.moveMs ?? 1;
     this.#timers.delete(node);
     this.#links?.noteCrash(node);
     endProcess();
@@ -235,7 +237,9 @@ export class ManualStage implements Stage {
   #send(datagram: Datagram): void {
     const { baseDelayMinMs, baseDelayMaxMs } = loopbackPace;
     if (this.#isCalm) {
-      const atMs = this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs);
+      const drawnMs = this.#nowMs + this.#random.between(baseDelayMinMs, baseDelayMaxMs);
+      const atMs = this.timing.keepsOrder === true ? Math.max(drawnMs, this.#latestArrivalMs) : drawnMs;
+      this.#latestArrivalMs = atMs;
       this.#calm.push(this.#links?.dueAtMs(datagram, atMs) ?? atMs, datagram);
       return;
     }

@@ -6,6 +6,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
 import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { cutOffReasonOf, isSavedEnd, type RunStartRecord, type TraceRecord } from '../../../schema/trace.js';
+import { hasEffect } from '../../../views/trace/step.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import { OwnProtocolOutcome } from '../check/own-protocol-outcome.js';
 import { clientsOf } from '../core/client-requests.js';
@@ -56,6 +57,13 @@ export function readSchedule(records: readonly TraceRecord[], protocol: UserProt
   const present = sizeText(protocol.nodes, clientsOf(protocol).length);
   if (recorded !== present)
     return `has the steps of ${recorded}, but the protocol has ${present}. Change it back, or search again`;
+  const setsUnnamedTimer = (record: TraceRecord): boolean =>
+    record.kind === 'step' &&
+    record.node < protocol.nodes &&
+    hasEffect(record, 'set-timer') &&
+    !hasEffect(record, 'timer-named');
+  if (records.some(setsUnnamedTimer))
+    return 'is of an old version, which did not record the names of timers. Search again';
   return scheduleOf(run, records);
 }
 
@@ -128,7 +136,7 @@ function splitAtLastFault(
   const lost = new Set<string>();
   let count = 0;
   for (const step of all) {
-    const isOnTime = 'sinceMs' in step && step.atMs - step.sinceMs <= onTimeMs;
+    const isOnTime = 'sinceMs' in step && step.atMs - Math.max(step.sinceMs, networkChangedMs) <= onTimeMs;
     const isCopy = step.type === 'message' && arrived.has(step.id);
     if (!isOnTime || isCopy || step.atMs < networkChangedMs) count = step.number;
     if (step.type === 'message') arrived.add(step.id);

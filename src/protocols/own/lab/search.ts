@@ -66,10 +66,9 @@ export function shrinkFailure(setup: ProtocolSetup, mode: RunMode, run: Protocol
     run.outcome.state === 'failed' && (mode === 'swarm' || (mode === 'strokes' && isFailure(setup, mode, run)));
   if (violation === undefined && !isUndone) return null;
   const fewerFaults = mode === 'strokes' ? run : shrinkFaults(setup, run);
-  // The faults that stall a cluster tell more than the messages that arrived in spite of them.
-  const isStallUnderFaults = mode !== 'strokes' && (violation === undefined || violation.property === 'progress');
-  const byHand =
-    (isStallUnderFaults ? null : shrinkSteps(setup, fewerFaults)) ?? withUnrecordedSteps(setup, fewerFaults);
+  // The faults that block a cluster tell more than the messages that arrived in spite of them.
+  const isBlocked = violation === undefined && fewerFaults.obstacles.length > 0;
+  const byHand = (isBlocked ? null : shrinkSteps(setup, fewerFaults)) ?? withUnrecordedSteps(setup, fewerFaults);
   return { run: byHand ?? fewerFaults, isByHand: byHand !== null || mode === 'strokes' };
 }
 

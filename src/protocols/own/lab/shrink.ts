@@ -1,5 +1,6 @@
 /** Makes a failing run small enough to follow: by fewer faults, or by fewer steps. */
 import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
+import { hasEffect } from '../../../views/trace/step.js';
 import { ManualStage } from './manual-stage.js';
 import { type Move, movesOf, playMoves } from './moves.js';
 import { noFaults, withOneFaultLess } from './protocol-faults.js';
@@ -54,14 +55,19 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
   const isStall = (violating.verdict.violations[0]?.property ?? 'progress') === 'progress';
   const best: { run: ProtocolRun | null; moves: readonly Move[] } = { run: null, moves: [] };
   let eventsSpent = 0;
+  // In a calm that keeps its order, the steps have to bring about the stall. Otherwise chance may do it, out of sight.
+  let keepsOrder = true;
   const keepsViolation = (moves: readonly Move[]): boolean => {
     if (eventsSpent > eventsSpentMax) return false;
     const played: Move[] = [];
-    const run = runOnStage(
-      setup,
-      (options) => new ManualStage(options, (stage) => playMoves(stage, moves, played), isStall),
-      { ...noFaults, clientWaits: violating.faults.clientWaits ?? [] },
-    );
+    function* direct(stage: ManualStage): Generator<void, void> {
+      yield* playMoves(stage, moves, played);
+      if (isStall && played.length > 0) recordEndOfFaults(stage);
+    }
+    const run = runOnStage(setup, (options) => new ManualStage(options, direct, isStall, { keepsOrder }), {
+      ...noFaults,
+      clientWaits: violating.faults.clientWaits ?? [],
+    });
     eventsSpent += eventsPerStart + run.events;
     if (!isAlike(setup, violating, run)) return false;
     // The steps themselves show when the clients ask.
@@ -70,8 +76,16 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
   };
   const withoutWaiting = (moves: readonly Move[]): readonly Move[] => moves.map((move) => ({ ...move, atMs: 0 }));
   const { history, records, lastFaultMs } = violating;
-  const all = movesOf(history, records).filter(({ atMs }) => !isStall || atMs <= lastFaultMs);
-  if (!keepsViolation(withoutWaiting(all)) && !keepsViolation(all)) return null;
+  const all = movesOf(history, records);
+  // A stall may also need the very order that the calm had, up to the last change of a state.
+  const changedMs = records.findLast((record) => record.kind === 'step' && hasEffect(record, 'state'))?.atMs ?? 0;
+  const isKeptUntil = (endMs: number): boolean => {
+    const moves = all.filter(({ atMs }) => atMs <= endMs);
+    return keepsViolation(withoutWaiting(moves)) || keepsViolation(moves);
+  };
+  const endsMs = isStall ? [lastFaultMs, Math.max(lastFaultMs, changedMs)] : [Number.POSITIVE_INFINITY];
+  keepsOrder = [...new Set(endsMs)].some(isKeptUntil);
+  if (!keepsOrder && !(isStall && isKeptUntil(lastFaultMs))) return null;
   for (let isShorter = true; isShorter; ) {
     const lists = shorterLists(best.moves);
     for (let next = lists.next(); next.done !== true; )
@@ -84,6 +98,13 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
   }
   if (best.moves.some(({ atMs }) => atMs > 0)) keepsViolation(withoutWaiting(best.moves));
   return best.run;
+}
+
+/** Tells those who read the recording where its steps end. */
+function recordEndOfFaults(stage: ManualStage): void {
+  stage.waitUntil(stage.nowMs() + 1);
+  const settings = { seed: stage.options.seed, rules: [], groups: [] };
+  stage.nodes.trace.writeSupervisorRecord({ kind: 'faults', settings });
 }
 
 /** Yields lists that lack several moves at once, since moves often make sense only together. */

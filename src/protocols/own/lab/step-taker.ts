@@ -123,7 +123,7 @@ export class StepTaker {
       const timers = nodes.flatMap((node) => stage.timersOf(node)[0] ?? []);
       const [overdue] = timers
         .sort((a, b) => a.dueAtMs - b.dueAtMs)
-        .filter((each) => each.dueAtMs + onTimeMs < untilMs);
+        .filter((each) => Math.max(each.dueAtMs, this.schedule.stepsEndMs) + onTimeMs < untilMs);
       if (unknown !== undefined && stage.nowMs() <= untilMs + onTimeMs) {
         this.#unknown.delete(unknown);
         stage.waitUntil(stage.nowMs() + 1);

@@ -10,6 +10,7 @@ import { dataAfter, writtenRecord } from '../core/saved-data.js';
 import { stateWords } from '../view/own-protocol-words.js';
 import { TimerNames } from '../view/timer-names.js';
 import type { ProtocolRun } from './run-protocol.js';
+import { clientTimerName } from './steps.js';
 
 /** A longer state or disk is printed by the fields that change. */
 const wholeLengthMax = 90;
@@ -38,6 +39,8 @@ export class OwnTrafficWords implements TrafficWords {
   constructor(
     { records, history }: Pick<ProtocolRun, 'records' | 'history'>,
     private readonly shrunk: Shrinking,
+    /** A step with a number gets a line, even if nothing else shows it. */
+    private readonly numbers: ReadonlyMap<TraceRecord, number> = new Map(),
   ) {
     this.showsOnlyArrivals = shrunk?.isByHand === true;
     this.#takenAtMs = new Map(history.flatMap((each) => (each.kind === 'step' ? [[each.effects, each.atMs]] : [])));
@@ -68,6 +71,7 @@ export class OwnTrafficWords implements TrafficWords {
   #causeOf(step: StepRecord): string | null {
     const { node, input, effects } = step;
     const timer = this.#timerNames.fold(step);
+    if (input.type === 'timer' && this.numbers.has(step)) return `timer "${timer ?? clientTimerName}"`;
     if (input.type !== 'boot') return timer === null || effects.length === 0 ? null : `timer "${timer}"`;
     const disk = input.recovered.reduce(dataAfter, '');
     this.#states.delete(node);
