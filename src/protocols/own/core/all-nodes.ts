@@ -14,7 +14,7 @@ export type NodeSource = {
 
 /** The list is made once, and each entry looks its node up when it is read. */
 export const allNodesOf = (protocol: UserProtocol, source: NodeSource): readonly SeenNode[] =>
-  Object.freeze(Array.from({ length: protocol.nodes }, (_, id) => seenNode(protocol, source, nodeId(id))));
+  Object.freeze(Array.from({ length: protocol.nodes }, (_, id) => new LookedUpNode(nodeId(id), protocol, source)));
 
 export type SeenNode = {
   readonly id: number;
@@ -24,21 +24,50 @@ export type SeenNode = {
   readonly disk: unknown;
 };
 
-function seenNode(protocol: UserProtocol, source: NodeSource, id: NodeId): SeenNode {
-  let unstarted: UserNode | null = null;
-  return {
-    id,
-    get status() {
-      return source.statusOf(id);
+/**
+ * Its getters are own fields, so that a copy with `...` has them. All instances share these functions: getters that are
+ * made for each run lie among the old objects, and keep the whole run from the quick garbage collection.
+ */
+class LookedUpNode implements SeenNode {
+  declare readonly status: NodeStatus;
+  declare readonly node: UserNode;
+  declare readonly disk: unknown;
+  readonly #protocol: UserProtocol;
+  readonly #source: NodeSource;
+  #unstarted: UserNode | null = null;
+
+  constructor(
+    readonly id: NodeId,
+    protocol: UserProtocol,
+    source: NodeSource,
+  ) {
+    this.#protocol = protocol;
+    this.#source = source;
+    Object.defineProperties(this, LookedUpNode.#getters);
+  }
+
+  static readonly #getters: PropertyDescriptorMap = {
+    status: {
+      enumerable: true,
+      get(this: LookedUpNode): NodeStatus {
+        return this.#source.statusOf(this.id);
+      },
     },
-    get node() {
-      const node = source.machineOf(id)?.node ?? null;
-      if (node !== null) return node;
-      unstarted ??= protocol.create(id, [...Array(protocol.nodes).keys()], undefined, stillHost);
-      return unstarted;
+    node: {
+      enumerable: true,
+      get(this: LookedUpNode): UserNode {
+        const node = this.#source.machineOf(this.id)?.node ?? null;
+        if (node !== null) return node;
+        const ids = [...Array(this.#protocol.nodes).keys()];
+        this.#unstarted ??= this.#protocol.create(this.id, ids, undefined, stillHost);
+        return this.#unstarted;
+      },
     },
-    get disk() {
-      return source.machineOf(id)?.savedData.value;
+    disk: {
+      enumerable: true,
+      get(this: LookedUpNode): unknown {
+        return this.#source.machineOf(this.id)?.savedData.value;
+      },
     },
   };
 }
