@@ -62,8 +62,16 @@ export type ProtocolFinding =
     }
   /** What a failed `assert` said. The violation of this invariant follows. */
   | { readonly type: 'assertion-failed'; readonly invariant: string; readonly text: string }
-  /** The violation of this invariant follows, and needs these nodes besides the one that took the step. */
-  | { readonly type: 'culprits'; readonly invariant: string; readonly others: readonly NodeId[] }
+  /**
+   * The violation of this invariant follows, and needs `others` besides the node that took the step. `misplaced` is the
+   * first node whose position in the invariant's list of running nodes was not its id.
+   */
+  | {
+      readonly type: 'culprits';
+      readonly invariant: string;
+      readonly others: readonly NodeId[];
+      readonly misplaced?: { readonly node: NodeId; readonly position: number } | undefined;
+    }
   /** The goal is not reached, for a reason that the protocol need not answer for. */
   | { readonly type: 'goal-excused'; readonly cause: GoalExcuse }
   /**

@@ -229,3 +229,35 @@ describe('the result of a check', () => {
     expect(verdictOf({ create: agreeing, invariants: { found: (nodes: unknown[]) => nodes[0] } }).holds).toBe(true);
   });
 });
+
+describe('an invariant that names nodes by their positions', () => {
+  type Timed = { readonly id: number; readonly isLate: boolean };
+  const create = (id: number) => ({
+    id,
+    isLate: false,
+    start: () => [{ decide: 1 }, { timer: 't', afterMs: 100 }],
+    timer() {
+      this.isLate = true;
+    },
+  });
+  const withDead = (kill: number, check: (nodes: readonly Timed[], all: readonly unknown[]) => boolean) =>
+    verdictOf({ nodes: 3, create, invariants: { check } }, { faults: [{ at: '10ms', kill }] });
+  const hintsOf = ({ violations }: ReturnType<typeof verdictOf>): readonly string[] | undefined =>
+    violations[0]?.evidence.map(({ text }) => text).filter((text) => text.startsWith('hint'));
+  const isEarly = (nodes: readonly Timed[]): boolean => nodes.every(({ isLate }) => !isLate);
+
+  test('gets a hint if it fails while a position is not the id', () => {
+    const verdict = withDead(1, (nodes) => (nodes[1]?.id ?? 1) === 1);
+    expect(hintsOf(verdict)).toEqual([expect.stringContaining('nodes[1] was n2, not n1; to name a node by its id')]);
+  });
+
+  test('gets none if each node is at its id, or if it takes all nodes', () => {
+    expect(hintsOf(withDead(2, isEarly))).toEqual([]);
+    expect(hintsOf(withDead(0, (nodes, _all) => isEarly(nodes)))).toEqual([]);
+  });
+
+  test('gets a hint if it throws while a node is missing', () => {
+    const { text } = withDead(2, (nodes) => isEarly(nodes) || (nodes[2] as Timed).isLate);
+    expect(text).toContain('It got only the 2 of 3 nodes that run');
+  });
+});

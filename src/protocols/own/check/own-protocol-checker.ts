@@ -15,6 +15,7 @@ import {
   shortenedText,
   type Violations,
 } from '../../../checker/verdict/violations.js';
+import { byIdAdvice } from '../core/user-checks.js';
 import { addWrongAnswer } from './answer-evidence.js';
 import { OwnProtocolOutcome } from './own-protocol-outcome.js';
 
@@ -42,8 +43,8 @@ export class OwnProtocolChecker {
   readonly #nextSequences = new Map<string, number>();
   /** For each invariant, the sentence about the assertion that has just failed in it. */
   readonly #assertions = new Map<string, string>();
-  /** For each invariant that has just failed, the nodes that it needs besides the one that took the step. */
-  readonly #culprits = new Map<string, readonly NodeId[]>();
+  /** For each invariant that has just failed, what the run has found out about its nodes. */
+  readonly #culprits = new Map<string, ProtocolFinding & { type: 'culprits' }>();
   #start: EvidenceRecord | null = null;
 
   constructor(readonly violations: Violations) {}
@@ -120,7 +121,7 @@ export class OwnProtocolChecker {
     const { finding } = record;
     if (finding.type === 'checks' && finding.hasGoal) this.#addChecked('progress');
     if (finding.type === 'model') this.#addChecked('linearizability');
-    if (finding.type === 'culprits') this.#culprits.set(finding.invariant, finding.others);
+    if (finding.type === 'culprits') this.#culprits.set(finding.invariant, finding);
     const text = findingText(finding, record.atMs);
     if (text === null || finding.type === 'goal-reached' || finding.type === 'goal-lost') return;
     if (finding.type === 'assertion-failed') this.#assertions.set(finding.invariant, text);
@@ -150,7 +151,8 @@ export class OwnProtocolChecker {
 
   /** The evidence has the culprits, and then the other nodes. In both, the latest change comes first. */
   #addBrokenRule(rule: string, step: StepWithState, states: readonly StepWithState[]): void {
-    const [assertion, culprits = []] = [this.#assertions.get(rule), this.#culprits.get(rule)];
+    const assertion = this.#assertions.get(rule);
+    const { others: culprits = [], misplaced } = this.#culprits.get(rule) ?? {};
     this.#assertions.delete(rule);
     this.#culprits.delete(rule);
     const { origin } = step;
@@ -162,6 +164,7 @@ export class OwnProtocolChecker {
     const [second = evidence(this.#start ?? origin, 'the run began'), ...rest] = [
       ...(assertion === undefined ? [] : [evidence(origin, assertion, ofCulprit)]),
       ...ofCulprits.map((each) => evidence(each.origin, `culprit ${this.#stateText(each)}`, ofCulprit)),
+      ...(misplaced === undefined ? [] : [evidence(origin, misplacedText(misplaced.node, misplaced.position))]),
       ...ofOthers.slice(0, otherStatesShownMax).map((each) => evidence(each.origin, this.#stateText(each))),
     ];
     this.violations.addViolation('invariants', rule, cause, second, rest);
@@ -185,6 +188,9 @@ export class OwnProtocolChecker {
     return node === null ? 'the supervisor' : this.violations.label(node);
   }
 }
+
+const misplacedText = (node: NodeId, position: number): string =>
+  `hint: an invariant gets only the running nodes, so nodes[${position}] was n${node}, not n${position}; ${byIdAdvice}`;
 
 const ofCulprit = { isCulprit: true } as const;
 

@@ -1,5 +1,5 @@
 /** Evaluates the invariants and the goal of a user's protocol on its nodes. */
-import type { NodeId } from '../../../paxos/ballot.js';
+import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import { escapedWorkText, watchCall } from '../../../paxos/user-code-watch.js';
 import { errorMessageOf, placeOfError, userErrorText } from '../../../paxos/user-error.js';
 import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
@@ -66,7 +66,7 @@ export class UserChecks {
     return { broken, failure: null };
   }
 
-  /** Call it before the next step. Returns null if the node that took the step is the only culprit. */
+  /** Call it before the next step. Returns null if the step's node is the only culprit, and no hint is due. */
   culpritsFinding({ invariant, holds }: BrokenInvariant, stepped: NodeId): ProtocolFinding | null {
     const fails = (nodes: readonly UserNode[], all: readonly SeenNode[]): boolean => {
       const { result, failure } = this.#evaluate(`invariant "${invariant}"`, holds, nodes, all);
@@ -75,7 +75,18 @@ export class UserChecks {
     this.isSeekingCulprits = true;
     const others = otherCulpritsOf(this.protocol, this.source, stepped, fails);
     this.isSeekingCulprits = false;
-    return others.length === 0 ? null : { type: 'culprits', invariant: recordableText(invariant), others };
+    const finding = { type: 'culprits', invariant: recordableText(invariant), others } as const;
+    // An invariant that takes all nodes by their ids needs no hint.
+    const misplaced = this.#all !== null && holds.length > 1 ? undefined : this.#firstMisplacedNode();
+    if (misplaced !== undefined) return { ...finding, misplaced };
+    return others.length === 0 ? null : finding;
+  }
+
+  #firstMisplacedNode(): { readonly node: NodeId; readonly position: number } | undefined {
+    return Array.from({ length: this.protocol.nodes }, (_, id) => nodeId(id))
+      .filter((node) => this.source.statusOf(node) === 'running')
+      .map((node, position) => ({ node, position }))
+      .find(({ node, position }) => node !== position);
   }
 
   /** While no node runs, `isReached` is null: a goal about every node would be reached by none. */
@@ -113,7 +124,7 @@ export class UserChecks {
   }
 }
 
-export const byIdAdvice = 'to name a node by its id, write (nodes, all) => all[0].node in a file of format 2';
+export const byIdAdvice = 'to name a node by its id, write (nodes, all) => all[0].node, in format 2';
 
 /** These results are true to JavaScript, whatever they hold. */
 function resultProblem(result: unknown): string | null {
