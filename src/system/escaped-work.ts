@@ -4,7 +4,7 @@
  * in code that starts none, and it is enabled only while that code runs, since it slows every promise.
  */
 import * as asyncHooks from 'node:async_hooks';
-import { clearImmediate, clearTimeout, setImmediate } from 'node:timers';
+import { clearImmediate, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
 import { inspect, types } from 'node:util';
 import { type EscapedWork, rejectionText } from '../paxos/user-code-watch.js';
 import { placeOfStack } from '../paxos/user-error.js';
@@ -53,19 +53,13 @@ export function watchForEscapes(): () => void {
   };
 }
 
-const timersOf = ({ setTimeout, setInterval, setImmediate, queueMicrotask }: typeof globalThis): object => ({
-  setTimeout,
-  setInterval,
-  setImmediate,
-  queueMicrotask,
-});
-const realTimers = timersOf(globalThis);
+const realTimers = { setTimeout, setInterval, setImmediate, queueMicrotask };
 
-/** No hook sees the fake timers of a test runner. */
+/** No hook sees the fake timers of a test runner, and a wrapper would be named in place of the user's line. */
 function putInRealTimers(): () => void {
-  const timers = timersOf(globalThis);
+  const { setTimeout, setInterval, setImmediate, queueMicrotask } = globalThis;
   Object.assign(globalThis, realTimers);
-  return () => void Object.assign(globalThis, timers);
+  return () => void Object.assign(globalThis, { setTimeout, setInterval, setImmediate, queueMicrotask });
 }
 
 export function beginCall(): void {
