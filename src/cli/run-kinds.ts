@@ -58,8 +58,10 @@ function shownRun(name: string, general: RunOptions, ...uses: readonly GeneralOp
 const ownApp = ({ app }: RunOptions): readonly GeneralOption[] => (app === 'custom' ? ['app'] : []);
 
 function presetKind({ first, general }: Call): RunKind {
+  const hasSteps = general.steps !== undefined;
+  if (hasSteps && !isHeadless(general)) return dashboard('steps', 'sim', 'paused', 'steps', 'set', 'seed', 'record');
   if (!isHeadless(general)) return dashboard('a cluster', 'sim', 'paused', ...presetOptions);
-  if (general.sim !== true) return shownRun('a cluster', general, 'sim', ...presetOptions);
+  if (general.sim !== true && !hasSteps) return shownRun('a cluster', general, 'sim', ...presetOptions);
   const { name, uses } = simKind({ first, general, own: {} });
   return { name, uses: ['sim', 'headless', ...uses] };
 }
@@ -126,7 +128,9 @@ const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Pr
     if (own.figures !== undefined || own.handout !== undefined) return { name: 'the export of a lecture', uses: [] };
     return isHeadless(general) ? { name: 'the text of a lecture', uses: ['headless'] } : dashboard('a lecture');
   },
-  play: ({ own }) => {
+  play: ({ first, own, general }) => {
+    const printed = own.print === true ? ({ headless: true } as const) : {};
+    if (isProtocolFile(first ?? '')) return presetKind({ first, own, general: { ...general, ...printed, sim: true } });
     if (own.as !== undefined) return { name: 'the export of a playground', uses: [], ignores: ['print'] };
     return own.print === true ? { name: 'a printed scenario', uses: [] } : dashboard('the playground');
   },

@@ -2,7 +2,7 @@
 import { Box, Text } from 'ink';
 import { memo } from 'react';
 import { nodeOf, type RunFacts } from './state/facts.js';
-import { currentListPage, type State, type InputLine, type Notice } from './state/state.js';
+import { currentListPage, isOnSteps, type State, type InputLine, type Notice } from './state/state.js';
 import {
   besideLabelWidthMax,
   hasTryLine,
@@ -152,6 +152,9 @@ function standingHints(state: State, facts: RunFacts, labelWidthMax = 10): reado
 /** The keys that follow the standing ones if there is room, unless the moment calls for others. */
 const preferredKeys = ['L', '4', 'b', 'B', 'o'];
 
+/** On the steps of `--steps`, they follow the arrows. */
+const firstStepsKeys = ['v', 'S', 'X', 'r'];
+
 const firstPlayKeys = ['enter', 'right', 'left', 'x', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
 
 /**
@@ -189,7 +192,8 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
   const urgentKeys = standing.length === 0 ? [] : ['v', ...(isPaused ? ['z'] : [])];
   const withKey = (name: string) => bindings.filter(({ keys }) => keys.includes(name));
   const urgent = urgentKeys.flatMap(withKey);
-  const hasMessage = standing.length > 0 && selectedMessage(state, facts) !== null;
+  const hasSteps = isOnSteps(state) && state.overlay === null && state.evidence === null;
+  const hasMessage = (standing.length > 0 || hasSteps) && selectedMessage(state, facts) !== null;
   const ofMessage = hasMessage ? ['enter', 'backspace'].flatMap(withKey) : [];
   const ofPause = standing.length === 0 ? [] : [...bindings.filter(({ keys }) => keys[0] === 'right'), ...withKey('Z')];
   const ofPlay = state.screen === 'play' && state.overlay === null ? firstPlayKeys.flatMap(withKey) : [];
@@ -199,15 +203,19 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
     hint,
   });
   const ofView = shownGuide(state) === null ? [] : withKey('5');
-  const first = [...new Set([...ofPage, ...ofGuide, ...ofView, ...urgent, ...ofMessage, ...ofPlay])];
-  const others = [...new Set([...ofWhy, ...ofEnd, ...ofTime, ...ofRun, ...bindings])].filter(
+  const ofSteps = hasSteps ? [...ofMessage, ...firstStepsKeys.flatMap(withKey)] : [];
+  const ofLeftSteps = state.hasLeftSteps ? withKey('S') : [];
+  const first = [
+    ...new Set([...ofPage, ...ofGuide, ...ofSteps, ...(hasSteps ? [] : ofView), ...urgent, ...ofMessage, ...ofPlay]),
+  ];
+  const others = [...new Set([...ofView, ...ofLeftSteps, ...ofWhy, ...ofEnd, ...ofTime, ...ofRun, ...bindings])].filter(
     (binding) => !first.includes(binding) && !ofPause.includes(binding),
   );
-  const select = standing.length === 0 || hasMessage ? [] : [selectHint(state)];
+  const select = (standing.length === 0 && !hasSteps) || hasMessage ? [] : [selectHint(state)];
   const scroll =
     state.overlay?.type === 'help' ? [{ name: 'page-down', key: 'Up Down PgUp PgDn', hint: 'scroll' }] : [];
   // At a past event, the keys that lead through time and back matter more than the selection.
-  const isPast = facts.viewedEvent !== null && (facts.viewedEvent.isPast || !facts.cluster.isPaused);
+  const isPast = !hasSteps && facts.viewedEvent !== null && (facts.viewedEvent.isPast || !facts.cluster.isPaused);
   const needed = [...scroll, ...first.map(hintOf), ...(isPast ? [] : select), ...ofPause.map(hintOf)];
   const hints = [
     ...needed,

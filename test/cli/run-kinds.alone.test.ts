@@ -46,6 +46,8 @@ const kinds: readonly Kind[] = [
   { words: 'lecture in/lecture.txt --figures out/slides' },
   { words: 'play' },
   { words: 'play case-1 --print' },
+  { words: 'play in/protocol.cjs', elsewhere: '--sim --paused' },
+  { words: 'play in/protocol.cjs --print', elsewhere: '--sim --headless' },
   { words: 'play --as html', reaching: '--out --acceptors --proposers --names' },
   { words: 'gallery' },
   { words: 'gallery forgets-promise' },

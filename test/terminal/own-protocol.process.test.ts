@@ -1,5 +1,9 @@
-/** The Raft example in a real terminal, on real processes and in the simulator: a request, a kill and a restart. */
-import { afterAll, beforeAll, describe, test } from 'vitest';
+/** A protocol file in a real terminal: on real processes, in the simulator, by hand, and along recorded steps. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { lockText } from '../protocols/own/lock.js';
 import { openProgram, type Terminal } from './terminal.js';
 
 describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
@@ -31,4 +35,41 @@ describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
     terminal.press('\r');
     await terminal.until(/Node n0[\s\S]*incarnation +2[\s\S]*slot \d+: get b/);
   });
+});
+
+const [right, down] = ['\x1b[C', '\x1b[B'];
+
+function open(...words: readonly string[]): Terminal {
+  const terminal = openProgram(words, { columns: 80, rows: 24 });
+  onTestFinished(() => terminal.close());
+  return terminal;
+}
+
+test('play opens a protocol file in a pause', async () => {
+  const terminal = open('play', 'examples/raft.mjs');
+  await terminal.until(/PAUSED[\s\S]*asks "put a 1"/);
+  terminal.press(right);
+  await terminal.untilNot(/asks "put a 1"/);
+});
+
+test('the steps of a failure lead to it, can be left, and are taken again with the mended file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [file, recording] = [join(folder, 'lock.mjs'), join(folder, 'lock.ndjson')];
+  writeFileSync(file, lockText('wrong'));
+  expect(await open('sim', file, '--seed', '1', '--shrink', '--record', recording).exited).toBe(1);
+
+  const terminal = open(file, '--steps', recording);
+  await terminal.until(/step 0 of 6/);
+  terminal.press(right.repeat(6));
+  await terminal.until(/VIOLATED[\s\S]*culprit ╯[\s\S]*step 6 of 6/);
+  terminal.press(`${down}X`);
+  await terminal.until(/n0 is killed\. You have left the steps/);
+  writeFileSync(file, lockText('mended'));
+  terminal.press('Sy');
+  await terminal.until(/No failure is left \(lock\.ndjson\) ─+ step 0 of 6/);
+  terminal.press('E');
+  await terminal.until(/All 6 steps were taken, and the violation is gone/);
+  terminal.press('q');
+  expect(await terminal.exited).toBe(0);
 });

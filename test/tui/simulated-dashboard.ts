@@ -5,7 +5,8 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { Session } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
-import { CommandRunner } from '../../src/tui/runner.js';
+import { CommandRunner, type OpenTargetResult } from '../../src/tui/runner.js';
+import type { HomeTarget } from '../../src/tui/state/menu.js';
 import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
 import type { Screen } from '../../src/tui/terminal/screen.js';
@@ -25,10 +26,19 @@ export async function openDashboard(name: string, seed = 1, isPaused = false, di
   );
   const records: TraceRecord[] = [];
   session.subscribe((batch) => void records.push(...batch));
+  const start = async () => ({ ok: true, session, onViolation: () => {} }) as const;
+  return { records, ...(await openDashboardOn(name, async () => ({ ok: true, start }), wallClock)) };
+}
+
+export async function openDashboardOn(
+  name: string,
+  openTarget: (to: HomeTarget) => Promise<OpenTargetResult>,
+  wallClock = createHandClock(),
+) {
   const runner = new CommandRunner({
     screen: {} as Screen, // Only copy, suspend and redraw use the screen.
     saveFolder: '',
-    openTarget: async () => ({ ok: true, start: async () => ({ ok: true, session, onViolation: () => {} }) }),
+    openTarget,
     loadHomeEntries: async () => [],
     runSaver: async () => ({ isSaved: false, text: '' }),
     onError,
@@ -48,7 +58,7 @@ export async function openDashboard(name: string, seed = 1, isPaused = false, di
   await settle();
   return {
     store,
-    records,
+    runner,
     header: () => headerRows(store.state, store.facts, 2).join('\n'),
     async pass(ms: number) {
       wallClock.pass(ms);

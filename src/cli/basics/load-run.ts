@@ -11,6 +11,8 @@ import type { LoadedRun } from './run-to-start.js';
 type LoadOptions = {
   readonly overrides: readonly string[];
   readonly seed?: number;
+  /** The recording whose steps a protocol file is to take. */
+  readonly steps?: string | undefined;
   readonly warn?: (sentences: string) => void;
   /** Whether the user gave this name on the command line. Otherwise no code is loaded but that of our examples. */
   readonly isNamed: boolean;
@@ -22,7 +24,7 @@ export async function loadRun(name: string, options: LoadOptions, installation: 
     return { ok: false, reason: `${name} is a program. To run it, name it on the command line` };
   const path = options.isNamed ? protocolPathOf(name, installation) : examplePathOf(name, installation);
   const { openProtocolFile } = await import('../../protocols/own/commands/protocol-file.js');
-  return openProtocolFile(name, path, options.overrides, options.seed ?? drawSeed());
+  return openProtocolFile(name, path, options.overrides, options.seed ?? drawSeed(), options.steps);
 }
 
 /** A name such as examples/raft.mjs stands for our example, if the user has no such file. */

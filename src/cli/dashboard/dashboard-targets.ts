@@ -13,6 +13,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitCodeWithRecording } from '../output/record-file.js';
 import { defaultSeed, overridesOf, type RunOptions } from '../basics/run-options.js';
 import { printNotice } from '../basics/say.js';
+import type { SimulationStart } from './simulation.js';
 import type { Session } from '../../schema/session.js';
 
 export type DashboardTargetOpener = {
@@ -49,20 +50,31 @@ export function createTargetOpener(
   const openPreset = async (name: string, isSimulated: boolean, set: readonly string[]): Promise<OpenTargetResult> => {
     const overrides = typedFor(name, set);
     const seed = isSimulated ? { seed: defaultSeed } : {};
-    const loaded = await loadRun(name, { overrides, isNamed: name === named, ...seed }, installation);
+    const steps = name === named ? options.steps : undefined;
+    const loaded = await loadRun(name, { overrides, isNamed: name === named, steps, ...seed }, installation);
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
     return { ok: true, start: () => startPreset(loaded, isSimulated) };
   };
 
-  const startPreset = async ({ preset, userProtocol }: RunToStart, isSimulated: boolean): Promise<OpenRunResult> => {
-    if (isSimulated) {
-      const { startSimulation } = await import('./simulation.js');
-      const simulation = startSimulation(preset, options, userProtocol?.createUserCode);
+  const startSimulated = async ({ preset, userProtocol, takenSteps }: RunToStart): Promise<OpenRunResult> => {
+    const { startSimulation } = await import('./simulation.js');
+    const simulate = (start: SimulationStart) => {
+      const simulation = startSimulation(start, options);
       recordings.push(simulation);
       const { session, keepTrace } = simulation;
       onRunStarted(session);
-      return { ok: true, session, onViolation: () => void keptPaths.push(keepTrace()) };
-    }
+      return { session, onViolation: () => void keptPaths.push(keepTrace()) };
+    };
+    if (takenSteps === undefined)
+      return { ok: true, ...simulate({ preset, createUserCode: userProtocol?.createUserCode }) };
+    const { openTakenSteps } = await import('./taken-steps.js');
+    const onRecorded = (problem: string | null): void => void recordings.push({ recordingProblem: () => problem });
+    return openTakenSteps(preset, takenSteps, { record: options.record, onRecorded, simulate });
+  };
+
+  const startPreset = async (run: RunToStart, isSimulated: boolean): Promise<OpenRunResult> => {
+    if (isSimulated || run.takenSteps !== undefined) return startSimulated(run);
+    const { preset, userProtocol } = run;
     // This code is loaded only when a cluster starts, since the home screen does not need it.
     const { startCluster } = await import('../../cluster/live-session.js');
     const started = await startCluster(preset, {

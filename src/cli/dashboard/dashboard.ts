@@ -29,7 +29,7 @@ export async function openDashboard(
   if (nameOrPath === null) return showHome('', options, installation);
   const loaded = await loadRun(
     nameOrPath,
-    { overrides: overridesOf(options), isNamed: true, warn: printNotice },
+    { overrides: overridesOf(options), isNamed: true, steps: options.steps, warn: printNotice },
     installation,
   );
   if (!loaded.ok) return exitWithUsageError(loaded.reason);

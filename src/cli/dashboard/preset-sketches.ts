@@ -18,7 +18,7 @@ export async function sketchPresets(
     const loaded = await loadPreset(name, { ...location, overrides: [] });
     if (!loaded.ok) continue;
     const { preset } = loaded;
-    const simulate = async () => (await import('./simulation.js')).startSimulation(preset, {}).session;
+    const simulate = async () => (await import('./simulation.js')).startSimulation({ preset }, {}).session;
     sketches.set(name, { sketch: sketchOf(preset), simulate });
   }
   return sketches;

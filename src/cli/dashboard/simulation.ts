@@ -8,6 +8,7 @@ import type { Preset } from '../../schema/preset.js';
 import type { Session } from '../../schema/session.js';
 import { type TraceRecord, traceRecordsMax } from '../../schema/trace.js';
 import { createSimulatedSession, type WallClock } from '../../sim/simulated-session.js';
+import type { Opening } from '../../sim/world/opening.js';
 import { writeRecording } from '../output/record-file.js';
 import type { RunOptions } from '../basics/run-options.js';
 
@@ -30,11 +31,17 @@ export type Simulation = {
   recordingProblem(): string | null;
 };
 
+export type SimulationStart = {
+  readonly preset: Preset;
+  readonly createUserCode?: CreateUserCode | undefined;
+  /** With an opening, the simulation stands still at its end. */
+  readonly opening?: Opening;
+};
+
 /** Starts a simulation. The seed of the preset determines the whole run. */
 export function startSimulation(
-  preset: Preset,
+  { preset, createUserCode, opening }: SimulationStart,
   options: Pick<RunOptions, 'record' | 'paused'>,
-  createUserCode?: CreateUserCode,
 ): Simulation {
   const { seed } = preset;
   const session = createSimulatedSession({
@@ -43,8 +50,9 @@ export function startSimulation(
     createMachine,
     createUserCode,
     wallClock,
-    isRunning: true,
-    isPaused: options.paused === true,
+    opening,
+    isRunning: opening === undefined,
+    isPaused: opening === undefined && options.paused === true,
   });
   let keptPath: string | null = options.record ?? null;
   let problem: string | null = null;

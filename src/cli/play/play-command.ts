@@ -29,6 +29,8 @@ Examples:
   paxos-tui play one-value-is-chosen
                                  step through a scenario
   paxos-tui play mine.txt        replay your saved steps, then play on by hand
+  paxos-tui play raft.mjs        your own protocol, as with --sim --paused; also
+                                 takes --steps, --seed, --set and --record
 
 Exit codes:
   0    you quit, or all steps were printed
@@ -45,7 +47,7 @@ export function addPlayCommand(
   program
     .command('play')
     .description('play Paxos by hand: you decide what happens to each message')
-    .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
+    .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), its file, or your own protocol')
     .option('--print', 'print all steps of a scenario as text (automatic without a terminal)')
     .addOption(new Option('--as <format>', 'export the game as a web page').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')

@@ -19,7 +19,8 @@ import {
   loadScenarioScript,
   type PlayScriptResult,
 } from '../scenarios/play-source.js';
-import type { RunOptions } from '../basics/run-options.js';
+import { isProtocolFile, type RunOptions } from '../basics/run-options.js';
+import { runPreset } from '../run/run.js';
 import { exitWithUsageError } from '../basics/say.js';
 import type { Playground, PlayState } from '../../schema/playground.js';
 import { formatList, formatQuantity, knownByText } from '../../views/words/words.js';
@@ -37,6 +38,7 @@ export async function playByHand(
   options: PlayOptions,
   installation: Installation,
 ): Promise<number> {
+  if (name !== null && isProtocolFile(name)) return playProtocolFile(name, options, installation);
   const given = givenOptionNames(options);
   if (name !== null && given !== '') {
     return exitWithUsageError(printable(`cannot use ${given} with a scenario: "${name}" defines its own nodes`));
@@ -64,6 +66,19 @@ export async function playByHand(
   if (prints) return printPlayedScenario(playground, source.script.closingComment);
   const { showPlayground } = await import('../dashboard/dashboard.js');
   return showPlayground(playground, options, installation);
+}
+
+/** A protocol file opens as a paused simulation, and is printed as by `sim`. */
+async function playProtocolFile(file: string, options: PlayOptions, installation: Installation): Promise<number> {
+  const given = givenOptionNames(options);
+  if (given !== '')
+    return exitWithUsageError(printable(`cannot use ${given} with a protocol file: ${file} defines its own nodes`));
+  if (options.as !== undefined || options.out !== undefined)
+    return exitWithUsageError(
+      'a web page cannot run a protocol file. Save a run with --record, and give it to "paxos-tui export --as html"',
+    );
+  const printed = options.print === true ? ({ headless: true } as const) : {};
+  return runPreset(file, { ...options, ...printed, sim: true, paused: true }, installation);
 }
 
 const textColumns = 100;

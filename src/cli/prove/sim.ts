@@ -2,7 +2,6 @@
 import { pushAll } from '../../collections/long-lists.js';
 import { protocolPathOf } from '../basics/load-run.js';
 import { once } from 'node:events';
-import { resolve } from 'node:path';
 import { undecidedReason } from '../../checker/expectation.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { DecisionUnit } from '../../paxos/layout.js';
@@ -32,6 +31,7 @@ import {
   type SimOptions,
 } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { stepsProblem } from '../basics/steps-problem.js';
 import { simulationSizeProblem } from '../../sim/seeds/size-limit.js';
 import { missingPartProblem } from './missing-part.js';
 import { simulateProtocolFile } from '../../protocols/own/commands/sim.js';
@@ -117,19 +117,6 @@ async function loadSimulatedPreset(
 }
 
 type SimCommandOptions = RunOptions & SimOptions;
-
-function stepsProblem(name: string, options: SimCommandOptions): string | null {
-  const { steps, seeds, seed, swarm, strokes, shrink, set, record } = options;
-  if (steps === undefined) return null;
-  if (!isProtocolFile(name))
-    return `--steps needs a protocol file, such as ./mine.mjs, but ${name} is none. To see a recording, use "paxos-tui replay"`;
-  const [other] =
-    Object.entries({ seeds, seed, swarm, strokes, shrink, set: set[0] }).find(([, value]) => value !== undefined) ?? [];
-  if (other !== undefined)
-    return `give --steps or --${other}, not both: the recording fixes the steps, the faults and the seed`;
-  const isOverwritten = record !== undefined && resolve(record) === resolve(steps);
-  return isOverwritten ? `--record ${record} would overwrite the recording of --steps; name another file` : null;
-}
 
 /** With `isOwnProtocol`, a sweep shrinks its first failure, and can save it. */
 function optionsProblem(options: SimCommandOptions, isOwnProtocol: boolean): string | null {

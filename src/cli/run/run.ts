@@ -4,6 +4,7 @@ import type { Installation } from '../basics/installation.js';
 import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { stepsProblem } from '../basics/steps-problem.js';
 
 /** Runs a preset, or opens the home screen if `nameOrPath` is null. Resolves to the exit code. */
 export async function runPreset(
@@ -11,6 +12,8 @@ export async function runPreset(
   options: RunOptions,
   installation: Installation,
 ): Promise<number> {
+  const problem = stepsProblem(nameOrPath, options);
+  if (problem !== null) return exitWithUsageError(problem);
   const headless = isHeadless(options);
   if (headless && nameOrPath === null) {
     return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
@@ -21,7 +24,7 @@ export async function runPreset(
   if (options.sim === true && options.netem !== undefined) {
     return exitWithUsageError('--netem injects faults into a real network, so it does not work with --sim');
   }
-  if (headless && options.sim === true) {
+  if (headless && (options.sim === true || options.steps !== undefined)) {
     const { runSimCommand } = await import('../prove/sim.js');
     return runSimCommand(nameOrPath ?? '', options, installation);
   }

@@ -42,6 +42,7 @@ import {
   submitInput,
   type WorldOptions,
 } from './nodes.js';
+import { type Opening, OpeningPlayer } from './opening.js';
 import type { Datagram, DeliveryFault } from './process.js';
 import { type DueEvent, WorldPause } from './pause.js';
 
@@ -76,6 +77,8 @@ export type World = {
   nextAtMs(): number | null;
   /** Adds an event to the queue that runs `call` at virtual time `atMs`. */
   schedule(atMs: number, call: () => void): void;
+  /** Call it before any event. Stops early once `isThere`, and returns the part of the opening that was played. */
+  playOpening(opening: Opening, isThere: () => boolean): Opening;
 };
 
 /** Delays of an idle loopback interface, with enough spread for messages to overtake each other. */
@@ -162,6 +165,8 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
       releaseHeldMessage(nodes, node, key, how) ||
       (pause.isPaused && isUp(nodes, node) && pause.release(node, key, how)),
     schedule: (atMs, call) => heap.push(atMs, { type: 'call', call }),
+    playOpening: (opening, isThere) =>
+      new OpeningPlayer({ nodes, heap, clock, pause, delayMs: pace.baseDelayMaxMs }).play(opening, isThere),
   };
   startAllNodes(nodes);
   if ((preset.trace ?? 'steps') !== 'steps') scheduleCountReports(nodes, heap, activityCountsIntervalMs);

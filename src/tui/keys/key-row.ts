@@ -5,6 +5,7 @@
 import type { RunFacts } from '../state/facts.js';
 import {
   type InputPurpose,
+  isOnSteps,
   type KeyEffect,
   openInput,
   type ScreenCommand,
@@ -99,6 +100,7 @@ const stillStartingText = 'The run is still starting. Try again in a moment.';
 export const mayControl: Permission = (state, facts) => {
   if (state.screen === 'opening') return stillStartingText;
   if (facts.kind === null) return 'No run is open.';
+  if (isOnSteps(state)) return null;
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {
     const other = facts.clockState === null ? '' : 'Press A to rerun from here in a copy that you can change. ';

@@ -9,6 +9,7 @@ import { asSentence } from '../../faults/grammar/fault-command.js';
 import type { RunFacts } from '../state/facts.js';
 import {
   followAllPanes,
+  isOnSteps,
   type KeyEffect,
   type ParsedCommand,
   parsedCommands,
@@ -29,8 +30,12 @@ const inPresent = (state: State): State => ({
   notice: null,
 });
 
+/** The steps of `--steps` are left at the one on the screen. */
 const togglePause: KeyEffect = (state, { cluster }) =>
-  transitionTo(inPresent(state), send({ type: cluster.isPaused ? 'resume-cluster' : 'pause-cluster' }));
+  transitionTo(
+    isOnSteps(state) ? state : inPresent(state),
+    send({ type: cluster.isPaused ? 'resume-cluster' : 'pause-cluster' }),
+  );
 
 export const pauseKey: KeyRow = {
   keys: 'Z',

@@ -11,6 +11,7 @@ import { protocolScreenOf } from '../../protocols/screens.js';
 import { killNode } from './node-keys.js';
 import {
   askQuestion,
+  isOnSteps,
   openPage,
   type ScreenCommand,
   type State,
@@ -133,7 +134,10 @@ const controlKeys: KeySection = {
     {
       keys: 'S',
       hint: 'run again',
-      label: 'end this run and start it again (asks first)',
+      currentHint: (state) => (isOnSteps(state) || state.hasLeftSteps ? 'reload' : null),
+      label:
+        'end this run and start it again (asks first). A protocol file is loaded anew, and takes the steps of ' +
+        '--steps again',
       effect: startAgain,
       whyUnavailable: mayRestartRun,
     },

@@ -8,6 +8,7 @@ import type { Direction } from '../state/list-window.js';
 import {
   followAllPanes,
   isDiagramFocused,
+  isOnSteps,
   type KeyEffect,
   type ParsedCommand,
   parsedEffect,
@@ -66,7 +67,7 @@ const mayGoToMilestone =
 
 const mayBranch: Permission = (state, facts) => {
   const refusal = maySeek(state, facts);
-  if (refusal !== null) return refusal;
+  if (refusal !== null || isOnSteps(state)) return refusal;
   if (facts.clockState === null)
     return (
       'This run is not a simulation, so you cannot rerun it from a past event. To start a simulation, select a ' +
@@ -133,7 +134,8 @@ export const timeKeys: KeySection = {
     {
       keys: 's',
       hint: 'stop or run',
-      currentHint(_state, { clockState, viewedEvent }) {
+      currentHint(state, { clockState, viewedEvent }) {
+        if (isOnSteps(state)) return '';
         if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
         // With real processes, `s` cannot stop the nodes, and only freezes the screen. If the screen is already frozen,
         // the footer omits `s`.
@@ -287,6 +289,7 @@ function goToMilestone(direction: Direction): KeyEffect {
 
 function toggleClock(state: State, facts: RunFacts): Transition {
   if (facts.clockState === 'running') return transitionTo({ ...state, playbackSpeed: null }, ...stopIfRunning(facts));
+  if (isOnSteps(state)) return transitionTo(state, { type: 'clock', change: 'run' });
   if (facts.clockState === 'stopped')
     return transitionTo(withShownEvent(state, null), { type: 'clock', change: 'run' });
   return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
@@ -366,7 +369,7 @@ export function parseClockCommand(
       if (verb === 'now') return unless(mayReturnToPresent, returnToPresent);
       if (facts.clockState === 'running') return requestRejected('The clock is running already.');
       // In a simulation, `:run` starts the clock. In any other session, `:run` jumps to the newest event.
-      return unless(mayToggleClock, facts.clockState === null ? returnToPresent : toggleClock);
+      return unless(mayToggleClock, facts.clockState === null && !isOnSteps(state) ? returnToPresent : toggleClock);
     case 'branch':
     case 'compare':
       if (rest !== '') return requestRejected(`"${rest}" is not understood.`);

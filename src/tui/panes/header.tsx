@@ -3,7 +3,8 @@ import { lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { Box } from 'ink';
 import type { RunFacts } from '../state/facts.js';
-import type { State } from '../state/state.js';
+import { guidePlace } from '../state/guide.js';
+import { isOnSteps, type State } from '../state/state.js';
 import { type Glyphs, type Look, looks, paintAs } from '../terminal/look.js';
 import { Backdrop, Rows, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { type Headline, headlineOf, headlineRows, isVerdictLate, stateChip } from '../picture/headline.js';
@@ -38,9 +39,15 @@ export function Header({ state, facts, rows, glyphs }: Props) {
       ) : (
         <TitleRow state={state} facts={facts} {...row} />
       )}
-      {rows > 1 && <Rows rows={paintHeadline(headlineOf(facts), columns, rows - 1, glyphs)} />}
+      {rows > 1 && <Rows rows={paintHeadline(shownHeadline(state, facts), columns, rows - 1, glyphs)} />}
     </Box>
   );
+}
+
+/** On the steps of `--steps`, the frame under the picture tells each step. The trace groups them otherwise. */
+function shownHeadline(state: State, facts: RunFacts): Headline {
+  const headline = headlineOf(facts);
+  return isOnSteps(state) && headline.trouble === null ? { ...headline, sentence: [] } : headline;
 }
 
 /** The state and its sentence. With a second row, what does not fit the first goes on there. */
@@ -117,14 +124,20 @@ function runSegments(state: State, facts: RunFacts, room: number): readonly Segm
   // Processes, pace and time are unknown before the first record. So only the name is shown.
   if (cluster.preset === null) return [{ text: name, look: looks.bold }];
   const named = { text: name, look: looks.bold };
-  const [pause, kind, viewed] = [pauseSegments(facts), sessionKindSegments(facts), viewedEventSegments(state, facts)];
-  const all = [...pause, ...kind, ...fastForwardSegments(facts, 'only timers: clock ')];
+  const [pause, kind, viewed] = [
+    pauseSegments(facts),
+    sessionKindSegments(state, facts),
+    viewedEventSegments(state, facts),
+  ];
+  const [badge, waiting] = [pause.slice(0, 1), pause.slice(1)];
+  const standing = state.hasLeftSteps ? [...badge, ...kind, ...waiting] : [...pause, ...kind];
+  const all = [...standing, ...fastForwardSegments(facts, 'only timers: clock ')];
   // The viewed event holds the row's only clock, so what stands before it yields.
   const leavesRoom = (before: readonly Segment[]): boolean =>
     viewed.length === 0 || segmentsWidth([named, ...before, ...viewed]) <= room;
   return [
     named,
-    ...([all, [...pause.slice(0, 1), ...kind], kind, pause.slice(0, 1)].find(leavesRoom) ?? []),
+    ...([all, [...badge, ...kind], kind, badge].find(leavesRoom) ?? []),
     ...viewed,
     ...(facts.branchComparison === null
       ? []
@@ -172,6 +185,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...viewed.map((each) => (isNarrow ? { ...each, text: ` event ${facts.viewedEvent?.event} ` } : each)),
     ...(isNarrow ? [] : [name]),
     ...pauseSegments(facts),
+    ...leftStepsSegments(state),
     ...fastForwardSegments(facts, ''),
     ...(isViolated || headline.trouble === null ? [] : stuckSegments(facts)),
     ...faultSegments(facts),
@@ -206,7 +220,12 @@ function pauseSegments({ cluster, endReason }: RunFacts): readonly Segment[] {
 const fastForwardSegments = ({ clockSpeed, endReason }: RunFacts, reason: string): readonly Segment[] =>
   clockSpeed > 1 && endReason === null ? [{ text: `>> ${reason}${clockSpeed}x`, look: looks.warnChip }] : [];
 
-function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
+const leftStepsSegments = ({ hasLeftSteps }: State): readonly Segment[] =>
+  hasLeftSteps ? [{ text: 'off the steps', look: looks.accent }] : [];
+
+function sessionKindSegments(state: State, { kind, mayControl, cluster }: RunFacts): readonly Segment[] {
+  if (isOnSteps(state)) return [{ text: 'simulation', look: looks.accent }];
+  if (state.hasLeftSteps) return leftStepsSegments(state);
   if (kind === 'recorded') return [{ text: 'replay', look: looks.accent }];
   if (kind === 'simulated') return [{ text: `simulation, seed ${cluster.preset?.seed}`, look: looks.accent }];
   return kind === 'live' && !mayControl ? [{ text: 'view only', look: looks.accent }] : [];
@@ -214,7 +233,7 @@ function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly 
 
 /** Header segments that say which past event is shown, and which key returns to the present. */
 function viewedEventSegments(
-  { playbackSpeed }: State,
+  { playbackSpeed, guide }: State,
   { viewedEvent, events, kind, cluster }: RunFacts,
 ): readonly Segment[] {
   if (viewedEvent === null || (cluster.isPaused && kind === 'simulated' && !viewedEvent.isPast)) return [];
@@ -225,6 +244,7 @@ function viewedEventSegments(
     const pace = playbackSpeed >= 1 ? `${playbackSpeed}x` : `1/${1 / playbackSpeed}x`;
     return [{ text: ` ${place}, playing at ${pace} (m: pause) `, look: looks.warnChip }];
   }
+  if (guide?.canBeLeft === true) return [{ text: ` ${guidePlace(guide)}${time} `, look: looks.warnChip }];
   if (viewedEvent.isPast)
     return [{ text: ` ${place} (E: go to ${kind === 'recorded' ? 'the end' : 'the present'}) `, look: looks.warnChip }];
   return [{ text: ` ${place} (s: resume) `, look: looks.warnChip }];

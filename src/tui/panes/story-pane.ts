@@ -6,9 +6,9 @@ import { printable } from '../../views/words/printable.js';
 import { framedRows } from '../parts/frame.js';
 import { brokenRuleText, shownViolation } from '../picture/violation.js';
 import type { RunFacts } from '../state/facts.js';
-import { shownGuide } from '../state/guide.js';
+import { guidePlace, shownGuide } from '../state/guide.js';
 import type { Direction } from '../state/list-window.js';
-import type { Guide, State } from '../state/state.js';
+import { type Guide, isOnSteps, type State } from '../state/state.js';
 import { bad, bold, dim, faint } from '../terminal/look.js';
 import { padStyled, truncate, widthOf, wrapText } from '../terminal/width.js';
 
@@ -17,6 +17,7 @@ const frameRows = 2;
 const framedRowsMin = 16;
 /** Room for a short text, and the two facts that contradict each other. */
 const textRowsMin = 3;
+const tallRowsMin = 30;
 
 const wrapped = (text: string, columns: number): readonly string[] => wrapText(printable(text), columns - 4);
 
@@ -29,6 +30,8 @@ export function storyRowsOf(state: State): number {
   const steps = shownGuide(state)?.steps;
   if (steps === undefined) return 0;
   if (rows < framedRowsMin) return 1;
+  // The picture of a user's protocol is worth more than the end of one long step.
+  if (isOnSteps(state) && evidence === null) return frameRows + (rows < tallRowsMin ? textRowsMin : textRowsMin + 2);
   const byWidth = longestTexts.get(steps) ?? new Map<number, number>();
   longestTexts.set(steps, byWidth);
   const longest = getOrAdd(byWidth, columns, () => maxOf(steps.map(({ text }) => wrapped(text, columns).length)));
@@ -82,7 +85,7 @@ export function paintStory(state: State, facts: RunFacts, rows: number, hasRule:
   const hasMore = first + room < all.length;
   if (room === rows) return lines.map((line) => padStyled(line + (hasMore ? dim(' …') : ''), columns));
   const more = hasMore ? ' · PgDn for more' : first > 0 ? ' · PgUp' : '';
-  const rightText = `${guide.index + 1} of ${guide.steps.length}${more}`;
+  const rightText = guidePlace(guide) + more;
   const title = truncate(printable(guide.title), columns - widthOf(rightText) - 10);
   const parts = [{ text: title, paint: state.evidence === null ? bold : bad }];
   const framed = framedRows({ tabs: [], parts, rightText, isFocused: false, width: columns }, lines);

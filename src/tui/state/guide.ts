@@ -72,6 +72,17 @@ function adjacentGuideIndex({ steps, index, isLecture }: Guide, atEvent: number 
   return next;
 }
 
+/** However the user moves through the steps of `--steps`, the guide tells the one that the event belongs to. */
+export function withStepOfEvent(state: State): State {
+  const { guide, atEvent } = state;
+  if (guide?.canBeLeft !== true) return state;
+  const found = guide.steps.findIndex(({ event }) => atEvent !== null && (event ?? atEvent) >= atEvent);
+  const index = found < 0 ? guide.steps.length - 1 : found;
+  return index === guide.index ? state : { ...state, guide: { ...guide, index, scrolledRows: 0 } };
+}
+
+export const guidePlace = ({ steps, index }: Guide): string => steps[index]?.place ?? `${index + 1} of ${steps.length}`;
+
 /** Shows the moment of a violation, in the view that is open. `index` counts violations from 0. */
 export function showEvidence(before: State, { verdict, events }: RunFacts, index: number): State {
   const { violations } = verdict;

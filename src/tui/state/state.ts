@@ -200,6 +200,8 @@ export type Guide = {
   readonly scrolledRows?: number;
   /** Whether the diagram of a violation has the whole run, and not only the events that prove it. */
   readonly showsAllEvents?: boolean;
+  /** Whether these are the steps of `--steps`. To change anything is to leave them, for a simulation from there on. */
+  readonly canBeLeft?: boolean;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
   readonly neighbours?: { readonly [direction in Direction]: HomeTarget };
 };
@@ -208,6 +210,8 @@ export type GuideStep = {
   readonly text: string;
   /** The event that the dashboard jumps to at this step. Null leaves the screen as it is. */
   readonly event: number | null;
+  /** Where the step stands, such as "step 3 of 12". By default, the steps of the guide are counted. */
+  readonly place?: string;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;
   /** What the evidence says of the culprits. The frame makes room for it. */
@@ -251,6 +255,8 @@ export type State = {
   readonly areTriesHidden: boolean;
   readonly tour: Tour | null;
   readonly guide: Guide | null;
+  /** Whether the open run is a simulation that began with some of the steps of `--steps`. */
+  readonly hasLeftSteps: boolean;
   /**
    * The walkthrough of the run's violations, or null while it is closed. Each step shows one violation, and the diagram
    * shows only the events that prove it. If `guide` is set too, the screen shows `evidence`.
@@ -413,6 +419,8 @@ export type Action =
   | { readonly type: 'answered'; readonly text: string }
   /** Starts the step-by-step walkthrough that belongs to the run or playground just opened. */
   | { readonly type: 'guided'; readonly guide: Guide }
+  /** A simulation has taken the place of the steps of `--steps`. */
+  | { readonly type: 'left-steps' }
   /** A typed command was performed. `isProposal` is set if it proposed a value. */
   | { readonly type: 'played'; readonly isProposal: boolean }
   | { readonly type: 'not-played'; readonly reason: string; readonly inputLine: InputLine | null }
@@ -456,6 +464,7 @@ export function initialState(options: {
     areTriesHidden: false,
     tour: null,
     guide: null,
+    hasLeftSteps: false,
     evidence: null,
     reachedTourSteps: [],
     tourRows: 0,
@@ -589,6 +598,8 @@ export function openInput(
   const line = { purpose, text, cursor: [...text].length, problem: null, replacedFault };
   return { ...state, overlay: { type: 'input', ...line, pageBehind: currentListPage(state) } };
 }
+
+export const isOnSteps = ({ guide }: State): boolean => guide?.canBeLeft === true;
 
 export const isDiagramFocused = ({ diagram, focus, screen, playView }: State): boolean =>
   diagram.isShown && (screen === 'play' ? playView?.focus === 'diagram' : focus !== 'nodes' && screen === 'run');

@@ -26,10 +26,12 @@ export class GoalFindings {
   /** The finding about the present standstill, once its time is up. */
   #overdue: ProtocolFinding | null = null;
 
+  /** Until `fairFromMs`, messages and timers were late in a way that the trace does not show. */
   constructor(
     run: RunStartRecord,
     protocol: UserProtocol,
     private readonly report: (finding: ProtocolFinding) => void,
+    private readonly fairFromMs = 0,
   ) {
     this.#work = new OwnWork(run, nodesNeededOf(protocol));
     this.#judge = new ProgressJudge(() => this.#work, run.url === null ? Number.POSITIVE_INFINITY : liveSilenceMaxMs);
@@ -56,11 +58,15 @@ export class GoalFindings {
   deadline(): { readonly atMs: number; readonly isStall: boolean } | null {
     const [standstill] = this.#judge.standstills();
     if (standstill === undefined) return null;
-    return { atMs: Math.ceil(this.#judge.clock.runningMsAt(standstill.dueMs)), isStall: isGoalOwed(standstill) };
+    return { atMs: Math.ceil(this.#judge.clock.runningMsAt(this.#dueMs(standstill))), isStall: isGoalOwed(standstill) };
   }
 
   get hasTimeLeft(): boolean {
-    return this.#judge.standstills().some(({ dueMs }) => dueMs > this.#judge.clock.nowMs);
+    return this.#judge.standstills().some((each) => this.#dueMs(each) > this.#judge.clock.nowMs);
+  }
+
+  #dueMs({ dueMs, wait }: Standstill): number {
+    return Math.max(dueMs, this.fairFromMs + wait.limitMs);
   }
 
   hindrances(): readonly Hindrance[] {

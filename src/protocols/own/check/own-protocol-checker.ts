@@ -181,7 +181,8 @@ export class OwnProtocolChecker {
   }
 
   #stateText({ origin, state }: StepWithState): string {
-    return `${this.#label(origin)} ${state === '{}' ? 'has no state to show' : `reached the state ${stateWords(state)}`}`;
+    const label = this.#label(origin);
+    return state === '{}' ? `${label} has no state to show` : `${label} reached the state ${stateWords(state)}`;
   }
 
   #label({ node }: Pick<EvidenceRecord, 'node'>): string {

@@ -59,6 +59,8 @@ export class ProtocolMonitor implements RunMonitor {
       readonly printed: readonly string[];
       readonly warnings: readonly string[];
     } | null = null,
+    /** See `GoalFindings`. */
+    private readonly fairFromMs = 0,
   ) {
     const source: NodeSource = {
       machineOf: (node) => this.#copies.get(node)?.machine,
@@ -116,7 +118,7 @@ export class ProtocolMonitor implements RunMonitor {
 
   #begin(run: RunStartRecord): void {
     const { invariantNames: invariants, hasGoal } = this.#checks;
-    this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding));
+    this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding), this.fairFromMs);
     this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestCountOf(requestListsOf(this.protocol)) });
     if (modelOf(this.protocol) !== null) this.#goal.note({ type: 'model' });
     for (const text of [...(this.loading?.warnings ?? []), ...protocolWarnings(this.protocol)]) this.#warn(text);

@@ -1,27 +1,27 @@
 /** Opens a protocol file for a run in the dashboard or on real processes. */
 import type { LoadedRun } from '../../../cli/basics/run-to-start.js';
-import { hashNumbers, seededRandom } from '../../../faults/random.js';
-import { paces } from '../../../faults/pace.js';
 import type { CreateRunMonitor } from '../../../schema/run-monitor.js';
-import type { CreateUserCode } from '../../../sim/monitored-world.js';
 import { runUserCode as runGuarded } from '../../../system/user-code.js';
 import { ProtocolMonitor } from '../check/protocol-monitor.js';
-import { assumptionsOf } from '../core/assumptions.js';
-import { createGuardedMachine, type RunUserCode } from '../core/guarded-machine.js';
 import { clientsOf } from '../core/client-requests.js';
+import type { RunUserCode } from '../core/guarded-machine.js';
 import { ownLayoutOf } from '../layout.js';
 import { ownPresetOf } from '../preset/preset.js';
 import { type LoadedProtocol, loadProtocol } from './load-protocol.js';
+import { userCodeOf } from './user-code.js';
 
-/** `name` is what the user typed, and `path` is where the file lies. */
+/** `name` is what the user typed, and `path` is where the file lies. `steps` is the path of a recording. */
 export async function openProtocolFile(
   name: string,
   path: string,
   overrides: readonly string[],
   seed: number,
+  steps?: string,
 ): Promise<LoadedRun> {
   const loaded = await loadProtocol(name, path);
-  return loaded.ok ? protocolRunOf(name, loaded, overrides, seed, runGuarded) : loaded;
+  if (!loaded.ok) return loaded;
+  if (steps === undefined) return protocolRunOf(name, loaded, overrides, seed, runGuarded);
+  return (await import('./shown-steps.js')).takeStepsToShow(name, loaded, steps);
 }
 
 export function protocolRunOf(
@@ -36,20 +36,6 @@ export function protocolRunOf(
   if (!made.ok) return made;
   const { preset } = made;
   const createMonitor: CreateRunMonitor = (output) => new ProtocolMonitor(protocol, runUserCode, output, loaded);
-  const createUserCode: CreateUserCode = (output, virtualMs) => {
-    const startCounts = new Map<number, number>();
-    const now = (): number => Math.floor(virtualMs() / paces[preset.pace].timeScale);
-    return {
-      monitor: createMonitor(output),
-      assumptions: assumptionsOf(protocol),
-      createMachine({ self }) {
-        const start = (startCounts.get(self) ?? 0) + 1;
-        startCounts.set(self, start);
-        const random = seededRandom(hashNumbers(preset.seed, 0x5eed, self, start));
-        const host = { now, random: () => random.next() / 2 ** 32 };
-        return createGuardedMachine(protocol, self, { host, runUserCode, stop: output.cutOff });
-      },
-    };
-  };
+  const createUserCode = userCodeOf(loaded, preset, runUserCode);
   return { ok: true, preset, userProtocol: { file, createMonitor, createUserCode } };
 }

@@ -6,6 +6,14 @@ import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import { allNodesOf, type NodeSource, type SeenNode } from './all-nodes.js';
 import type { UserNode, UserProtocol } from './user-protocol.js';
 
+/** The finding that the trace gets. */
+export type Culprits = {
+  readonly type: 'culprits';
+  readonly invariant: string;
+  readonly others: readonly NodeId[];
+  readonly misplaced?: { readonly node: NodeId; readonly position: number };
+};
+
 /** Whether the invariant fails on these arguments. One that throws an error of its own does not. */
 type Fails = (nodes: readonly UserNode[], all: readonly SeenNode[]) => boolean;
 

@@ -2,9 +2,8 @@
 import { type NodeId, nodeId } from '../../../paxos/ballot.js';
 import { escapedWorkText, watchCall } from '../../../paxos/user-code-watch.js';
 import { errorMessageOf, placeOfError, userErrorText } from '../../../paxos/user-error.js';
-import type { ProtocolFinding } from '../../../schema/protocol-finding.js';
 import { allNodesOf, type NodeSource, type SeenNode } from './all-nodes.js';
-import { otherCulpritsOf } from './culprits.js';
+import { type Culprits, otherCulpritsOf } from './culprits.js';
 import { formatOf } from './file-format.js';
 import { goalOf, type NodesCheck, type UserNode, type UserProtocol } from './user-protocol.js';
 import { recordableText } from './user-values.js';
@@ -67,7 +66,7 @@ export class UserChecks {
   }
 
   /** Call it before the next step. Returns null if the step's node is the only culprit, and no hint is due. */
-  culpritsFinding({ invariant, holds }: BrokenInvariant, stepped: NodeId): ProtocolFinding | null {
+  culpritsFinding({ invariant, holds }: BrokenInvariant, stepped: NodeId): Culprits | null {
     const fails = (nodes: readonly UserNode[], all: readonly SeenNode[]): boolean => {
       const { result, failure } = this.#evaluate(`invariant "${invariant}"`, holds, nodes, all);
       return failure === null && result !== undefined && !result;

@@ -1,5 +1,5 @@
 /** The page about the run itself: its seed, its faults, and the address for a second dashboard. */
-import { type Page, pageRow, type State } from '../../state/state.js';
+import { isOnSteps, type Page, pageRow, type State } from '../../state/state.js';
 import type { RunFacts } from '../../state/facts.js';
 import { faultRows } from './node-page.js';
 import { faultsInForce } from '../../state/faults-in-force.js';
@@ -7,12 +7,13 @@ import { formatThousands } from '../../../views/words/words.js';
 import { headlineOf } from '../../picture/headline.js';
 import { paces } from '../../../faults/pace.js';
 
-export function runPage(_state: State, facts: RunFacts): Page {
+export function runPage(state: State, facts: RunFacts): Page {
   const { cluster, mayControl, kind } = facts;
   const { preset, url } = cluster;
-  const rights = accessRightsText(kind, mayControl);
+  const rights = accessRightsText(isOnSteps(state) ? 'simulated' : kind, mayControl);
   const attach =
-    kind === 'simulated'
+    // No seed leads to a run that began with recorded steps.
+    kind === 'simulated' && !state.hasLeftSteps
       ? [
           pageRow(
             'to repeat',

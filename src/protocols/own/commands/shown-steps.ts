@@ -1,0 +1,44 @@
+/** Takes the steps of a recording as `sim --steps` does, for the dashboard to show them. */
+import type { LoadedRun, ShownSteps } from '../../../cli/basics/run-to-start.js';
+import { asSentence } from '../../../faults/grammar/fault-command.js';
+import { runUserCode } from '../../../system/user-code.js';
+import { type Ending, takeSteps } from '../lab/take-steps.js';
+import { momentsOf } from './step-texts.js';
+import type { LoadedProtocol } from './load-protocol.js';
+import { loadSchedule } from './load-steps.js';
+import { userCodeOf } from './user-code.js';
+
+export async function takeStepsToShow(name: string, loaded: LoadedProtocol, recording: string): Promise<LoadedRun> {
+  const { protocol } = loaded;
+  const read = await loadSchedule(recording, protocol);
+  if (!read.ok) return read;
+  const { schedule } = read;
+  const { run, recordCounts, ending, text, notes } = takeSteps({ protocol, name, watchdog: runUserCode }, schedule);
+  const [start] = run.records;
+  if (start?.kind !== 'run') return { ok: false, reason: `${name}: ${text}` };
+  // The steps have the times of the nodes' clocks, without slow motion.
+  const preset = { ...start.preset, pace: 'full' } as const;
+  // The last record ends the run, and belongs to no step.
+  const counts = recordCounts.map((count) => Math.min(count, run.records.length - 1));
+  const remarks = [...notes, ...loaded.warnings, ...run.warnings];
+  const takenSteps: ShownSteps = {
+    recording,
+    records: run.records,
+    startCount: counts[0] ?? 0,
+    moments: momentsOf(run, schedule.steps, counts),
+    total: schedule.steps.length,
+    ending: { word: endingWords(ending, recordCounts.length), text: [text, ...remarks].map(asSentence).join(' ') },
+    userCodeAfter: ({ records, count }) =>
+      userCodeOf(loaded, preset, runUserCode, { records: records.slice(0, count), clientWaits: schedule.clientWaits }),
+  };
+  return { ok: true, preset, takenSteps };
+}
+
+const endingWords = (ending: Ending, nextStep: number): string =>
+  ({
+    'still there': 'The failure is still there',
+    'another failure': 'There is another failure',
+    gone: 'No failure is left',
+    'not taken': `Step ${nextStep} cannot be taken`,
+    unknown: 'The result is unknown',
+  })[ending];
