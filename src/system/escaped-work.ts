@@ -6,6 +6,7 @@
 import * as asyncHooks from 'node:async_hooks';
 import { clearImmediate, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
 import { inspect, types } from 'node:util';
+import type { MessagePort } from 'node:worker_threads';
 import { type EscapedWork, rejectionText } from '../paxos/user-code-watch.js';
 import { placeOfStack } from '../paxos/user-error.js';
 import { captureConsole } from './user-console.js';
@@ -116,6 +117,7 @@ function callOff({ type, resource }: Started): void {
   if (types.isPromise(resource)) follow(resource);
   else if (type === 'Timeout') clearTimeout(resource as unknown as NodeJS.Timeout);
   else if (type === 'Immediate') clearImmediate(resource as unknown as NodeJS.Immediate);
+  else if (type === 'MESSAGEPORT') (resource as unknown as MessagePort).removeAllListeners().close();
   else {
     for (const name of callbacksOf(resource)) resource[name] = () => {};
     if (typeof resource.unref === 'function') resource.unref();

@@ -71,6 +71,12 @@ describe('work that escapes a call', () => {
     expect(verdictOf(protocol, { seeds: 3, keepGoing: true }).text).toMatch(/^unknown: .* set a timer/);
   });
 
+  test('from a model is unknown', () => {
+    const create = () => ({ request: (id: number) => [{ answer: true, to: id }] });
+    const { text } = verdictOf({ create, requests: ['a'], model: { create: () => ({}), apply: leave } });
+    expect(text).toMatch(/^unknown: .*your model's apply\(\) function set a timer/);
+  });
+
   test('is seen under fake timers, which are back afterwards', () => {
     vi.useFakeTimers();
     const fake = setTimeout;
