@@ -4,7 +4,7 @@
  * in code that starts none, and it is enabled only while that code runs, since it slows every promise.
  */
 import * as asyncHooks from 'node:async_hooks';
-import { clearImmediate, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
+import timers from 'node:timers';
 import { inspect, types } from 'node:util';
 import type { MessagePort } from 'node:worker_threads';
 import { type EscapedWork, rejectionText } from '../paxos/user-code-watch.js';
@@ -14,6 +14,9 @@ import { captureConsole } from './user-console.js';
 type Resource = { [name: string]: unknown };
 /** V8 makes the text of a stack only when it is read. */
 type Started = { readonly type: string; readonly resource: Resource; readonly origin: { readonly stack?: string } };
+
+/** Taken at once, since a test runner may fake the module's functions later. */
+const { clearImmediate, clearTimeout, setImmediate, setInterval, setTimeout } = timers;
 
 const kindsByType: { readonly [type: string]: EscapedWork['kind'] } = {
   Timeout: 'timer',

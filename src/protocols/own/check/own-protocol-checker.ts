@@ -191,7 +191,7 @@ export class OwnProtocolChecker {
 }
 
 const misplacedText = (node: NodeId, position: number): string =>
-  `hint: an invariant gets only the running nodes, so nodes[${position}] was n${node}, not n${position}; ${byIdAdvice}`;
+  `hint: invariants get only the running nodes, so nodes[${position}] was n${node}, not n${position}; ${byIdAdvice}`;
 
 const ofCulprit = { isCulprit: true } as const;
 
