@@ -1,13 +1,15 @@
 /**
  * Measures how many states of the shipped protocol code the explorer visits per second on one core. The baseline is a
  * bare breadth-first search without a protocol, over vectors of the same length in the same hash table. The two
- * alternate in one run. Finally, the memory use of a larger search is measured.
+ * alternate in one run. Then the memory use of a larger search is measured, and a user's file is explored beside
+ * Spin.
  */
 import { singleDecreeFunctions } from '../src/protocols/decrees/core/machine.js';
 import { type SingleDecreeBounds, stateLayoutOf } from '../src/protocols/decrees/lab/explore/bounds.js';
 import { createVectorList, finishHash, mixHashLaneA, mixHashLaneB, pushVector } from '../src/sim/explore/intern.js';
 import { createVisitedStates } from '../src/sim/explore/search.js';
 import { exploreHere } from '../test/sim/explore/explore-here.js';
+import { compareWithSpin } from './explorer-spin.js';
 import { median, print } from './figures.js';
 
 const runs = 7;
@@ -93,3 +95,4 @@ print(
   `with a crash: ${large.states} states, depth ${large.depth}, ${large.perSecond.toFixed(0)} a second; ` +
     `${perMillion.toFixed(0)} MB of tables and frontier for a million states`,
 );
+compareWithSpin(process.argv[2] ?? '.');

@@ -117,6 +117,11 @@ const list = (name: string, ...ignores: readonly string[]): RunKind => ({
   ignores,
 });
 
+const paxosExploreOptions = [
+  ...['log', 'acceptors', 'proposers', 'learners', 'rounds', 'duplicate'],
+  ...['loss', 'slots', 'catchUp', 'only', 'quirk', 'cores'],
+];
+
 const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Promise<RunKind> } = {
   tour: () => dashboard('the tour', ...presetOptions),
   ask: ({ general }) =>
@@ -155,7 +160,10 @@ const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Pr
   why: ({ general }) => ({ name: '"why"', uses: ['json', ...ownApp(general)] }),
   export: ({ own }) => ({ name: `an export as ${String(own.as)}`, uses: own.as === 'text' ? ['ascii'] : [] }),
   sim: simKind,
-  explore: () => ({ name: '"explore"', uses: ['json'] }),
+  explore: ({ first }) =>
+    first === undefined
+      ? { name: '"explore"', uses: ['json'], ignores: ['timeLimit'] }
+      : { name: 'the exploration of a file', uses: ['json', 'record'], ignores: paxosExploreOptions },
   replica: (call) => ({
     name: 'this replica',
     uses: ['seed', 'app'],

@@ -147,7 +147,16 @@ test.each<readonly [words: string, sentence: string]>([
       'To see an example of the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
-  ['explore run2', 'too many arguments: expected 0, found 1; see --help'],
+  ['explore run2', 'run2: expected a protocol file such as ./my-protocol.mjs; to explore our Paxos, leave it out'],
+  ['explore --timers 10', '--timers 10: expected a whole number from 0 to 9; see --help'],
+  [
+    'explore --timers a=1',
+    '--timers a=1: expected a whole number from 0 to 9. Only the timers of a protocol file have names',
+  ],
+  [
+    'explore a.mjs --timers a',
+    '--timers a: expected a whole number from 0 to 999, alone or after a name, as in election=2',
+  ],
   ['play', 'playing by hand needs a terminal; try "paxos-tui play case-1 --print"'],
   ['play --print', '--print needs a scenario; try "paxos-tui play case-1 --print"'],
   ['play case1', 'there is no scenario case1; did you mean case-1?'],

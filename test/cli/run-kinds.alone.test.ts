@@ -87,6 +87,7 @@ const kinds: readonly Kind[] = [
       '--json --log --acceptors --proposers --learners --rounds --duplicate --crash --timers --loss --slots ' +
       '--catch-up --only --quirk --states-max --cores --out',
   },
+  { words: 'explore in/protocol.cjs', reaching: '--json --record --crash --timers --states-max --time-limit --out' },
   {
     words: 'replica',
     reaching:

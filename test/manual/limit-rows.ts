@@ -1,6 +1,7 @@
 /** The table of docs/limits.md, made from the constants that the program enforces. */
 import { pageRecordsMax } from '../../src/cli/output/export-page.js';
 import { participantsMax } from '../../src/cli/play/play-command.js';
+import { fileBoundsMax } from '../../src/cli/prove/explore-options.js';
 import { simulatedOperationsMax } from '../../src/sim/seeds/size-limit.js';
 import { arrowsMax, shivizEventsMax } from '../../src/cli/recordings/export.js';
 import { eventsMax, runsMax, stepsMax } from '../../src/cli/scenarios/lecture.js';
@@ -22,6 +23,7 @@ import { valueLengthMax } from '../../src/protocols/log/core/apps/words.js';
 import { logBoundsMax } from '../../src/protocols/log/lab/explore/bounds.js';
 import { scenarioClientsMax, scenarioReplicasMax } from '../../src/protocols/log/lab/scenario/cluster.js';
 import { operationsMax } from '../../src/protocols/log/preset/shape.js';
+import { exploredBytesMax } from '../../src/protocols/own/commands/explore.js';
 import { lineLengthMax } from '../../src/recording/read.js';
 import { nodeCountMax } from '../../src/schema/hosted-settings.js';
 import { traceRecordsMax } from '../../src/schema/trace.js';
@@ -70,6 +72,7 @@ const limits = {
   '`sim`': `${count(simulatedOperationsMax)} operations or values of all clients, in one run without random faults`,
   '`explore`': `${decrees.proposers} proposers, ${decrees.acceptors} acceptors, ${decrees.rounds} rounds`,
   '`explore --log`': `${log.replicas} replicas, ${log.slots} slots, ${log.rounds} rounds`,
+  '`explore FILE`': `${count(exploredBytesMax / 1e6)} MB of memory, or half of what there is; \`--timers\` up to ${fileBoundsMax.timeouts}, for ${fileBoundsMax.timerNames} names`,
   '`play` without a scenario': `${participantsMax} nodes`,
   '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\``,
   '`export --as html`': `${count(pageRecordsMax)} records`,

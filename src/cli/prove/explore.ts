@@ -14,13 +14,19 @@ import {
   type ShardResult,
   type ShardTask,
 } from '../../sim/explore/search.js';
-import { formatCount, formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import { formatCount, formatMegabytes, formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import { explorationOf, missedBugText } from './explore-options.js';
+import {
+  explorationOf,
+  exploreOptionsOf,
+  givenBoundsOf,
+  missedBugText,
+  type TypedExploreOptions,
+} from './explore-options.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../../system/writable.js';
-import type { RunOptions } from '../basics/run-options.js';
+import { isProtocolFile, type RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../system/system-reason.js';
 import { Worker } from 'node:worker_threads';
@@ -28,7 +34,25 @@ import type { StartShardMessage } from './explore-core.js';
 import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';
 
 /** Runs the exploration. Resolves to the exit code. */
-export async function runExploreCommand(options: RunOptions & ExploreOptions): Promise<number> {
+export async function runExploreCommand(
+  file: string | undefined,
+  typed: RunOptions & TypedExploreOptions,
+): Promise<number> {
+  if (file === undefined) {
+    const options = exploreOptionsOf(typed);
+    return typeof options === 'string' ? exitWithUsageError(options) : explorePaxos({ ...options, json: typed.json });
+  }
+  if (!isProtocolFile(file))
+    return exitWithUsageError(
+      `${file}: expected a protocol file such as ./my-protocol.mjs; to explore our Paxos, leave it out`,
+    );
+  const given = givenBoundsOf(typed);
+  if (typeof given === 'string') return exitWithUsageError(given);
+  const { exploreProtocolFile } = await import('../../protocols/own/commands/explore.js');
+  return exploreProtocolFile(file, { ...typed, given });
+}
+
+async function explorePaxos(options: ExploreOptions & { readonly json: true | undefined }): Promise<number> {
   const { only, out, cores } = options;
   const quirks = parseBugNames(options.quirk === undefined ? [] : [options.quirk]);
   if (typeof quirks === 'string') return exitWithUsageError(quirks);
@@ -205,5 +229,3 @@ export function exploreProgressText({ states, depth, frontier, bytes }: SearchPr
     formatMegabytes(bytes),
   ].join(', ');
 }
-
-const formatMegabytes = (bytes: number): string => `${formatThousands(Math.ceil(bytes / 1_000_000))} MB`;

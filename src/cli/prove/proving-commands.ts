@@ -1,9 +1,9 @@
 /** The commands `sim`, `scenario`, `gallery` and `explore`, which run Paxos in a simulated world. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ExploreOptions } from '../../sim/explore/explorer.js';
 import type { Installation } from '../basics/installation.js';
-import { wholeNumberParser } from '../basics/option-parsers.js';
+import { parseSeconds, wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions, Shard, SimOptions } from '../basics/run-options.js';
+import type { TypedExploreOptions } from './explore-options.js';
 import type { ScenarioOptions } from './scenario.js';
 import { checkedDecreeProperties, singleDecreeBoundsMax } from '../../protocols/decrees/lab/explore/bounds.js';
 import { logBoundsMax, checkedLogProperties } from '../../protocols/log/lab/explore/bounds.js';
@@ -295,6 +295,7 @@ This command is a model checker: it runs the nodes' real code, and tries every
 order of events in a small cluster. The options limit the number of ballots and
 crashes. If the search finds a violation, it prints the shortest run that leads
 there. To see it find a bug, choose a broken version of Paxos with --quirk.
+With a file, it explores your own protocol (see "What is explored for a file").
 
 The size of the search:
   The number of states grows very fast with more proposers, rounds, learners,
@@ -304,6 +305,20 @@ The size of the search:
 General options that also apply:
   --json  print the result as one JSON object. It gives the bounds of the
           search, why it ended, the number of states visited, and any violation.
+  --record <file>  with a file: the same as --out
+
+What is explored for a file (see docs/own-protocol.md):
+  - Messages may arrive in any order, twice or never, unless the file assumes
+    otherwise. Agreement, the invariants and the model's answers are checked.
+  - The bounds on timeouts and crashes rise by themselves, the cheap ones first.
+    A bound that you give is not raised. A timeout that only sends a message
+    again counts only towards a bound that you give.
+  - The search uses one core. It ends after a minute, at 2,000 MB of memory or
+    half of what there is, and then names the largest bounds that are complete.
+  - Left out are progress, clocks, pauses, all but three values of
+    host.random(), and state outside the nodes, as in variables of the module.
+  - The order within a Set or Map counts. A bit mask or a sorted array in its
+    place, and no counters for statistics, make for far fewer states.
 
 What is explored for basic Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -339,12 +354,17 @@ Examples:
                                 check a log with two slots and three replicas
   paxos-tui explore --log --quirk claims-above-its-ballot
                                 check a broken version of the replicated log
+  paxos-tui explore ./my-protocol.js
+                                check your own protocol for a minute
+  paxos-tui explore ./my-protocol.js --timers election=2 --crash 1
+                                at most two timeouts of "election", one crash
 
 Exit codes:
   0    every state was visited, and every property holds
   1    a property is violated; the shortest run that violates it is printed
   2    bad usage or input
-  4    no violation was found, but the search reached the limit --states-max
+  4    no violation was found, but a limit ended the search; or, for a file, the
+       result is unknown
   70   paxos-tui had an internal error
   129  the terminal was closed (SIGHUP)
   130  you pressed ctrl-c (SIGINT)
@@ -352,11 +372,12 @@ Exit codes:
 `;
 
 export function addExploreCommand(program: Command, setExitCode: (code: number) => void): void {
-  const { proposers, acceptors, learners, rounds, crashes, timers } = singleDecreeBoundsMax;
+  const { proposers, acceptors, learners, rounds, crashes } = singleDecreeBoundsMax;
   const { slots, catchUps } = logBoundsMax;
   program
     .command('explore')
     .description('check every reachable state of a small cluster (model checking)')
+    .argument('[file]', 'a protocol of your own (default: our Paxos)')
     .option('--log', 'explore a replicated log (default: basic Paxos, which agrees on one value)')
     .option(
       '--acceptors <n>',
@@ -371,11 +392,16 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option('--rounds <n>', 'highest round that a proposer may use in its ballots', wholeNumberParser(1, rounds), 1)
     .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
-    .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
+    .option(
+      '--crash <n>',
+      'maximum number of crashes per run (default: 0; for a file, it rises)',
+      wholeNumberParser(0, crashes),
+    )
     .option(
       '--timers <n>',
-      'allow resending after a timeout: each timer may fire up to n times (default: 0)',
-      wholeNumberParser(0, timers),
+      'allow resending after a timeout: each timer may fire up to n times (default: 0). For a file: maximum number ' +
+        'of all timeouts per run, or as NAME=n, of those of one name; may be repeated',
+      (text: string, before: readonly string[] = []) => [...before, text],
     )
     .option(
       '--loss',
@@ -398,12 +424,16 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       'stop the search once it has visited about this many states',
       wholeNumberParser(1, 1_000_000_000),
     )
+    .option('--time-limit <seconds>', 'for a file: how long to search (default: 60)', parseSeconds)
     .option('--cores <n>', 'number of cores to use (default: all)', wholeNumberParser(1, 64))
-    .option('--out <file>', 'if a run violates a property, save it to this file as a scenario')
+    .option(
+      '--out <file>',
+      'if a run violates a property, save it to this file as a scenario; for a file, as a recording',
+    )
     .addHelpText('after', exploreHelpText)
-    .action(async (own: ExploreOptions) => {
+    .action(async (file: string | undefined, own: TypedExploreOptions) => {
       const { runExploreCommand } = await import('./explore.js');
-      setExitCode(await runExploreCommand({ ...program.opts<RunOptions>(), ...own }));
+      setExitCode(await runExploreCommand(file, { ...program.opts<RunOptions>(), ...own }));
     });
 }
 

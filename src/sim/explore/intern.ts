@@ -49,6 +49,19 @@ export function hashOfSet(members: readonly ContentHash[]): ContentHash {
   return [finishHash(a), finishHash(b)];
 }
 
+/** Writes the hash of a vector to `lanes`. The second half is never 0, as the table of visited states demands. */
+export function hashVector(vector: Int32Array, lanes: Int32Array): void {
+  let a = 0x811c9dc5 | 0;
+  let b = 0x2545f491;
+  for (let place = 0; place < vector.length; place++) {
+    const number = vector[place] ?? 0;
+    a = mixHashLaneA(a, number);
+    b = mixHashLaneB(b, number);
+  }
+  lanes[0] = finishHash(a);
+  lanes[1] = finishHash(b) || 1;
+}
+
 // Interning: equal items get the same small integer id, which is valid only within its table. Each item also has a hash
 // of its content, which is the same in every table.
 
@@ -68,13 +81,14 @@ export function createInternTable<Item>(): InternTable<Item> {
 
 /**
  * Returns the item's id, and adds the item to the table if it is new. Two items count as equal if they have the same
- * `key`. `hash` is called only for new items.
+ * `key`. `hash` is called only for new items. A table that only one thread uses needs none.
  */
-export function intern<Item>(table: InternTable<Item>, key: string, item: Item, hash: () => ContentHash): number {
+export function intern<Item>(table: InternTable<Item>, key: string, item: Item, hash?: () => ContentHash): number {
   const known = table.idsByKey.get(key);
   if (known !== undefined) return known;
   const number = table.items.push(item) - 1;
   table.idsByKey.set(key, number);
+  if (hash === undefined) return number;
   if (number >= table.hashLanesA.length) {
     table.hashLanesA = withDoubleLength(table.hashLanesA);
     table.hashLanesB = withDoubleLength(table.hashLanesB);
@@ -108,7 +122,7 @@ export function withDoubleLength(array: Int32Array): Int32Array {
 export type PairMap = {
   /** Returns -1 if the pair is missing. */
   get(a: number, b: number): number;
-  /** Maps the key (`a`, `b`) to `number`. The key must not be in the map yet. */
+  /** Maps the key (`a`, `b`) to `number`, in place of an earlier one. */
   add(a: number, b: number, number: number): void;
 };
 
@@ -130,11 +144,14 @@ export function createPairMap(): PairMap {
       slot = (slot + 1) & mask;
     }
   };
-  const write = (a: number, b: number, above: number): void => {
+  /** Returns whether the key is new. */
+  const write = (a: number, b: number, above: number): boolean => {
     const place = placeOf(a, b);
+    const isNew = table[place + 2] === 0;
     table[place] = a;
     table[place + 1] = b;
     table[place + 2] = above;
+    return isNew;
   };
   const grow = (): void => {
     const before = table;
@@ -148,8 +165,7 @@ export function createPairMap(): PairMap {
   return {
     get: (a, b) => (table[placeOf(a, b) + 2] ?? 0) - 1,
     add(a, b, number) {
-      write(a, b, number + 1);
-      size++;
+      if (write(a, b, number + 1)) size++;
       if (size * 3 > mask * 2) grow();
     },
   };

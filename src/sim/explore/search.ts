@@ -172,9 +172,16 @@ export type ShardResult = {
 
 export type SearchShard = { runTask(task: ShardTask): ShardResult };
 
-export function createShard(space: StateSpace, index: number, count: number): SearchShard {
+/** Without an initial state, a shard begins with the states of its first batch. */
+type ShardSpace = Omit<StateSpace, 'initialState'> & Partial<StateSpace>;
+
+export function createShard(
+  space: ShardSpace,
+  index: number,
+  count: number,
+  visited = createVisitedStates(),
+): SearchShard {
   const { numbersPerState, lastFingerprint } = space;
-  const visited = createVisitedStates();
   const outgoing = Array.from({ length: count }, () => ({
     dispatch: space.createStateSender(),
     states: createVectorList(),
@@ -190,7 +197,7 @@ export function createShard(space: StateSpace, index: number, count: number): Se
    */
   let parentA = 0;
   let parentB = 0;
-  const isRecent = createRecentlySentFilter();
+  const isRecent = createRecentFilter(count === 1 ? 0 : 16);
 
   const keep = (state: Int32Array, at: number, a: number, b: number, fromA: number, fromB: number): void => {
     if (visited.add(a, b, fromA, fromB)) pushVector(coming, state, at, numbersPerState);
@@ -264,12 +271,13 @@ export function createShard(space: StateSpace, index: number, count: number): Se
 
 /** Adds the initial state if this shard owns it. */
 function addInitialState(
-  space: StateSpace,
+  space: ShardSpace,
   index: number,
   count: number,
   keep: (state: Int32Array, a: number, b: number) => void,
 ): void {
-  const state = space.initialState();
+  const state = space.initialState?.();
+  if (state === undefined) return;
   space.canonicalize(state);
   space.fingerprint(state);
   const [a = 0, b = 0] = space.lastFingerprint;
@@ -279,11 +287,11 @@ function addInitialState(
 const isLowerFingerprint = (a: Fingerprint, b: Fingerprint): boolean => (a[0] === b[0] ? a[1] < b[1] : a[0] < b[0]);
 
 /**
- * Returns a function that tells whether a state was recently sent to another shard, so that we can skip sending it
- * again. The function keeps fingerprints in a direct-mapped cache: on a collision, the new one replaces the old one.
+ * Returns a function that tells whether it was recently given a fingerprint, as of a state that need not be sent to
+ * another shard again. It keeps 2^`bits` of them in a direct-mapped cache, where a new one replaces an old one.
  */
-function createRecentlySentFilter() {
-  const slots = 1 << 16;
+export function createRecentFilter(bits: number): (a: number, b: number) => boolean {
+  const slots = 1 << bits;
   const table = new Int32Array(slots * 2);
   return (a: number, b: number): boolean => {
     const place = (b & (slots - 1)) * 2;

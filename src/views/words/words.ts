@@ -65,6 +65,8 @@ export function formatExactClock(ms: number): string {
 /** Formats a quantity with its noun, as in "1 record" or "3 records". */
 export const formatQuantity = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+export const formatMegabytes = (bytes: number): string => `${formatThousands(Math.ceil(bytes / 1_000_000))} MB`;
+
 /** Returns a text such as "1 slot" or "1,204 slots". */
 export const formatCount = (count: number, noun: string): string =>
   `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;

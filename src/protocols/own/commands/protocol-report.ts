@@ -53,8 +53,14 @@ export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): Protocol
 });
 
 /** Shrinks the run, if it fails in a way that can be shrunk. */
-export function shrunkRunOf(job: ProtocolJob, seed: number, mode: RunMode, run: ProtocolRun): ShownRun {
-  const smaller = shrinkFailure(setupOf(job, seed), mode, run);
+export function shrunkRunOf(
+  job: ProtocolJob,
+  seed: number,
+  mode: RunMode,
+  run: ProtocolRun,
+  setup = setupOf(job, seed),
+): ShownRun {
+  const smaller = shrinkFailure(setup, mode, run);
   if (smaller === null) return { seed, mode, run, shrunk: null };
   const shrunk = { isByHand: smaller.isByHand, eventsBefore: run.events };
   return { seed, mode, run: smaller.run, shrunk, numbers: stepNumbersOf(smaller.run.records) };

@@ -17,7 +17,7 @@ import { formatOf } from './file-format.js';
 import { isOwnDescribe, warningsOfRuns } from './format-1-guesses.js';
 import { SavedData } from './saved-data.js';
 import { EffectTranslator } from './user-effects.js';
-import { createNode, type NodeHost, type UserNode, type UserProtocol } from './user-protocol.js';
+import { createNode, nodeListOf, type NodeHost, type UserNode, type UserProtocol } from './user-protocol.js';
 import { isSilencedPromise, plainFieldsOf, recordableText, stateText } from './user-values.js';
 
 /** A call of one of the user's functions. `given` describes its input, such as `given the timer "retry"`. */
@@ -54,6 +54,9 @@ export class ProtocolMachine implements Machine {
    */
   unknownReason: string | null = null;
   savedData = new SavedData();
+  /** What `create` has got, and may keep: the host with its functions, and the list of nodes and the disk. */
+  hostParts: readonly unknown[] = [];
+  startData: readonly unknown[] = [];
   readonly #translator: EffectTranslator;
   readonly #warned = new Set<string>();
   #warnings: Effect[] = [];
@@ -206,7 +209,11 @@ export class ProtocolMachine implements Machine {
   #boot(disk: unknown): unknown {
     const { protocol, self } = this;
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
-    const create = (): UserNode => createNode(protocol, self, disk, this.#recordingHost(), (text) => this.#warn(text));
+    const host = this.#recordingHost();
+    const nodes = nodeListOf(protocol);
+    this.hostParts = [host, host.now, host.random];
+    this.startData = [nodes, disk];
+    const create = (): UserNode => createNode(protocol, self, disk, host, (text) => this.#warn(text), nodes);
     const node = this.#call('create', given, () => watchCall(create, this.#onEscape));
     if (node === undefined || node === null) return missingNode;
     if (isSilencedPromise(node)) return node;

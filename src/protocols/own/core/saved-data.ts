@@ -29,6 +29,10 @@ export class SavedData {
     }
   }
 
+  get json(): string | null {
+    return this.#json;
+  }
+
   /** Returns a new copy of the data, or undefined if nothing was saved. */
   read(): unknown {
     return this.#json === null ? undefined : JSON.parse(this.#json);
@@ -69,6 +73,10 @@ export const wholeSave = (json: string): Effect => ({
   type: 'persist',
   record: { type: 'checkpoint', records: [snapshotOf(0, json)] },
 });
+
+/** The records of a disk that holds this JSON, or nothing. */
+export const recordsOfDisk = (json: string | null): readonly PersistRecord[] =>
+  json === null ? [] : [snapshotOf(0, json)];
 
 /** Returns the data as JSON after this record is written. */
 export function dataAfter(json: string, record: PersistRecord): string {

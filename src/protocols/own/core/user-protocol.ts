@@ -41,14 +41,16 @@ export type NodeHost = {
 
 const nodesMax = 64;
 
+export const nodeListOf = ({ nodes }: UserProtocol): readonly number[] => Array.from({ length: nodes }, (_, id) => id);
+
 export function createNode(
   protocol: UserProtocol,
   id: number,
   disk: unknown,
   host: NodeHost,
   warn: (text: string) => void,
+  nodes = nodeListOf(protocol),
 ): UserNode {
-  const nodes = Array.from({ length: protocol.nodes }, (_, each) => each);
   return createAsGuessed(
     protocol,
     () => protocol.create(id, nodes, disk, host),

@@ -43,7 +43,7 @@ export type ProtocolSetup = {
   readonly seed: number;
   readonly watchdog: RunUserCode;
   /** In place of the stage's clock and the seed's random numbers. `start` counts the node's starts from 1. */
-  readonly hostOf?: (node: NodeId, start: number) => NodeHost;
+  readonly hostOf?: (node: NodeId, start: number, usual: NodeHost) => NodeHost;
 };
 
 export type ProtocolRun = {
@@ -291,11 +291,8 @@ class ProtocolRunner {
     const start = (this.#startCounts.get(self) ?? 0) + 1;
     this.#startCounts.set(self, start);
     const random = seededRandom(hashNumbers(seed, 0x5eed, self, start));
-    const host = this.setup.hostOf?.(self, start) ?? {
-      now: () => this.#nowMs(),
-      random: () => random.next() / 2 ** 32,
-    };
-    const machine = new ProtocolMachine(protocol, self, host);
+    const usual = { now: () => this.#nowMs(), random: () => random.next() / 2 ** 32 };
+    const machine = new ProtocolMachine(protocol, self, this.setup.hostOf?.(self, start, usual) ?? usual);
     this.#machines.set(self, machine);
     return {
       step: (input) => {

@@ -1,0 +1,114 @@
+/** What `explore FILE` says about its bounds, and about how it has ended. */
+import { formatCount, formatList, formatMegabytes, formatThousands } from '../../../views/words/words.js';
+import type { FileBound, GivenBounds } from '../lab/explore/file-bounds.js';
+import type { CountedBound } from '../lab/explore/file-search.js';
+import { triedRandoms, variedDrawsMax } from '../lab/explore/node-graph.js';
+
+/** 'stopped' is by a signal, and 'full' at --states-max. */
+export type ExploreEnd = 'complete' | 'violated' | 'unknown' | 'stopped' | 'full' | 'time' | 'memory';
+
+export type ExploreLimits = { readonly seconds: number; readonly bytes: number };
+
+export type ExploreSummary = {
+  readonly end: ExploreEnd;
+  readonly states: number;
+  readonly given: GivenBounds;
+  /** The largest bounds within which every state is checked. */
+  readonly complete: readonly CountedBound[];
+  /** Why no more than that can be said. */
+  readonly unknown: string | null;
+  readonly checked: readonly string[];
+  readonly assumptions: readonly string[];
+  readonly leftOut: readonly string[];
+};
+
+function countText(count: number, one: string, several: string): string {
+  if (count === 0) return `no ${one}`;
+  return count === 1 ? `1 ${one}` : `${count === Infinity ? 'any number of' : formatThousands(count)} ${several}`;
+}
+
+const timeoutsText = (count: number, name?: string | null): string =>
+  countText(count, 'timeout', 'timeouts') +
+  (name === undefined ? '' : ` of ${name === null ? 'other names' : JSON.stringify(name)}`);
+
+export const boundText = ({ crashes, timeouts }: FileBound): string =>
+  formatList([
+    ...(typeof timeouts === 'number' ? [timeoutsText(timeouts)] : timeouts.map(([name, n]) => timeoutsText(n, name))),
+    countText(crashes, 'crash', 'crashes'),
+  ]);
+
+export const countedBoundText = (bound: CountedBound): string =>
+  `${boundText(bound)}: ${formatCount(bound.states, 'state')}`;
+
+/** JSON has no infinity, so null stands for any number. */
+export function boundJson({ crashes, timeouts, states }: CountedBound): object {
+  const byName = typeof timeouts === 'number' ? null : timeouts.map(([name, count]) => ({ name, count }));
+  return { crashes, ...(byName === null ? { timeouts } : { timeoutsByName: byName }), states };
+}
+
+export function leftOutOf(facts: { hasDrawn: boolean; hasInvariants: boolean; lacksModel: boolean }): string[] {
+  const tried = formatList(triedRandoms.toSorted().map(String));
+  return [
+    'progress',
+    'clocks',
+    facts.hasDrawn
+      ? `other random numbers than ${tried} (from draw ${variedDrawsMax + 1} of a step, only one is tried)`
+      : 'other random numbers',
+    ...(facts.hasInvariants ? ['invariants while a node is paused'] : []),
+    ...(facts.lacksModel ? ['the answers (there is no model)'] : []),
+    'state outside the nodes, as in variables of the module',
+  ];
+}
+
+export function summaryLines(summary: ExploreSummary, limits: ExploreLimits): readonly string[] {
+  const { end, given, complete, unknown, checked, assumptions, leftOut } = summary;
+  const ofNames = [...given.timeoutsByName].map(([name, count]) => timeoutsText(count, name));
+  const among = ofNames.length === 0 ? '' : ` ${formatList(ofNames)}, and within that`;
+  const shown = [
+    `complete, without a violation, for all runs with at most${among}:`,
+    ...complete.map((bound) => `  ${countedBoundText(bound)}`),
+    ...(checked.length === 0 ? [] : [`checked: ${checked.join(', ')}`]),
+    ...(assumptions.length === 0 ? [] : [`assumed: ${assumptions.join(', ')}`]),
+    `left out: ${leftOut.join('; ')}`,
+  ];
+  const longer = `to search longer, add --time-limit ${Math.ceil(limits.seconds * 10)}`;
+  const elsewhere = 'for deeper runs, search at random with "sim --seeds"';
+  return [
+    headlineOf(summary, limits),
+    ...(complete.length > 0 ? shown : unknown === null ? [noBoundText] : []),
+    ...(unknown === null ? [] : [`safety is unknown: ${unknown}`]),
+    ...(unknown !== null ? [] : end === 'time' ? [`${longer}; ${elsewhere}`] : end === 'memory' ? [elsewhere] : []),
+  ];
+}
+
+const noBoundText =
+  'not even the runs without timeouts and crashes are all checked. ' +
+  'A field that grows with each copy of a message, such as a counter, makes their states endless';
+
+function headlineOf({ end, states, given }: ExploreSummary, { seconds, bytes }: ExploreLimits): string {
+  const checked = `checked ${formatCount(states, 'state')}`;
+  if (end === 'unknown' || end === 'violated') return `the search has ended: ${checked}`;
+  if (end === 'complete') {
+    const isAllGiven = given.crashes !== null && given.timeouts !== null;
+    return `search complete: ${checked}${isAllGiven ? '' : '; raising the bounds adds no state'}`;
+  }
+  const cause = {
+    stopped: 'interrupted',
+    full: 'reached the --states-max limit',
+    time: `reached the time limit of ${seconds} s`,
+    memory: `reached the memory limit of ${formatMegabytes(bytes)}`,
+  }[end];
+  return `${cause}: ${checked}; no violation so far`;
+}
+
+export const unconfirmedText = (finding: string): string =>
+  `the search found a run that breaks ${findingWords(finding)}, but the simulator did not repeat it. ` +
+  'The search does not relate the timers of different nodes, and takes the same few random numbers again. ' +
+  'If your protocol relies on either, search at random with "sim --seeds"';
+
+export const timersOrderedText = (finding: string): string =>
+  `a run that breaks ${findingWords(finding)} did not repeat in the simulator, where each node's timers keep their ` +
+  'order. The search begins anew, with that order';
+
+const findingWords = (finding: string): string =>
+  JSON.stringify(finding.length <= 200 ? finding : `${finding.slice(0, 200)}...`);

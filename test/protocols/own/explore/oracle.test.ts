@@ -1,0 +1,72 @@
+/** On random small protocols, the explorer and a slow search reach the same states of the nodes, and the same verdict. */
+import { describe, expect, test } from 'vitest';
+import type { Assumptions } from '../../../../src/paxos/settings/assumptions.js';
+import { ClusterSpace } from '../../../../src/protocols/own/lab/explore/cluster-space.js';
+import { FileBounds } from '../../../../src/protocols/own/lab/explore/file-bounds.js';
+import { NodeGraph } from '../../../../src/protocols/own/lab/explore/node-graph.js';
+import { RisingBounds } from '../../../../src/sim/explore/rising-bounds.js';
+import { exploreProtocol, noBounds, watchOf } from './explore-here.js';
+import { shownText, type TableProtocol, tableProtocolOf, userProtocolOf } from './random-protocol.js';
+import { searchSlowly } from './slow-search.js';
+
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+const [seedsEach, slowStatesMax] = isLong ? [200, 30_000] : [6, 2_000];
+
+const assumed: readonly Partial<Assumptions>[] = [
+  {},
+  { noLoss: true, nodesDownMax: 1 },
+  { noRestarts: true },
+  { noDuplicates: true },
+  { noDuplicates: true, noLoss: true, nodesDownMax: 0 },
+  { orderedLinks: true },
+  { orderedLinks: true, noDuplicates: true },
+  { orderedLinks: true, noLoss: true },
+  { orderedLinks: true, noLoss: true, noDuplicates: true },
+];
+
+type Bounds = { readonly timeouts: number; readonly crashes: number };
+
+/** Goes on behind a broken invariant, as the slow search does. */
+function statesOf(table: TableProtocol, bounds: Bounds, keepsTimerOrder: boolean): readonly string[] {
+  const seen = new Set<string>();
+  const protocol = userProtocolOf({ ...table, holds: () => true }, (all) => seen.add(shownText(all)));
+  const graph = new NodeGraph(protocol, watchOf(protocol));
+  const search = new RisingBounds(
+    new ClusterSpace(protocol, graph, new FileBounds({ ...noBounds, ...bounds }), keepsTimerOrder),
+  );
+  while (search.advance()) search.finds.length = 0;
+  return [...seen].sort();
+}
+
+describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assumptions', ({ assumptions, row }) => {
+  test('the same states of the nodes, and the same verdict', () => {
+    let compared = 0;
+    for (let seed = row * 1_001; compared < seedsEach; seed++) {
+      const table = tableProtocolOf(seed, assumptions);
+      const bounds = { timeouts: seed % 3, crashes: (seed >> 1) % 3 };
+      const slow = searchSlowly(table, bounds, slowStatesMax);
+      if (slow === null) continue;
+      compared++;
+      expect(statesOf(table, bounds, table.hasRivalTimers), `seed ${seed}`).toEqual([...slow.seen].sort());
+      const { end, text } = exploreProtocol(
+        userProtocolOf(table, () => {}),
+        bounds,
+      );
+      expect(end, `seed ${seed}: ${text}`).toBe(slow.isViolated ? 'violated' : 'complete');
+    }
+  });
+});
+
+test('the comparison tells one assumption from another', () => {
+  const bounds = { timeouts: 1, crashes: 0 };
+  const differs = (seed: number): boolean => {
+    const table = tableProtocolOf(seed, { noDuplicates: true });
+    const slow = searchSlowly(
+      { ...table, assumptions: { orderedLinks: true, noLoss: true, noDuplicates: true } },
+      bounds,
+      2_000,
+    );
+    return slow !== null && statesOf(table, bounds, true).length > slow.seen.size;
+  };
+  expect([0, 4, 8, 12, 16, 20].some(differs)).toBe(true);
+});
