@@ -15,7 +15,7 @@ import { isFailure, runInMode, searchModes, shrinkFailure } from '../../../src/p
 import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
-import { lateSave, lock, mute } from './mendable.js';
+import { lateSave, lock, mute, reusedBallot } from './mendable.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
@@ -45,6 +45,13 @@ describe('from a search to its fix', () => {
     { ...ofRaft('figure-8'), seed: 86, mended: /the violation is gone/ },
     { name: 'lock', wrong: lock(false), right: lock(true), seed: 4, mended: /no longer sends ok/ },
     { name: 'late save', wrong: lateSave(false), right: lateSave(true), seed: 1735, mended: /the violation is gone/ },
+    {
+      name: 'reused ballot',
+      wrong: reusedBallot(false),
+      right: reusedBallot(true),
+      seed: 138,
+      mended: /no longer|is gone/,
+    },
     { name: 'mute', wrong: mute(false), right: mute(true), seed: 2, mended: /the stall is gone/ },
   ])('$name', ({ wrong, right, seed, mended }) => {
     const steps = saved(simulate({ protocol: wrong, seeds: `${seed}..${seed}` }));

@@ -4,18 +4,20 @@
  *
  * A walk is a series of strokes. Each stroke starts with a timeout or with a message that comes late. What follows
  * from that reaches only some nodes, and only for a few hops. The other messages are lost, or kept for a later stroke.
- * Any node may crash right after a step. Three of four walks keep each stroke within a group of nodes. The fourth is
- * in ragged-walk.ts.
+ * Any node may crash right after a step. Most walks keep each stroke within a group of nodes. The others are in
+ * ragged-walk.ts and comeback-walk.ts.
  */
 import type { Random } from '../../../faults/random.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { pick } from '../../../sim/schedules/faults.js';
 import type { ManualStage } from './manual-stage.js';
+import { walkWithComebacks } from './comeback-walk.js';
 import { walkRagged } from './ragged-walk.js';
 import { shuffled, type Steps, Walker } from './walker.js';
 
 export function walkAtRandom(stage: ManualStage, seed: number): Steps {
   const walker = new Walker(stage, seed);
+  if (seed % 16 === 10) return walkWithComebacks(walker);
   return seed % 4 === 3 ? walkRagged(walker) : walkInGroups(walker);
 }
 

@@ -105,6 +105,12 @@ export class Walker {
     for (const datagram of stage.sent.splice(0)) this.#keep(datagram);
   }
 
+  /** All messages that were kept for later arrive, in any order. */
+  *deliverKept(): Steps {
+    for (const datagram of shuffled(this.random, this.#kept.splice(0))) yield* this.#deliver(datagram);
+    yield* this.spread(0, () => () => false);
+  }
+
   #keep(datagram: Datagram): void {
     const kept = this.#kept;
     kept[kept.length < keptMessagesMax ? kept.length : this.random.between(0, keptMessagesMax - 1)] = datagram;
@@ -123,6 +129,11 @@ export class Walker {
   *#crashByChance(node: NodeId): Steps {
     if (this.clients.includes(node) || !this.happens(this.temper.crash)) return;
     if (this.#crashRarity > 1 && this.random.between(1, this.#crashRarity) > 1) return;
+    yield* this.crash(node);
+  }
+
+  /** Crashes the node, if it may. */
+  *crash(node: NodeId): Steps {
     if (!this.stage.mayCrash(node) || (!this.#crashed.has(node) && this.#crashed.size >= this.#crashedMax)) return;
     this.#crashed.add(node);
     yield this.stage.crash(node);
