@@ -201,6 +201,16 @@ describe('the rule', () => {
     expect(textOf({ assumptions })).toContain(`the protocol assumes ${words}`);
   });
 
+  test('a violation is not gone if the protocol has only lost its invariant', () => {
+    const decides = (value: number) => value;
+    const broken = saved(
+      simulate({ protocol: offering({ decides, exports: { invariants: { never: () => false } } }) }),
+    );
+    const run = simulate({ protocol: offering({ decides }), steps: broken });
+    expect(run.verdict.holds).toBe(false);
+    expect(run.verdict.text).toContain('no longer has the invariant "never"');
+  });
+
   test('a recording that is cut short before its violation proves nothing', () => {
     const cut = join(folder, 'cut.ndjson');
     const text = readFileSync(steps, 'utf8');

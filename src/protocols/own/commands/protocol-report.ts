@@ -128,7 +128,7 @@ export function printStepsAndVerdict(job: ProtocolJob, shown: ShownRun): void {
   const { seed, run, shrunk } = shown;
   const { records, verdict } = run;
   const command = repeatCommandOf(job, shown);
-  if (shrunk !== null) printLines([shrunkText(shrunk, run, assumptionsOf(job.protocol))], options);
+  if (shrunk !== null) printLines([shrunkText(shrunk, shown, assumptionsOf(job.protocol))], options);
   const lines = options.json === true ? records.map(recordingLine) : stepLines(shown, options.seeds === undefined);
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
   if (options.json !== true && verdict.state !== 'violated' && run.outcome.state === 'failed')
@@ -159,7 +159,7 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
 
 function shrunkText(
   { isByHand, eventsBefore }: NonNullable<ShownRun['shrunk']>,
-  run: ProtocolRun,
+  { run, numbers }: ShownRun,
   { noLoss }: Assumptions,
 ): string {
   if (!isByHand) return 'the run is shrunk to the fewest faults that break it:';
@@ -167,7 +167,7 @@ function shrunkText(
   const until = (run.lastFaultMs / 1000).toFixed(3);
   if ((run.verdict.violations[0]?.property ?? 'progress') === 'progress')
     return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;
-  const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(run.events, 'step')}`;
+  const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(numbers?.size ?? run.events, 'step')}`;
   return `the run is shrunk ${sizes}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;
 }
 

@@ -4,7 +4,7 @@ import type { Violation } from '../../../checker/verdict/verdict.js';
 import { maxOf } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
-import { goalWithinMs, type ProtocolFinding } from '../../../schema/protocol-finding.js';
+import { goalWithinMs } from '../../../schema/protocol-finding.js';
 import { cutOffReasonOf, isSavedEnd, type RunStartRecord, type TraceRecord } from '../../../schema/trace.js';
 import { hasEffect } from '../../../views/trace/step.js';
 import { formatQuantity } from '../../../views/words/words.js';
@@ -27,8 +27,8 @@ export type Schedule = {
   readonly seed: number;
   readonly configuration: ClusterLayout;
   readonly failure: RecordedFailure;
-  /** What the recorded file had to be checked. */
-  readonly findings: readonly ProtocolFinding[];
+  /** The names of those that the recorded file had. */
+  readonly invariants: readonly string[];
   readonly clientWaits: readonly ClientWait[];
   readonly starts: ReadonlyMap<NodeId, Result>;
   /** These must all be taken. Those of a stall end with its last fault. */
@@ -52,7 +52,7 @@ export function readSchedule(records: readonly TraceRecord[], protocol: UserProt
   if (run?.kind !== 'run') return 'is not a recording of a run';
   const { name, configuration } = run.preset;
   if (!ownLayout.matches(configuration))
-    return `is a recording of "${name}", which is no protocol file. Give the recording that a search of your file has saved`;
+    return `is a recording of "${name}", which is no protocol file. Give one that a search of your file has saved`;
   const recorded = sizeText(configuration.guests?.nodes.length ?? 0, configuration.clients.length);
   const present = sizeText(protocol.nodes, clientsOf(protocol).length);
   if (recorded !== present)
@@ -88,7 +88,9 @@ export function scheduleOf(
     seed,
     configuration,
     failure,
-    findings: records.flatMap((record) => (record.kind === 'finding' ? [record.finding] : [])),
+    invariants: records.flatMap((record) =>
+      record.kind === 'finding' && record.finding.type === 'checks' ? record.finding.invariants : [],
+    ),
     clientWaits: clientWaitsIn(recorded.history, configuration.clients),
     starts,
     origins: recorded.origins,

@@ -1,4 +1,4 @@
-/** A run as a list of steps: what happened to which node, in words that still mean something after the code has changed. */
+/** A run as a list of steps: what happened to which node, in terms that outlast an edit of the code. */
 import { getOrAdd } from '../../../collections/update.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect, Input } from '../../../paxos/effect.js';

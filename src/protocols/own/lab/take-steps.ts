@@ -45,8 +45,8 @@ export function takeSteps(given: Omit<ProtocolSetup, 'seed'>, schedule: Schedule
     // The steps themselves show when the clients ask.
     run: { ...run, faults: noFaults },
     ending,
-    text: endingText(ending, schedule, run, taken),
-    notes: notesOf(setup, schedule, taker),
+    text: endingText(ending, schedule, run, taken, doubtOf(setup, schedule)),
+    notes: notesOf(schedule, taker),
     recordCounts: Array.from({ length: taken + 1 }, (_, index) => taker.recordCounts[index] ?? run.records.length),
     numbers,
   };
@@ -83,10 +83,28 @@ function endingOf(
   // As after a walk, only requests are owed, and only if nothing stands in the way.
   const isWorkOwed = schedule.configuration.clients.length > 0 && run.obstacles.length === 0;
   if (run.outcome.state === 'failed' && isWorkOwed) return 'another failure';
-  return run.verdict.state === 'unknown' || failure.kind === 'unknown' ? 'unknown' : 'gone';
+  return run.verdict.state === 'unknown' || doubtOf(setup, schedule) !== null ? 'unknown' : 'gone';
 }
 
-function endingText(ending: Ending, { failure, steps }: Schedule, run: ProtocolRun, taken: number): string {
+/** Returns why a run without a failure proves nothing, or null. */
+function doubtOf({ protocol }: ProtocolSetup, { failure, invariants }: Schedule): string | null {
+  if (failure.kind === 'unknown') return `the recording shows no failure to look for: ${failure.reason}`;
+  if (failure.kind !== 'violation') return null;
+  const { property, text } = failure.violation;
+  const lacking = (check: string): string => `the protocol no longer has the ${check}. Put it back, or search again`;
+  if (property === 'invariants' && invariants.includes(text) && !Object.hasOwn(protocol.invariants ?? {}, text))
+    return lacking(`invariant "${text}"`);
+  if (property === 'progress' && protocol.goal === undefined) return lacking('goal that the recording misses');
+  return property === 'linearizability' && modelOf(protocol) === null ? lacking('model of the answers') : null;
+}
+
+function endingText(
+  ending: Ending,
+  { failure, steps }: Schedule,
+  run: ProtocolRun,
+  taken: number,
+  doubt: string | null,
+): string {
   const { verdict, outcome } = run;
   const all = taken === 1 ? 'the 1 step was taken' : `all ${formatQuantity(taken, 'step')} were taken`;
   const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} taken`;
@@ -101,12 +119,11 @@ function endingText(ending: Ending, { failure, steps }: Schedule, run: ProtocolR
     case 'another failure': {
       const found = verdict.state === 'violated' ? 'another violation came' : `work is left undone (${outcome.text})`;
       if (failure.kind === 'undone') return `${done}, and ${found}; the recording has a stall`;
-      return `${done}, and ${found}; the recording has ${violation === null ? 'no violation' : `${violation.property}: ${violation.text}`}`;
+      const shown = violation === null ? 'no violation' : `${violation.property}: ${violation.text}`;
+      return `${done}, and ${found}; the recording has ${shown}`;
     }
     case 'unknown':
-      return failure.kind === 'unknown' && verdict.state !== 'unknown'
-        ? `${done}, but the recording shows no failure to look for: ${failure.reason}`
-        : `${done}, but safety is unknown. So this run does not show that the bug is gone`;
+      return `${done}, but ${doubt ?? 'safety is unknown. So this run does not show that the bug is gone'}`;
     case 'gone':
       return failure.kind === 'none'
         ? `${done}; neither the recording nor this run has a failure`
@@ -114,8 +131,8 @@ function endingText(ending: Ending, { failure, steps }: Schedule, run: ProtocolR
   }
 }
 
-function notesOf({ protocol }: ProtocolSetup, schedule: Schedule, taker: StepTaker): readonly string[] {
-  const { failure, findings, configuration, steps } = schedule;
+function notesOf(schedule: Schedule, taker: StepTaker): readonly string[] {
+  const { configuration, steps } = schedule;
   const notes: string[] = [];
   const [preceded, ...others] = [...taker.precededSteps].filter((number) => number <= steps.length);
   if (preceded !== undefined)
@@ -130,13 +147,5 @@ function notesOf({ protocol }: ProtocolSetup, schedule: Schedule, taker: StepTak
         'random numbers than in the recording. The first ones are the recorded ones, and the order of the steps stays',
     );
   }
-  const { property = null, text = '' } = failure.kind === 'violation' ? failure.violation : {};
-  const wasInvariant = findings.some((each) => each.type === 'checks' && each.invariants.includes(text));
-  if (property === 'invariants' && wasInvariant && !Object.hasOwn(protocol.invariants ?? {}, text))
-    notes.push(`the protocol no longer has the invariant that the recording violates: ${text}`);
-  if (property === 'progress' && protocol.goal === undefined)
-    notes.push('the protocol no longer has the goal that the recording misses');
-  if (property === 'linearizability' && modelOf(protocol) === null)
-    notes.push('the protocol no longer has the model that the recording violates');
   return notes;
 }
