@@ -67,7 +67,7 @@ test('the dashboard opens before the first step, and each Right takes one', asyn
   const { header, story, type } = await openLock();
   expect(header()).toContain('step 0 of 6');
   await type('right');
-  expect(story()).toMatch(/step 1 of 6[\s\S]*n\d wakes on timer "want": sends ask/);
+  expect(story()).toMatch(/step 1 of 6[\s\S]*n\d wakes on timer "want"; sends ask/);
   await type('right', 'right', 'right', 'right');
   expect(header()).not.toContain('VIOLATED');
   await type('right');
@@ -96,6 +96,18 @@ test('the number of the step follows the keys that move by events', async () => 
   const { header, type } = await openLock();
   await type('.', '.');
   expect(header()).toContain('step 2 of 6');
+});
+
+test("the arrows take the same steps behind a node's page", async () => {
+  const { header, store, type } = await openLock();
+  await type('down', 'enter', 'right', 'right', 'right', 'left');
+  expect(header()).toContain('step 2 of 6');
+  expect(store.state.overlay?.type).toBe('node');
+});
+
+test('a protocol file that is typed at the prompt is not loaded', async () => {
+  const opened = await createTargetOpener(null, defaultOptions, installation).open({ type: 'play', scenario: file });
+  expect(opened).toMatchObject({ ok: false, reason: expect.stringContaining('name it on the command line') });
 });
 
 test('--record saves the run that sim --steps saves', async () => {

@@ -20,12 +20,14 @@ type LoadOptions = {
 
 export async function loadRun(name: string, options: LoadOptions, installation: Installation): Promise<LoadedRun> {
   if (!isProtocolFile(name)) return loadPreset(name, { ...installation, ...options });
-  if (!options.isNamed && !isExample(name))
-    return { ok: false, reason: `${name} is a program. To run it, name it on the command line` };
+  if (!options.isNamed && !isExample(name)) return { ok: false, reason: unnamedProgramText(name) };
   const path = options.isNamed ? protocolPathOf(name, installation) : examplePathOf(name, installation);
   const { openProtocolFile } = await import('../../protocols/own/commands/protocol-file.js');
   return openProtocolFile(name, path, options.overrides, options.seed ?? drawSeed(), options.steps);
 }
+
+export const unnamedProgramText = (name: string): string =>
+  `${name} is a program. To run it, name it on the command line`;
 
 /** A name such as examples/raft.mjs stands for our example, if the user has no such file. */
 export const protocolPathOf = (name: string, installation: Installation): string =>

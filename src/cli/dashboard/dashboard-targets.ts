@@ -3,7 +3,7 @@
  * broken version of Paxos.
  */
 import type { RuleMessageType } from '../../faults/settings.js';
-import { loadRun } from '../basics/load-run.js';
+import { loadRun, unnamedProgramText } from '../basics/load-run.js';
 import type { RunToStart } from '../basics/run-to-start.js';
 import { openRecording } from '../../recording/open.js';
 import { drawSeed } from '../../system/seed.js';
@@ -11,7 +11,7 @@ import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/runner.js';
 import type { Installation } from '../basics/installation.js';
 import { exitCodeWithRecording } from '../output/record-file.js';
-import { defaultSeed, overridesOf, type RunOptions } from '../basics/run-options.js';
+import { defaultSeed, isProtocolFile, overridesOf, type RunOptions } from '../basics/run-options.js';
 import { printNotice } from '../basics/say.js';
 import type { SimulationStart } from './simulation.js';
 import type { Session } from '../../schema/session.js';
@@ -121,6 +121,8 @@ export function createTargetOpener(
         case 'preset':
           return openPreset(to.name, to.isSimulated || options.sim === true, to.set ?? []);
         case 'play':
+          if (to.scenario !== null && isProtocolFile(to.scenario))
+            return { ok: false, reason: unnamedProgramText(to.scenario) };
           return (await import('../scenarios/open-playground.js')).openPlayground(to.scenario, installation);
         case 'step':
           return openStep(to.name, to.film);

@@ -4,6 +4,7 @@ import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
 import { findMoment, momentExamplesOf } from '../../views/diagram/moments.js';
 import { eventAtTypedTime } from '../state/clock.js';
 import type { RunFacts } from '../state/facts.js';
+import { stepGuide } from '../state/guide.js';
 import type { Direction } from '../state/list-window.js';
 import {
   followAllPanes,
@@ -47,7 +48,9 @@ const mayStep =
 
 const mayStepBack: Permission = (state, facts) =>
   mayStep(-1)(state, facts) ??
-  (facts.events.discarded === 0 && previousStepEnd(state, facts) === 0 ? 'This is the first step.' : null);
+  (!isOnSteps(state) && facts.events.discarded === 0 && previousStepEnd(state, facts) === 0
+    ? 'This is the first step.'
+    : null);
 
 const hintWhileStanding: KeyRow['currentHint'] = (_state, { cluster, viewedEvent, kind }) =>
   cluster.isPaused || viewedEvent !== null || kind === 'recorded' ? null : '';
@@ -246,6 +249,7 @@ export function returnToPresent(state: State): Transition {
 }
 
 function stepForward(state: State, facts: RunFacts): Transition {
+  if (isOnSteps(state)) return stepBehindPage(state, 1);
   if (canStepCluster(state, facts)) {
     const { state: next, commands } = stepCluster(state, facts);
     return transitionTo(next, ...stopIfRunning(facts), ...commands);
@@ -258,10 +262,16 @@ function stepForward(state: State, facts: RunFacts): Transition {
     : transitionTo(withShownEvent(state, null), ...stopIfRunning(facts));
 }
 
+/** The arrows keep to the steps of `--steps` while a page is open, too. The page stays. */
+function stepBehindPage(state: State, direction: Direction): Transition {
+  return transitionTo({ ...stepGuide(state, direction).state, overlay: state.overlay });
+}
+
 const previousStepEnd = (state: State, facts: RunFacts): number =>
   facts.events.steps.endBefore(currentEvent(state, facts));
 
 function stepBack(state: State, facts: RunFacts): Transition {
+  if (isOnSteps(state)) return stepBehindPage(state, -1);
   // Real processes may still be taking the step that Left is to undo.
   const mayBeStepping = facts.kind === 'live' && state.atEvent === null && facts.cluster.isPaused;
   return mayBeStepping ? transitionTo(state, { type: 'step-back' }) : goToPreviousStep(state, facts);

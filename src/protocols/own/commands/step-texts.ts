@@ -44,7 +44,7 @@ export function momentsOf(run: ProtocolRun, steps: readonly Step[], recordCounts
     const input = causeText(record, cause) ?? (done.length === 0 ? null : otherCauseText(record));
     if (input === null) return [];
     return [
-      `${naming.label(record.node)} ${input}${done.length === 0 ? ', and nothing changes' : `: ${done.join('; ')}`}.`,
+      `${naming.label(record.node)} ${input}${done.length === 0 ? ', and nothing changes' : `; ${done.join('; ')}`}.`,
     ];
   };
 
