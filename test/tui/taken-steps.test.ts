@@ -131,6 +131,12 @@ test.each([
   expect(store.facts.kind).toBe('simulated');
 });
 
+test('off the steps, the second row tells of a timer', async () => {
+  const { header, type } = await openLock();
+  await type('A', 'right');
+  expect(header()).toContain('n0 and n1 wake on their timers');
+});
+
 test('after leaving, the waiting messages and timers lead to the violation too', async () => {
   const { store, type } = await openLock();
   await type('right', 'right', 'A', 'right', 'right');

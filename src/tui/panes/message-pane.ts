@@ -134,7 +134,8 @@ function paintMessage(
   const { label: labelColumns, ballot: ballotColumns } = protocolScreenOf(facts).messageColumnWidths;
   const time = withTime ? `${dim(clockCell(facts, message.sentAtMs))} ` : '';
   // Messages of some hosted programs have no type.
-  const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth;
+  const gap = shown.ballot === '' && widthOf(shown.type) >= typeColumnWidth + ballotColumns ? ' ' : '';
+  const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth + gap.length;
   const fixed = (withTime ? 9 : 0) + 2 * labelColumns + 2 + ownTypeColumns + ballotColumns;
   const rest = Math.max(0, width - fixed);
   // Size the fate column ("delivered", "lost") first, since it matters most. The message's content gets the rest.
@@ -160,7 +161,7 @@ function paintMessage(
     bold(alignLeft(nodeLabelIn(facts, message.to), labelColumns)) +
     // If a message has no ballot, the message type may extend into the ballot column.
     (shown.ballot === ''
-      ? alignLeft(shown.type, ownTypeColumns + ballotColumns)
+      ? `${alignLeft(shown.type, ownTypeColumns + ballotColumns - gap.length)}${gap}`
       : alignLeft(shown.type, ownTypeColumns) + alignLeft(shown.ballot, ballotColumns)) +
     valueCell(values[0] ?? '', valueColumns) +
     messagePaint(state)(alignLeft(fates[0] ?? '', fateColumns));

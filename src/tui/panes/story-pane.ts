@@ -41,9 +41,12 @@ export function storyRowsOf(state: State): number {
 }
 
 /** The step's text, then the facts of the violation: in the evidence, at the end, and at the step that commits it. */
-function storyLines(guide: Guide, { columns, evidence }: State, facts: RunFacts, room: number): readonly string[] {
+function storyLines(guide: Guide, state: State, facts: RunFacts, room: number): readonly string[] {
+  const { columns, rows, evidence } = state;
   const { text = '', event = null } = guide.steps[guide.index] ?? {};
-  const lines = wrapped(text, columns);
+  // Without a frame, nothing else has room for the number of a recorded step.
+  const isNumbered = rows < framedRowsMin && guide.canBeLeft === true;
+  const lines = wrapped(isNumbered ? `${guidePlace(guide)}: ${text}` : text, columns);
   const violation = shownViolation(facts);
   if (violation === null) return lines;
   const proving = proofOf(violation);

@@ -45,6 +45,8 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun, namedSlot?:
   switch (change.type) {
     case 'starts':
       return ['the nodes start'];
+    case 'wakes':
+      return [who('wakes on a timer', 'wake on their timers')];
     case 'elects':
       return ['the nodes elect one of them to hand out the roles'];
     case 'elected':

@@ -23,7 +23,7 @@ type Report = { readonly from: NodeId; readonly vote: Proposal };
 export type Arrival = { readonly from: NodeId; readonly message: Message; readonly sent: Message | null };
 
 export type Change = Readonly<
-  | { type: 'starts' | 'elects' | 'elected' | 'misses-leader' | 'ends' | 'paused' | 'resumed' }
+  | { type: 'starts' | 'wakes' | 'elects' | 'elected' | 'misses-leader' | 'ends' | 'paused' | 'resumed' }
   | ({ type: 'receives' } & Arrival)
   | { type: 'resends'; message: Message }
   | { type: 'opens'; decree: number }
@@ -53,7 +53,7 @@ export type NewsItem = {
 /** Of all that one step changes, the last of these tells most. */
 // biome-ignore format: a list in one order reads best as a paragraph.
 const typesByRank: readonly Change['type'][] = [
-  'resends', 'receives', 'starts', 'elects', 'elected', 'opens', 'is-told', 'asks', 'submits', 'is-answered',
+  'wakes', 'resends', 'receives', 'starts', 'elects', 'elected', 'opens', 'is-told', 'asks', 'submits', 'is-answered',
   'serves-read', 'misses-leader', 'prepares', 'refuses', 'promises', 'backs-off', 'gives-up', 'proposes', 'votes',
   'counts', 'leads', 'adopts', 'faults', 'resumed', 'paused', 'ends', 'restarts',
 ];
@@ -160,7 +160,7 @@ export class News {
     } else if (input.type === 'timer' && resendTimers.has(input.timer.type)) {
       const message = messagesOf(effects).find(({ type }) => isPartOfWave(type));
       if (message !== undefined) best = { type: 'resends', message };
-    }
+    } else if (input.type === 'timer' && cluster.protocol === 'own') best = { type: 'wakes' };
     for (const effect of effects) {
       const change = this.#changeOfEffect(effect, record, cluster);
       if (change !== null && (best === null || rankOf(change) >= rankOf(best))) best = change;
