@@ -30,7 +30,9 @@ test('a failure is shrunk, and the printed commands repeat it and open it', asyn
     1,
     expect.stringMatching(/^seed 237 FAILED.*\nthe run is shrunk from \d+ to 7 steps/),
   ]);
-  expect(stdout).toMatch(/n\d {2}timer "election"\n.*state: role="candidate" term=1 votedFor=\d log=\[\] commit=0\n/);
+  expect(stdout).toMatch(
+    /n\d {2}timer "election"\n.*saves.*\n.*state: role="candidate" term=1 votedFor=\d log=\[\] commit=0\n/,
+  );
   const [, recording = ''] = /to watch this run: paxos-tui replay (\S+) --evidence\n$/.exec(stdout) ?? [];
   const [, command] = /repeat with: paxos-tui (.*)\)/.exec(stdout) ?? [];
   expect((await run(`check ${recording}`)).code).toBe(1);

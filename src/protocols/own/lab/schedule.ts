@@ -17,7 +17,7 @@ import { historyOf, type RecordedHistory } from './recorded-history.js';
 import { type Happening, type Result, type Step, stepsOf } from './steps.js';
 
 /** What a recording shows. If it is `unknown`, a run without a failure proves nothing. */
-export type RecordedFailure =
+type RecordedFailure =
   | { readonly kind: 'violation'; readonly violation: Violation }
   | { readonly kind: 'undone' }
   | { readonly kind: 'unknown'; readonly reason: string }
