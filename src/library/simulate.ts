@@ -16,7 +16,8 @@ import type { TraceRecord } from '../schema/trace.js';
 import { afterEscapedWork } from '../system/escaped-work.js';
 import { installApp, installAppModule } from '../system/user-app.js';
 import { requireUserModule, type UserModule } from '../system/user-module.js';
-import { runRepeatable, runUserCode } from '../system/user-code.js';
+import { runRepeatable } from '../system/app-calls.js';
+import { runUserCode } from '../system/user-code.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { printable } from '../views/words/printable.js';
 import {

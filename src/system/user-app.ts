@@ -5,16 +5,16 @@
 import { resolve } from 'node:path';
 import { userCodeLimitMs } from '../paxos/user-error.js';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
-import { callUserCode, runRepeatable } from './user-code.js';
+import { appCalls, runRepeatable } from './app-calls.js';
 import { importSameModule, type UserModule } from './user-module.js';
 
 type UserFile = { readonly path: string; readonly digests: UserModule['digests'] };
 
 /** `file` is null for a state machine that a program has passed to the library. */
 export function installApp(given: unknown, file: UserFile | null = null): void {
-  const problem = runRepeatable(() => stateMachineProblem(given, callUserCode), userCodeLimitMs);
+  const problem = runRepeatable(() => stateMachineProblem(given, appCalls), userCodeLimitMs);
   if (problem !== null) throw new Error(problem);
-  registerCustomApp({ stateMachine: given as UserStateMachine, file, callUserCode });
+  registerCustomApp({ stateMachine: given as UserStateMachine, file, calls: appCalls });
 }
 
 export const installAppModule = ({ main, digests }: UserModule, path: string): void =>

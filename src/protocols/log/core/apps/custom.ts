@@ -28,8 +28,13 @@ export type UserStateMachine = {
   readonly commands?: readonly string[];
 };
 
-/** Hands the lines that the call prints to `print`, and ends the run with `describe()` if it never returns. */
-type CallUserCode = <Result>(call: () => Result, print: (line: string) => void, describe: () => RunningCode) => Result;
+/** The way into a user's code, which keeps it from hanging and from writing to the terminal. */
+export type AppCalls = {
+  /** If the call never returns, the run ends with what `describe` says of it. */
+  call<Result>(call: () => Result, describe: () => RunningCode): Result;
+  /** Hands `print` the lines of the calls in `work`, which prints nothing itself. All other lines are dropped. */
+  printingTo<Result>(print: (line: string) => void, work: () => Result): Result;
+};
 
 type CustomApp = {
   readonly stateMachine: UserStateMachine;
@@ -38,7 +43,7 @@ type CustomApp = {
    * machine was passed through the library API.
    */
   readonly file: { readonly path: string; readonly digests: { readonly [path: string]: string } } | null;
-  readonly callUserCode: CallUserCode;
+  readonly calls: AppCalls;
 };
 
 type CalledApp = Omit<CustomApp, 'file'>;
@@ -72,30 +77,22 @@ export function watchCustomApp<Result>(seed: number, warn: (text: string) => voi
   }
 }
 
-const dropLine = (): void => {};
-/** The checker, the screens and the clients run copies of the state machine, whose lines nobody wants to see again. */
-let print: (line: string) => void = dropLine;
-
-/** What the state machine prints in this replica becomes lines of its steps. */
+/**
+ * What the state machine prints in this replica becomes lines of its steps. The checker, the screens and the clients
+ * run copies, whose lines nobody wants to see again.
+ */
 export function withPrintedLines(createReplica: () => Machine): Machine {
-  const printed = new PrintedLines();
-  const printing = <Result>(run: () => Result): Result => {
-    print = printed.add;
-    try {
-      return run();
-    } finally {
-      print = dropLine;
-    }
-  };
-  const replica = printing(createReplica);
-  return { ...replica, step: (input) => printed.before(printing(() => replica.step(input))) };
+  if (registered === null) return createReplica();
+  const [{ printingTo }, printed] = [registered.calls, new PrintedLines()];
+  const replica = printingTo(printed.add, createReplica);
+  return { ...replica, step: (input) => printed.before(printingTo(printed.add, () => replica.step(input))) };
 }
 
 /** Calls a function of the user. `given` describes its input. */
 function callUser<Result>(app: CalledApp, name: string, given: string | null, call: () => Result): Result {
   const what = `${name}() function`;
   try {
-    return app.callUserCode(call, print, () => ({ what, given }));
+    return app.calls.call(call, () => ({ what, given }));
   } catch (error) {
     throw new UserCodeError(userErrorText(what, error, given), { cause: error });
   }
@@ -110,10 +107,10 @@ export const custom: App<CustomState> = {
   create: () => ({ value: registered === null ? undefined : createState(registered) }),
   execute({ value }, command) {
     if (registered === null) return '';
-    const { stateMachine, callUserCode } = registered;
+    const { stateMachine, calls } = registered;
     const describe = (): RunningCode => ({ what: 'apply() function', given: givenCommand(command) });
     try {
-      return callUserCode(() => resultText(stateMachine.apply(value, command)), print, describe);
+      return calls.call(() => resultText(stateMachine.apply(value, command)), describe);
     } catch (error) {
       onApplyError?.(userErrorText('apply() function', error, givenCommand(command)));
       return resultText(`failed: ${errorMessageOf(error)}`);
@@ -163,14 +160,14 @@ const plainDataText = (state: unknown): string =>
  * Smoke-tests a user's state machine: applies its sample commands, and checks that the state survives a snapshot and
  * restore. Returns a description of the problem, or null if the test passes.
  */
-export function stateMachineProblem(given: unknown, callUserCode: CallUserCode): string | null {
+export function stateMachineProblem(given: unknown, calls: AppCalls): string | null {
   const { create, apply, snapshot, restore, commands = [] } = (given ?? {}) as Partial<UserStateMachine>;
   if (typeof create !== 'function' || typeof apply !== 'function')
     return 'expected a state machine with the functions create() and apply(state, command)';
   if (typeof snapshot !== typeof restore) return 'expected both snapshot(state) and restore(text), or neither';
   if (!Array.isArray(commands) || commands.some((command) => typeof command !== 'string'))
     return 'commands: expected an array of strings';
-  const app = { stateMachine: given as UserStateMachine, callUserCode };
+  const app = { stateMachine: given as UserStateMachine, calls };
   try {
     const state = createState(app);
     for (const command of commands) callUser(app, 'apply', givenCommand(command), () => apply(state, command));
