@@ -4,14 +4,12 @@
  */
 import { type RunningCode, unfinishedCallText, UserCodeError, userCodeLimitMs } from '../paxos/user-error.js';
 import type { AppCalls } from '../protocols/log/core/apps/custom.js';
-import { exitAsUncaught, watchCalls } from './call-watch.js';
+import { callWatched, silenceExit } from './call-watch.js';
 import { captureConsole, type Print } from './user-console.js';
-import { isDebugged, watchdog } from './watchdog.js';
+import { watchdog } from './watchdog.js';
 
 let describeRunning: (() => RunningCode) | null = null;
 let runningSinceMs = 0;
-let callNumber = 0;
-let watchedCall: Int32Array | null = null;
 let isInRepeatable = false;
 /** Null outside of `printingTo`. */
 let print: Print | null = null;
@@ -20,17 +18,12 @@ let releaseConsole: (() => void) | null = null;
 /** If a call never returns, `runRepeatable` throws. Outside of that, the process ends. */
 export const appCalls: AppCalls = {
   call(call, describe) {
-    if (!isInRepeatable && !isDebugged) watchedCall ??= watchCalls(userCodeLimitMs, endProcess);
-    const watched = isInRepeatable ? null : watchedCall;
     releaseConsole ??= captureConsole(print ?? (() => {}));
     describeRunning = describe;
-    callNumber = (callNumber % 1_000_000_000) + 1;
-    if (watched === null) runningSinceMs = performance.now();
-    else watched[0] = callNumber;
+    if (isInRepeatable) runningSinceMs = performance.now();
     try {
-      return call();
+      return isInRepeatable ? call() : callWatched(call, endProcess);
     } finally {
-      if (watched !== null) watched[0] = 0;
       describeRunning = null;
       // A capture takes longer than most commands, so one lasts through a step.
       if (print === null) endCapture();
@@ -55,7 +48,11 @@ function endCapture(): void {
 function endProcess(): void {
   if (describeRunning === null) return;
   endCapture();
-  exitAsUncaught(new UserCodeError(unfinishedCallText(describeRunning(), false)));
+  silenceExit();
+  const error = new UserCodeError(unfinishedCallText(describeRunning(), false));
+  // Each of our programs has its own way to leave after an error that nothing has caught.
+  if (!process.emit('uncaughtException', error)) process.stderr.write(`${error.message}\n`);
+  process.exit(1);
 }
 
 /** After so long, a call that waits without computing is as good as endless. */

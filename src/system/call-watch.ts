@@ -5,32 +5,48 @@
  */
 import { closeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
+import { userCodeLimitMs } from '../paxos/user-error.js';
+import { isDebugged } from './watchdog.js';
 
 type Watched = { readonly running: Int32Array; readonly limitMs: number; readonly alarm: string };
 
 const alarm = 'paxos-tui: endless call';
 
+let running: Int32Array | null = null;
+let callNumber = 0;
+let endProcess: (() => void) | null = null;
+
 /**
- * Returns a cell for the number of the running call, or 0. `onEndless` is called in the middle of a call that has taken
- * `limitMs`, and cannot return from that call. So it ends the process.
+ * `onEndless` is called in the middle of a call that has reached the limit, and cannot make that call return. So it
+ * must end the process.
  */
-export function watchCalls(limitMs: number, onEndless: () => void): Int32Array {
-  const running = new Int32Array(new SharedArrayBuffer(4));
-  Reflect.set(globalThis, Symbol.for(alarm), (call: number) => {
-    if (running[0] === call) onEndless();
-  });
-  const workerData: Watched = { running, limitMs, alarm };
-  new Worker(`(${watch})()`, { eval: true, workerData, execArgv: [], env: {} }).unref();
-  return running;
+export function callWatched<Result>(call: () => Result, onEndless: () => void): Result {
+  if (isDebugged) return call();
+  running ??= startWatcher();
+  callNumber = (callNumber % 1_000_000_000) + 1;
+  running[0] = callNumber;
+  endProcess = onEndless;
+  try {
+    return call();
+  } finally {
+    running[0] = 0;
+  }
 }
 
-/** Ends the process from within `onEndless`, as if nothing had caught the error. */
-export function exitAsUncaught(error: Error): never {
+/** For `onEndless`, once `process.exit` is the real one again. Node.js would print that it waits for a debugger. */
+export function silenceExit(): void {
   const { exit } = process;
-  // At the very end, Node.js would print that it waits for a debugger.
   process.exit = (code) => process.once('exit', () => closeSync(2)) && exit(code);
-  if (!process.emit('uncaughtException', error)) process.stderr.write(`${error.message}\n`);
-  return process.exit(1);
+}
+
+function startWatcher(): Int32Array {
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  Reflect.set(globalThis, Symbol.for(alarm), (call: number) => {
+    if (cell[0] === call) endProcess?.();
+  });
+  const workerData: Watched = { running: cell, limitMs: userCodeLimitMs, alarm };
+  new Worker(`(${watch})()`, { eval: true, workerData, execArgv: [], env: {} }).unref();
+  return cell;
 }
 
 /** Runs in the thread, as text: it can use nothing else of this file. */

@@ -1,5 +1,6 @@
 /** The one way to run a user's protocol, which must not hang, write to the terminal or leave work behind. */
 import { setUserCodeWatch, type UserCodeWatch } from '../paxos/user-code-watch.js';
+import { callWatched, silenceExit } from './call-watch.js';
 import { beginCall, endCall, watchForEscapes } from './escaped-work.js';
 import { inspectForPrivateFields } from './private-fields.js';
 import { captureConsole, type Print } from './user-console.js';
@@ -7,12 +8,34 @@ import { watchdog } from './watchdog.js';
 
 const watch: UserCodeWatch = { beginCall, endCall, hasPrivateFields: inspectForPrivateFields };
 
+type End = ReturnType<typeof watchdog>;
+
 /** Works like `watchdog`, and hands the lines that a step prints to `print`. */
-export function runUserCode(step: () => boolean, limitMs: number, print: Print): ReturnType<typeof watchdog> {
+export const runUserCode = (step: () => boolean, limitMs: number, print: Print): End =>
+  confined(print, () => watchdog(step, limitMs));
+
+/** A node that takes no more steps than these is spared the thread of `callWatched`. */
+let timeoutsLeft = 100;
+
+/** For a worker process, which takes one step at a time. A timeout for each would start a thread for each. */
+export function runUserStep(step: () => boolean, limitMs: number, print: Print, onEndless?: () => void): End {
+  if (onEndless === undefined || timeoutsLeft-- > 0) return runUserCode(step, limitMs, print);
+  return confined(print, (release) => {
+    const endProcess = (): void => {
+      release();
+      silenceExit();
+      onEndless();
+    };
+    while (callWatched(step, endProcess));
+    return 'done';
+  });
+}
+
+function confined(print: Print, run: (releaseConsole: () => void) => End): End {
   const release = captureConsole(print);
   const [endWatch, outerWatch] = [watchForEscapes(), setUserCodeWatch(watch)];
   try {
-    return watchdog(step, limitMs);
+    return run(release);
   } finally {
     setUserCodeWatch(outerWatch);
     endWatch();

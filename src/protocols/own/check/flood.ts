@@ -16,19 +16,23 @@ const advice = 'Use fewer nodes, or let them send less';
 export class FloodGauge {
   /** The messages and timers of each recent second of the trace. */
   readonly #counts = new Map<number, number>();
-  /** The messages on their way to each node. Those to a node that is down or paused are nobody's fault. */
+  /**
+   * The nodes' messages on their way to each receiver. Those to one that is down or paused are nobody's fault, and the
+   * repeated requests of our clients are not the protocol's.
+   */
   readonly #backlogs = new Map<NodeId, number>();
   readonly #absent = new Set<NodeId>();
   readonly #backlogMax: number;
 
-  constructor(nodeCount: number) {
+  constructor(private readonly nodeCount: number) {
     this.#backlogMax = Math.min(backlogMax, nodeCount * backlogPerNodeMax);
   }
 
   /** Returns a sentence if a limit is passed, else null. */
   fold(record: TraceRecord): string | null {
     if (record.kind === 'step') return this.#foldStep(record);
-    if (record.kind === 'fate' && (record.fate === 'lost' || record.fate === 'held')) this.#change(record.node, -1);
+    if (record.kind === 'fate' && (record.fate === 'lost' || record.fate === 'held'))
+      this.#change(record.message.from, record.node, -1);
     if (record.kind !== 'process') return null;
     const { subject, event } = record;
     if (event.type === 'exited' || event.type === 'paused') this.#absent.add(subject);
@@ -38,14 +42,14 @@ export class FloodGauge {
   }
 
   #foldStep({ node, input, effects, atMs }: StepRecord): string | null {
-    if (input.type === 'message') this.#change(node, -1);
+    if (input.type === 'message') this.#change(input.from, node, -1);
     const second = Math.floor(atMs / 1000);
     let count = this.#counts.get(second) ?? 0;
     for (const effect of effects) {
       if (effect.type === 'set-timer') count++;
       if (effect.type !== 'send') continue;
       count += effect.to.length;
-      for (const to of effect.to) if (!this.#absent.has(to)) this.#change(to, 1);
+      for (const to of effect.to) if (!this.#absent.has(to)) this.#change(node, to, 1);
     }
     this.#counts.set(second, count);
     for (const each of this.#counts.keys()) if (each <= second - windowSeconds) this.#counts.delete(each);
@@ -55,8 +59,8 @@ export class FloodGauge {
     return `there were over ${formatThousands(scheduledMax)} messages and timers within ${windowSeconds} s. ${advice}`;
   }
 
-  #change(node: NodeId, by: number): void {
-    this.#backlogs.set(node, (this.#backlogs.get(node) ?? 0) + by);
+  #change(from: NodeId, to: NodeId, by: number): void {
+    if (from < this.nodeCount) this.#backlogs.set(to, (this.#backlogs.get(to) ?? 0) + by);
   }
 }
 

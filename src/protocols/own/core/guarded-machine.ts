@@ -11,11 +11,13 @@ import type { NodeHost, UserProtocol } from './user-protocol.js';
 /**
  * Calls `step` until it returns false, and interrupts a call that takes over `limitMs` of real time. 'starved' means
  * that the interrupted call had hardly any processor time. `print` gets the lines that the code writes to the console.
+ * A worker may call `onEndless` in the middle of the call instead, which then has to end the process.
  */
 export type RunUserCode = (
   step: () => boolean,
   limitMs: number,
   print: (line: string) => void,
+  onEndless?: () => void,
 ) => 'done' | 'endless' | 'starved';
 
 export type NodeSurroundings = {
@@ -29,6 +31,8 @@ export function createGuardedMachine(protocol: UserProtocol, self: NodeId, aroun
   if (self >= protocol.nodes) return createProtocolClient(protocol, self);
   const machine = new ProtocolMachine(protocol, self, around.host);
   let isStopped = false;
+  const unfinishedText = (isStarved: boolean): string =>
+    unfinishedCallText(nodeCallText(machine.runningCall, self), isStarved);
   return {
     step(input) {
       if (isStopped) return [];
@@ -38,12 +42,9 @@ export function createGuardedMachine(protocol: UserProtocol, self: NodeId, aroun
         effects = machine.step(input);
         return false;
       };
-      const end = around.runUserCode(step, userCodeLimitMs, printed.add);
+      const end = around.runUserCode(step, userCodeLimitMs, printed.add, () => around.stop(unfinishedText(false)));
       // A process that is paused in the middle of a step may finish it before the interruption strikes.
-      const reason =
-        effects === undefined
-          ? unfinishedCallText(nodeCallText(machine.runningCall, self), end === 'starved')
-          : machine.unknownReason;
+      const reason = effects === undefined ? unfinishedText(end === 'starved') : machine.unknownReason;
       isStopped = reason !== null;
       if (reason !== null) around.stop(reason);
       return effects === undefined ? [] : printed.before(effects);

@@ -31,12 +31,24 @@ export function readClientMessage(body: string): ClientMessage | null {
   }
 }
 
-const retryMs = 100;
+const usualRetryMs = 100;
+
+/**
+ * A real node needs time for each request. If many clients repeated theirs faster than a busy machine can answer, no
+ * new request would get through. So together they repeat at most 40 a second.
+ */
+export const realRetryMsOf = (protocol: UserProtocol): number =>
+  Math.max(usualRetryMs, 25 * requestListsOf(protocol).length);
 
 /** The client waits so long before it sends the request at `index` of its list. */
 export type ClientWait = { readonly client: NodeId; readonly index: number; readonly waitMs: number };
 
-export function createProtocolClient(protocol: UserProtocol, self: NodeId, waits: readonly ClientWait[] = []): Machine {
+export function createProtocolClient(
+  protocol: UserProtocol,
+  self: NodeId,
+  waits: readonly ClientWait[] = [],
+  retryMs = usualRetryMs,
+): Machine {
   const [lists, nodeCount, client] = [requestListsOf(protocol), protocol.nodes, self - protocol.nodes];
   const firstId = firstIdOf(lists, client);
   /** The open request comes first. */

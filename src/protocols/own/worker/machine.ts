@@ -8,11 +8,12 @@ import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile, WorkerOptions } from '../../../schema/control.js';
 import { jsonBytesMax } from '../../../schema/wire/datagram.js';
 import { afterEscapedWork } from '../../../system/escaped-work.js';
-import { runUserCode } from '../../../system/user-code.js';
+import { runUserCode, runUserStep } from '../../../system/user-code.js';
 import { importSameModule } from '../../../system/user-module.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { createGuardedMachine } from '../core/guarded-machine.js';
+import { createProtocolClient, realRetryMsOf } from '../core/protocol-client.js';
 import { readProtocol } from '../core/read-protocol.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 
@@ -35,7 +36,10 @@ export async function createUserMachine(
   const protocol = await loadProtocol(file);
   if (protocol.nodes >= crowdNodesMin) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const stop = (reason: string): void => afterEscapedWork((late) => process.stop([reason, ...late].join('; ')));
-  const machine = createGuardedMachine(protocol, node, { host, runUserCode, stop });
+  const machine =
+    node >= protocol.nodes
+      ? createProtocolClient(protocol, node, [], realRetryMsOf(protocol))
+      : createGuardedMachine(protocol, node, { host, runUserCode: runUserStep, stop });
   return {
     needsOrderedLinks: assumptionsOf(protocol).orderedLinks,
     step(input) {
