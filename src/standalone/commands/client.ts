@@ -6,11 +6,12 @@ import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { loadClusterWithKey } from '../standalone.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
 import type { Installation } from '../../cli/basics/installation.js';
-import type { RunOptions } from '../../cli/basics/run-options.js';
+import { appArguments, type RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { readLines } from '../../system/input-lines.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { printable } from '../../views/words/printable.js';
+import { shellQuoted } from '../../views/words/words.js';
 import { isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
 import { clientExitCodes } from '../../cli/basics/exit-codes.js';
 import { reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
@@ -103,7 +104,7 @@ async function waitForOutcome(
     const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
     printNotice(
       `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
-        `check that a majority of the replicas are running, and that they use --app ${client.app}`,
+        `check that a majority of the replicas are running, and that they use ${shellQuoted(appArguments(client))}`,
     );
     return clientExitCodes.notInTime;
   }
