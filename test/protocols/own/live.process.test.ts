@@ -60,6 +60,12 @@ test.each([
   ['hides', onMessage('return [{ decide: () => id }]'), 4, 'decided a function, which paxos-tui cannot compare'],
   ['too-large', onMessage("return [{ send: 'x'.repeat(70_000), to: 0 }]"), 4, 'but a datagram holds only 65,453'],
   ['spins', onMessage('if (id === 0) for (;;);'), 4, 'your message() function of n0 did not return within 3 s'],
+  [
+    'spins-later',
+    onMessage('this.count = (this.count ?? 0) + 1; if (this.count > 200) for (;;); return [{ send: 1, to: id }]'),
+    4,
+    'did not return within 3 s (given 1 from n',
+  ],
 ])('%s: the live run and the check of its recording agree', async (name, text, code, words) => {
   writeFileSync(join(folder, `${name}.cjs`), `module.exports = ${text};`);
   const live = await run(`${name}.cjs`, '--headless', '--record', `${name}.ndjson`);

@@ -15,6 +15,8 @@ import { OrderSearch, type TimedEvent } from './order-search.js';
 type Alternatives = { readonly allowed: readonly string[]; readonly wasOnceRight: boolean };
 
 const triesMax = 300_000;
+/** For leaving out operations. A failure is explained anew in each of the many short runs that shrink it. */
+const triesPerEventMax = 1_000;
 /** A counter needs all of its increments, but the latest ones tell the story. */
 const operationsShownMax = 8;
 const allowedShownMax = 5;
@@ -23,6 +25,7 @@ const allowedShownMax = 5;
 export function* explainWrongAnswer(model: GuardedModel, history: readonly TimedEvent[]): Stepwise<ProtocolFinding> {
   model.allowWork(triesMax);
   const whole = yield* alternativesIn(model, history);
+  model.allowWork(Math.min(triesMax, triesPerEventMax * history.length));
   const wrongId = history.at(-1)?.id;
   let kept = history;
   for (let before = Number.POSITIVE_INFINITY; whole !== null && kept.length < before && model.hasWorkLeft; ) {
@@ -97,8 +100,14 @@ function* alternativesIn(model: GuardedModel, history: readonly TimedEvent[]): S
     throw error;
   }
   if (allowed.size === 0) return null;
-  return { allowed: [...allowed].sort(), wasOnceRight: yield* isGivenIn(states, model, call.operation, last.result) };
+  return {
+    allowed: [...allowed].sort(inNaturalOrder),
+    wasOnceRight: yield* isGivenIn(states, model, call.operation, last.result),
+  };
 }
+
+/** Numbers by their size, so that the few that are shown begin with the smallest. */
+const inNaturalOrder = (a: string, b: string): number => Number(a) - Number(b) || (a < b ? -1 : 1);
 
 function* isGivenIn(
   states: Iterable<string>,
