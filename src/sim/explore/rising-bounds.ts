@@ -5,7 +5,7 @@
  * it, so raising a bound repeats no work.
  *
  * The layer with the least work behind it goes on first, so cheap bounds are completed first. Most bugs need a little
- * of several resources, so a layer that uses much of one gets a smaller share of the work. So does a layer above an
+ * of several resources, so a layer that uses much, above all of one, gets a smaller share of the work. So does a layer above an
  * unfinished one, which cannot wait, since the one below may never end.
  */
 import { maxOf } from '../../collections/long-lists.js';
@@ -87,12 +87,12 @@ type Layer = {
 type LayerSet = { readonly layers: readonly Layer[]; states: number };
 
 /** One call of `advance` stays short, so that the caller can watch the time. */
-const statesPerAdvance = 16;
+const statesPerAdvance = 32;
 /** Work is counted in steps. A layer keeps its turn for so many. */
 const workPerTurn = 20_000;
 /** A layer above an unfinished one begins once that has done several times this work. */
-const headStart = 200_000;
-const sharePerHeight = 10;
+const headStart = 500_000;
+const slowdownPerHeight = 3;
 
 export const isWithin = (usage: Usage, bound: Usage): boolean =>
   usage.every((used, resource) => used <= (bound[resource] ?? 0));
@@ -224,7 +224,8 @@ export class RisingBounds<Step> {
         0,
       );
       if (this.#hasWork(layer)) {
-        const work = ((layer.workBelow + layer.work) * layer.weight + headStart) * sharePerHeight ** layer.height;
+        const work =
+          ((layer.workBelow + layer.work) * layer.weight + headStart) * (1 + slowdownPerHeight * layer.height);
         if (best === null || work < leastWork) [best, leastWork] = [layer, work];
       } else if (
         this.#open.every((other) => other === layer || other.isFinished || !isWithin(other.usage, layer.usage))
@@ -246,17 +247,25 @@ export class RisingBounds<Step> {
   #shardOf(layer: Layer): SearchShard {
     const lastFingerprint = new Int32Array(2);
     let keep: (next: Int32Array, findings: readonly never[]) => void = () => {};
+    let successor: Int32Array | null = null;
     const reach: Reach = (next) => {
+      successor = next;
       if (this.#admit(next, false)) keep(next, noFindings);
     };
     const space = {
       numbersPerState: this.space.numbersPerState,
       lastFingerprint,
-      fingerprint: (state: Int32Array) => this.#fingerprint(state, layer, lastFingerprint),
+      fingerprint: (state: Int32Array) => {
+        // A successor has just been hashed.
+        if (state !== successor) hashVector(state, this.#hash);
+        lastFingerprint[0] = (this.#hash[0] ?? 0) ^ layer.salt;
+        lastFingerprint[1] = this.#hash[1] ?? 0;
+      },
       expand: (state: Int32Array, _: number, visit: typeof keep) => {
         keep = visit;
         this.depth = Math.max(this.depth, layer.depth - 1);
-        this.#parent.set(lastFingerprint);
+        this.#parent[0] = lastFingerprint[0] ?? 0;
+        this.#parent[1] = lastFingerprint[1] ?? 0;
         this.#keepForAbove(layer, state, this.space.expand(state, noResource, reach));
       },
       canonicalize() {},
@@ -369,7 +378,7 @@ export class RisingBounds<Step> {
         id,
         usage,
         sum,
-        weight: maxOf(usage, 2) ** 3 / 8,
+        weight: (Math.max(sum, 1) * maxOf(usage, 2) ** 3) / 8,
         salt: finishHash(id),
         sources: [],
         above: [],

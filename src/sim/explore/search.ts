@@ -225,11 +225,8 @@ export function createShard(
     receptions[from]?.(batch);
     const { states } = batch;
     for (let at = 0; at < states.length; at += numbersPerState + numbersPerFingerprintPair) {
-      const [a = 0, b = 0, fromA = 0, fromB = 0] = states.subarray(
-        at + numbersPerState,
-        at + numbersPerState + numbersPerFingerprintPair,
-      );
-      keep(states, at, a, b, fromA, fromB);
+      const end = at + numbersPerState;
+      keep(states, at, states[end] ?? 0, states[end + 1] ?? 0, states[end + 2] ?? 0, states[end + 3] ?? 0);
     }
   };
   const answer = (asked: Fingerprint | null): ShardResult => ({

@@ -20,6 +20,7 @@ export type TableProtocol = {
   readonly nodes: number;
   readonly assumptions: Partial<Assumptions>;
   readonly clients: readonly (readonly string[])[];
+  readonly hasModel: boolean;
   /** Whether a node can have two timers at once. */
   readonly hasRivalTimers: boolean;
   /** Changes the node. `id` is that of a request. */
@@ -51,6 +52,7 @@ export function tableProtocolOf(seed: number, assumptions: Partial<Assumptions>)
     nodes,
     assumptions,
     clients: hasClients ? [['write'], ['read']] : [],
+    hasModel: hasClients && seed % 3 > 0,
     hasRivalTimers,
     react(self, node, input, id) {
       const { rise = 0, value = null, effects = [] } = rules.get(`${self} ${node.phase} ${input}`) ?? {};
@@ -122,7 +124,8 @@ export function userProtocolOf(table: TableProtocol, see: (all: readonly Shown[]
     paxosTuiFormat: 2,
     nodes: table.nodes,
     assumptions: table.assumptions,
-    ...(table.clients.length === 0 ? {} : { clients: table.clients, model }),
+    ...(table.clients.length === 0 ? {} : { clients: table.clients }),
+    ...(table.hasModel ? { model } : {}),
     create: (self: number, _nodes: readonly number[], disk: unknown) => ({
       phase: 0,
       value: 0,

@@ -152,7 +152,8 @@ export function searchSlowly(
             send(next, count + client, to, request);
           };
       for (const answer of world.answers.filter((each) => each.startsWith(`${client} `)))
-        yield (next) => next.history.push(`answer ${answer}`) > 0 && isLinearizable(next.history);
+        yield (next) =>
+          next.history.push(`answer ${answer}`) > 0 && (!protocol.hasModel || isLinearizable(next.history));
     }
   }
 

@@ -65,6 +65,8 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   /** Null if any timer may fire first. */
   readonly #timerOrder: TimerOrder | null;
   readonly #hasInvariants: boolean;
+  /** Without a model, all that an answer does is to let the client send its next request. That is an echo, too. */
+  readonly #answersAtOnce: boolean;
   readonly #sites: Site[] = [];
   readonly #siteIds = createVectorMap<number>(3);
   readonly #siteKey = new Int32Array(3);
@@ -96,6 +98,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
     this.#inboxes = new Inboxes(this.#assumptions, protocol.nodes, graph);
     this.#timerOrder = keepsTimerOrder ? new TimerOrder() : null;
     this.clients = new ClientStates(protocol, graph);
+    this.#answersAtOnce = this.#inboxes.onlyGrow && this.clients.model === null && this.clients.firstSends.length > 0;
     this.invariants = new InvariantCheck(protocol, graph);
     this.#hasInvariants = this.invariants.checks.invariantNames.length > 0;
     intern(this.#decisions, '', new Map());
@@ -164,15 +167,19 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   #moveClients(state: Int32Array, reach: Reach): void {
     for (const move of this.clients.movesOf(state[this.#nodeCount + 1] ?? 0)) {
       this.#begin(state, false);
-      this.#next[this.#nodeCount + 1] = move.next;
-      this.#taken[this.#takenCount++] = move;
-      this.#fault = move.fault;
-      this.#send(move.sends);
+      this.#moveClient(move);
       this.#end(reach);
     }
     if (state[this.#nodeCount + 2] === 0) return;
     this.#begin(state, false);
     this.#end(reach);
+  }
+
+  #moveClient(move: ClientMove): void {
+    this.#next[this.#nodeCount + 1] = move.next;
+    this.#taken[this.#takenCount++] = move;
+    this.#fault = move.fault;
+    this.#send(move.sends);
   }
 
   /** Only an invariant can tell a node that is down from a slow one. */
@@ -229,11 +236,13 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   #end(reach: Reach): void {
     const next = this.#next;
     const stirred = this.#stirred;
-    for (
-      let left = echoTurnsPerNodeMax * this.#nodeCount;
-      left > 0 && stirred.length > 0 && this.#fault === null;
-      left--
-    ) {
+    for (let left = echoTurnsPerNodeMax * this.#nodeCount; left > 0 && this.#fault === null; left--) {
+      while (this.#answersAtOnce) {
+        const [answer] = this.clients.movesOf(next[this.#nodeCount + 1] ?? 0);
+        if (answer === undefined) break;
+        this.#moveClient(answer);
+      }
+      if (stirred.length === 0) break;
       const id = next[stirred.pop() ?? 0] ?? 0;
       for (const echo of ((this.#sites[id] as Site).menu ?? this.#menuOf(id)).echoes)
         if (this.#send(echo.reaction.sends)) this.#taken[this.#takenCount++] = echo;
