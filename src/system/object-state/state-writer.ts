@@ -63,7 +63,7 @@ export class StateWriter {
       const hidden = hiding.length === 0 ? [] : this.#hidden.read(hiding, isThorough || isEarly);
       if ('name' in hidden)
         return { unreadable: `a function in "${hidden.name}" that shares its variables with others only at times` };
-      for (const [at, { object }] of hiding.entries()) text += this.#hiddenText(object, hidden[at] ?? null);
+      for (const [at, part] of hiding.entries()) text += this.#hiddenText(part, hidden[at] ?? null);
     }
     const arrow = parts.find(({ object }) => typeof object === 'function' && this.#hasUnseenThis(object));
     if (arrow === undefined) return { text };
@@ -130,12 +130,13 @@ export class StateWriter {
     return `v${object.byteOffset} ${object.byteLength} ${this.#reference(object.buffer, name, 'field')}`;
   }
 
-  #hiddenText(object: object, hidden: Hidden): string {
+  #hiddenText({ object, name: field }: Part, hidden: Hidden): string {
     if (hidden === null) return '';
     if ('object' in hidden) return `<${this.#numbers.get(object)}=${this.#numbers.get(hidden.object)}>`;
     this.#holder = object;
     const variables = hidden.own.map(
-      ([name, value]) => `${name}=${this.#reference(value, name, name[0] === '#' ? 'field' : 'variable')}`,
+      ([name, value]) =>
+        `${name}=${this.#reference(value, name[0] === '[' ? field : name, name[0] === '#' ? 'field' : 'variable')}`,
     );
     return `<${this.#numbers.get(object)} ${hidden.place} ${variables}>`;
   }

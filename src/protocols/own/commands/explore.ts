@@ -4,47 +4,33 @@ import { setImmediate as yieldToSignals } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
 import { type Interruption, reportInterruption, watchForInterruption } from '../../../cli/basics/interruption.js';
-import { defaultSeed, type RunOptions } from '../../../cli/basics/run-options.js';
-import { exitWithUsageError, printNotice } from '../../../cli/basics/say.js';
+import { defaultSeed } from '../../../cli/basics/run-options.js';
+import { exitWithUsageError } from '../../../cli/basics/say.js';
 import { createProgressLine } from '../../../cli/output/progress-line.js';
-import { exitCodeWithRecording } from '../../../cli/output/record-file.js';
 import { printLines } from '../../../cli/output/verdict-lines.js';
 import { errorMessageOf, unfinishedCallText, userCodeLimitMs } from '../../../paxos/user-error.js';
-import type { ExploreOptions } from '../../../sim/explore/explorer.js';
 import { sharedObjectsOf } from '../../../system/object-state/shared-objects.js';
 import { StateWriter } from '../../../system/object-state/state-writer.js';
 import { type OutsideReadings, watchOutsideReadings } from '../../../system/outside-readings.js';
 import { runUserCode } from '../../../system/user-code.js';
+import { captureConsole } from '../../../system/user-console.js';
 import { whyNotWritable } from '../../../system/writable.js';
 import { printable } from '../../../views/words/printable.js';
-import { formatCount, formatList, formatMegabytes, formatThousands, shellQuoted } from '../../../views/words/words.js';
-import { requestCountOf, requestListsOf } from '../core/client-requests.js';
-import { assumptionsOf } from '../core/assumptions.js';
-import { modelOf } from '../core/user-model.js';
-import { protocolWarnings } from '../core/user-protocol.js';
-import type { GivenBounds } from '../lab/explore/file-bounds.js';
+import { formatCount, formatMegabytes } from '../../../views/words/words.js';
+import type { UserProtocol } from '../core/user-protocol.js';
 import { FileSearch, type SearchEvent } from '../lab/explore/file-search.js';
-import { type ReplayedFind, replayFind } from '../lab/explore/replay-find.js';
+import { replayFind } from '../lab/explore/replay-find.js';
 import { noFaults } from '../lab/protocol-faults.js';
-import { assumptionNames } from '../view/own-protocol-words.js';
+import { type Ending, type FileExploreOptions, reportExploration } from './explore-report.js';
 import {
-  boundJson,
   boundText,
   countedBoundText,
   type ExploreEnd,
   type ExploreLimits,
-  type ExploreSummary,
-  leftOutOf,
-  summaryLines,
   timersOrderedText,
-  unconfirmedText,
 } from './explore-words.js';
 import { loadProtocol } from './load-protocol.js';
-import { printRun, printWarnings, type ProtocolJob, saveRun, setupOf, shrunkRunOf } from './protocol-report.js';
-
-/** `given` are the bounds of the command line. */
-export type FileExploreOptions = RunOptions &
-  Pick<ExploreOptions, 'statesMax' | 'out'> & { readonly timeLimit?: number; readonly given: GivenBounds };
+import { printWarnings, type ProtocolJob, setupOf } from './protocol-report.js';
 
 export const exploredBytesMax = 2_000_000_000;
 const defaultSeconds = 60;
@@ -52,8 +38,6 @@ const defaultSeconds = 60;
 const sliceMs = 80;
 /** After so many lines, a bound gets one only if the search has grown by a quarter. */
 const boundLinesMax = 60;
-
-type Ending = { readonly end: ExploreEnd; readonly reason?: string; readonly failure?: ReplayedFind };
 
 /** Resolves to the exit code. */
 export async function exploreProtocolFile(file: string, options: FileExploreOptions): Promise<number> {
@@ -65,16 +49,23 @@ export async function exploreProtocolFile(file: string, options: FileExploreOpti
     if (!loaded.ok) return exitWithUsageError(loaded.reason);
     const { protocol } = loaded;
     printWarnings(file, [...loaded.printed, ...loaded.warnings]);
-    let writer: StateWriter;
-    try {
-      writer = new StateWriter(sharedObjectsOf([protocol.create, protocol]));
-    } catch (error) {
-      const reason = errorMessageOf(error);
-      return exitWithUsageError(`"explore" reads your nodes with the inspector of Node.js, which failed: ${reason}`);
-    }
+    const writer = stateWriterOf(protocol);
+    if (typeof writer === 'string') return exitWithUsageError(writer);
     return await new FileExploration({ file, protocol, given: noFaults, options }, options, writer, readings).run();
   } finally {
     readings.close();
+  }
+}
+
+function stateWriterOf(protocol: UserProtocol): StateWriter | string {
+  // A node may keep a function of the console that it is given.
+  const release = captureConsole(() => {});
+  try {
+    return new StateWriter(sharedObjectsOf([protocol.create, protocol]));
+  } catch (error) {
+    return `"explore" reads your nodes with the inspector of Node.js, which failed: ${errorMessageOf(error)}`;
+  } finally {
+    release();
   }
 }
 
@@ -124,7 +115,13 @@ class FileExploration {
     }
     this.#progress.clear();
     const signal = this.#interruption.receivedSignal();
-    const code = signal === 'SIGPIPE' ? exitCodes.verdictUnknown : this.#report(ending);
+    const { job, options } = this;
+    const costs = {
+      seconds: (performance.now() - this.#startMs) / 1000,
+      bytes: Math.max(0, process.memoryUsage.rss() - this.#bytesAtStart),
+    };
+    const explored = { job, options, search: this.#search, limits: this.#limits, costs };
+    const code = signal === 'SIGPIPE' ? exitCodes.verdictUnknown : reportExploration(explored, ending);
     return ending.end === 'stopped' && signal !== null ? reportInterruption(signal) : code;
   }
 
@@ -210,105 +207,4 @@ class FileExploration {
     this.#progress.clear();
     printLines([line], this.options);
   }
-
-  #summaryOf({ end, reason, failure }: Ending): ExploreSummary {
-    const { graph, states, checked, unconfirmed } = this.#search;
-    const { protocol } = this.job;
-    const isVain = end === 'complete' && checked.length === 0;
-    const spoiled =
-      reason ??
-      failure?.run.verdict.unknown[0] ??
-      graph.doubt ??
-      (isVain && unconfirmed === null ? nothingCheckedText : null);
-    const unknown =
-      end === 'violated' ? null : (spoiled ?? (unconfirmed === null ? null : unconfirmedText(unconfirmed)));
-    return {
-      end: end === 'complete' && unknown !== null ? 'unknown' : end,
-      states,
-      given: this.options.given,
-      complete: spoiled === null && end !== 'violated' ? this.#search.largestBounds() : [],
-      unknown,
-      checked,
-      assumptions: assumptionNames(assumptionsOf(protocol)),
-      leftOut: leftOutOf({
-        hasDrawn: graph.hasDrawn,
-        hasInvariants: checked.includes('invariants'),
-        lacksModel: requestCountOf(requestListsOf(protocol)) > 0 && modelOf(protocol) === null,
-      }),
-    };
-  }
-
-  /** Prints the result. Returns the exit code. */
-  #report(ending: Ending): number {
-    const { job, options } = this;
-    const summary = this.#summaryOf(ending);
-    const { end, states } = summary;
-    const [seconds, bytes] = [
-      (performance.now() - this.#startMs) / 1000,
-      process.memoryUsage.rss() - this.#bytesAtStart,
-    ];
-    const shown = ending.failure === undefined ? null : this.#shownRunOf(ending.failure);
-    const saved = shown === null ? null : saveRun(job, shown);
-    printWarnings(job.file, new Set([...protocolWarnings(job.protocol), ...this.#search.graph.warnings]));
-    if (options.json === true) {
-      const { crashes, timeouts, timeoutsByName } = options.given;
-      const { steps, depth, frontier } = this.#search;
-      const violation =
-        shown && end === 'violated'
-          ? {
-              findings: shown.run.verdict.violations,
-              depth: shown.run.events,
-              recording: saved?.file ?? null,
-            }
-          : null;
-      const { complete, unknown, checked, assumptions, leftOut } = summary;
-      const bounds = { crashes, timeouts, timeoutsByName: Object.fromEntries(timeoutsByName) };
-      const counts = { states, depth, steps, frontier, bytes: Math.max(0, bytes), seconds, cores: 1 };
-      const claims = { complete: complete.map(boundJson), checked, assumptions, leftOut, unknown };
-      process.stdout.write(`${JSON.stringify({ end, file: job.file, bounds, ...counts, ...claims, violation })}\n`);
-    } else if (shown === null) printLines(summaryLines(summary, this.#limits), options);
-    else {
-      const what = end === 'violated' ? 'a violation' : 'a run that cannot be judged';
-      this.#print(`found ${what} after ${formatCount(states, 'state')}`);
-      printRun(job, shown, saved?.file ?? null);
-    }
-    if (shown === null) this.#tellOfIdleOptions(end);
-    printNotice(`${formatThousands(this.#search.steps)} steps in ${seconds.toFixed(1)} s, on 1 core`);
-    const code =
-      end === 'complete'
-        ? exitCodes.success
-        : end === 'violated'
-          ? exitCodes.propertyViolated
-          : exitCodes.verdictUnknown;
-    return exitCodeWithRecording(saved?.problem ?? null, code);
-  }
-
-  #shownRunOf({ run, setup }: ReplayedFind) {
-    const { crashes, timeouts, timeoutsByName } = this.options.given;
-    const timers = [
-      ...(timeouts === null ? [] : [`${timeouts}`]),
-      ...[...timeoutsByName].map((bound) => bound.join('=')),
-    ];
-    const bounds = [
-      ...(crashes === null ? [] : ['--crash', `${crashes}`]),
-      ...timers.flatMap((each) => ['--timers', each]),
-    ];
-    const command = `paxos-tui ${shellQuoted(['explore', this.job.file, ...bounds])}`;
-    return { ...shrunkRunOf(this.job, defaultSeed, 'strokes', run, setup), command };
-  }
-
-  #tellOfIdleOptions(end: ExploreEnd): void {
-    const { given, out, record } = this.options;
-    const { seenNames, given: possible } = this.#search.bounds;
-    if ((given.crashes ?? 0) > (possible.crashes ?? 0))
-      printNotice("--crash has no effect: the protocol's assumptions let no node crash");
-    const names = formatList([...seenNames].slice(0, 10).map((name) => JSON.stringify(name)));
-    for (const name of given.timeoutsByName.keys())
-      if (!seenNames.has(name) && end !== 'unknown')
-        printNotice(`--timers ${name}=... had no effect: no node set such a timer${names && `, only ${names}`}`);
-    for (const file of [out, record]) if (file !== undefined) printNotice(`there is no failing run to save in ${file}`);
-  }
 }
-
-const nothingCheckedText =
-  'nothing was checked: no node decided anything, no model judged an answer, and the protocol exports no invariants';

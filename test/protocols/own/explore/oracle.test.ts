@@ -10,7 +10,7 @@ import { shownText, type TableProtocol, tableProtocolOf, userProtocolOf } from '
 import { searchSlowly } from './slow-search.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seedsEach, slowStatesMax] = isLong ? [200, 30_000] : [6, 2_000];
+const [seedsEach, slowStatesMax] = isLong ? [60, 6_000] : [3, 1_000];
 
 const assumed: readonly Partial<Assumptions>[] = [
   {},

@@ -5,6 +5,7 @@
  * An echo is a step that only sends. If no message ever leaves an inbox, taking it at once rules out no other step.
  * So all echoes follow each step, and cost no states.
  */
+import { pushAll } from '../../../../collections/long-lists.js';
 import { type NodeId, nodeId } from '../../../../paxos/ballot.js';
 import type { Assumptions } from '../../../../paxos/settings/assumptions.js';
 import { createInternTable, createPairMap, createVectorMap, intern, itemOf } from '../../../../sim/explore/intern.js';
@@ -16,12 +17,19 @@ import { type ClientMove, ClientStates, clientsAtStart } from './client-states.j
 import { clientRetryName, crashResource, type FileBounds } from './file-bounds.js';
 import { emptyInbox, Inboxes } from './inboxes.js';
 import { InvariantCheck } from './invariant-check.js';
-import { hasSameOutput, type Local, type NodeGraph, type Reaction, type SentInput } from './node-graph.js';
+import {
+  hasSameOutput,
+  type Local,
+  type NodeGraph,
+  type NodeInput,
+  type Reaction,
+  type SentInput,
+} from './node-graph.js';
 import { noTimers, TimerOrder } from './timer-order.js';
 
 /** A step of a node. A start that is not the first follows a crash. */
 export type NodeMove = {
-  readonly type: 'step' | 'echo';
+  readonly type: 'step';
   readonly reaction: Reaction;
   /** The node's site afterwards, before its messages are sent. */
   readonly site: number;
@@ -30,12 +38,13 @@ export type NodeMove = {
   readonly passed: number;
 };
 
+export type Echo = { readonly type: 'echo'; readonly reaction: Reaction };
+
 /** After a `stop`, the node stays down. One that restarts later is the same as a slow one that crashes then. */
-export type ClusterMove = NodeMove | ClientMove | { readonly type: 'stop'; readonly node: NodeId };
+export type ClusterMove = NodeMove | Echo | ClientMove | { readonly type: 'stop'; readonly node: NodeId };
 
 type Menu = {
   readonly moves: readonly NodeMove[];
-  readonly echoes: readonly NodeMove[];
   /** A step that changes nothing. After another node has stopped, even that has the invariants checked. */
   readonly idle: NodeMove | null;
   readonly resources: number;
@@ -47,12 +56,14 @@ type Site = {
   readonly zone: number;
   readonly isDown: boolean;
   menu: Menu | null;
+  echoes: readonly Echo[] | null;
   restarts: readonly NodeMove[] | null;
 };
 
-const emptyMenu: Menu = { moves: [], echoes: [], idle: null, resources: 0 };
-/** Echoes can cause each other without end. After so many turns of a node, the flag of the state puts off the rest. */
-const echoTurnsPerNodeMax = 20;
+const emptyMenu: Menu = { moves: [], idle: null, resources: 0 };
+const noEchoes: readonly Echo[] = [];
+/** Echoes can cause each other without end. After so many turns for each node, the state's flag puts off the rest. */
+const echoTurnsPerNodeMax = 40;
 
 export class ClusterSpace implements ResourceSpace<ClusterMove> {
   readonly numbersPerState: number;
@@ -81,8 +92,10 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   #fault: string | null = null;
   #hasNodeStepped = false;
   #downCount = 0;
-  /** The nodes whose echoes are due. */
-  readonly #stirred: number[] = [];
+  /** The nodes whose state has changed, and the new messages. Their echoes are due. */
+  readonly #stirred: (number | SentInput)[] = [];
+  readonly #echoLists: (readonly Echo[])[] = [noEchoes];
+  readonly #echoesByInput = createPairMap();
 
   constructor(
     protocol: UserProtocol,
@@ -242,9 +255,12 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
         if (answer === undefined) break;
         this.#moveClient(answer);
       }
-      if (stirred.length === 0) break;
-      const id = next[stirred.pop() ?? 0] ?? 0;
-      for (const echo of ((this.#sites[id] as Site).menu ?? this.#menuOf(id)).echoes)
+      const cause = stirred.pop();
+      if (cause === undefined) break;
+      const site = this.#siteOf(next, typeof cause === 'number' ? cause : cause.to);
+      for (const echo of typeof cause === 'number'
+        ? (site.echoes ?? this.#allEchoesOf(site))
+        : this.#echoesOf(site.local, cause))
         if (this.#send(echo.reaction.sends)) this.#taken[this.#takenCount++] = echo;
     }
     next[this.#nodeCount + 2] = stirred.length === 0 ? 0 : 1;
@@ -252,8 +268,34 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
     reach(next);
   }
 
-  #stir(node: number): void {
-    if (this.#inboxes.onlyGrow && !this.#stirred.includes(node)) this.#stirred.push(node);
+  #stir(cause: number | SentInput): void {
+    if (this.#inboxes.onlyGrow) this.#stirred.push(cause);
+  }
+
+  #allEchoesOf(site: Site): readonly Echo[] {
+    const { local, inbox } = site;
+    const echoes: Echo[] = [];
+    for (const { input } of this.#inboxes.arrivalsOf(inbox)) pushAll(echoes, this.#echoesOf(local, input));
+    for (const name of this.#timerOrder === null ? local.timers : [])
+      pushAll(echoes, this.#echoesOf(local, this.graph.timerInput(name)));
+    site.echoes = echoes.length === 0 ? noEchoes : echoes.slice();
+    return site.echoes;
+  }
+
+  #echoesOf(local: Local, input: NodeInput): readonly Echo[] {
+    const known = this.#echoesByInput.get(local.id, input.id);
+    if (known >= 0) return this.#echoLists[known] ?? noEchoes;
+    const reactions = this.graph.reactionsOf(local, input).filter((reaction) => this.#isEcho(reaction));
+    const echoes = reactions.map((reaction): Echo => ({ type: 'echo', reaction }));
+    this.#echoesByInput.add(local.id, input.id, echoes.length === 0 ? 0 : this.#echoLists.push(echoes) - 1);
+    return echoes;
+  }
+
+  #isEcho(reaction: Reaction): boolean {
+    const { input, sends, timerChanges } = reaction;
+    if (!this.#inboxes.onlyGrow || sends.length === 0 || !isQuiet(reaction)) return false;
+    if (this.#timerOrder !== null) return input.type !== 'timer' && timerChanges.length === 0;
+    return input.type !== 'timer' || !this.bounds.isGiven(input.name);
   }
 
   /** Returns whether any of the messages is new. */
@@ -268,7 +310,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
       if (after === before) continue;
       next[part] = after;
       isNew = true;
-      if (!isAnswer) this.#stir(part);
+      if (!isAnswer) this.#stir(message);
     }
     return isNew;
   }
@@ -308,7 +350,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   #menuOf(id: number): Menu {
     const site = this.#sites[id] as Site;
     const { local, inbox, zone } = site;
-    const [moves, echoes]: [NodeMove[], NodeMove[]] = [[], []];
+    const moves: NodeMove[] = [];
     let idle: NodeMove | null = null;
     const offer = (
       reaction: Reaction,
@@ -317,18 +359,18 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
       isAwaited: boolean,
       timer: string | null,
     ): void => {
-      const { sends, decisions, fault } = reaction;
-      const isQuiet = reaction.target === local && decisions.length === 0 && fault === null;
+      const { sends } = reaction;
       // A timeout that only sends again counts if its bound is given, or if the copies can pile up.
       const pilesUp = !this.#inboxes.onlyGrow && sends.some(({ to }) => to < this.#nodeCount);
-      const isCounted = timer !== null && (!isQuiet || pilesUp || this.bounds.isGiven(timer));
-      for (const after of this.#sitesAfter(reaction, left, zone)) {
-        const isStill = isQuiet && (this.#sites[after] as Site).zone === zone;
+      const isCounted = timer !== null && (!isQuiet(reaction) || pilesUp || this.bounds.isGiven(timer));
+      // Most inputs change nothing at all.
+      const keepsSite = reaction.target === local && left === inbox && this.#timerOrder === null;
+      for (const after of keepsSite ? [id] : this.#sitesAfter(reaction, left, zone)) {
+        const isStill = isQuiet(reaction) && (this.#sites[after] as Site).zone === zone;
         if (isStill && !isCounted) idle ??= { type: 'step', reaction, site: after, resource: noResource, passed };
-        if (isStill && sends.length === 0 && !isAwaited && !isCounted) continue;
+        if ((isStill && sends.length === 0 && !isAwaited && !isCounted) || this.#isEcho(reaction)) continue;
         const resource = isCounted ? this.bounds.resourceOf(timer) : noResource;
-        const isEcho = isStill && !isCounted && this.#inboxes.onlyGrow;
-        addMove(isEcho ? echoes : moves, { type: isEcho ? 'echo' : 'step', reaction, site: after, resource, passed });
+        addMove(moves, { type: 'step', reaction, site: after, resource, passed });
       }
     };
     for (const { input, inbox: left, passed, isAwaited, isRetry } of this.#inboxes.arrivalsOf(inbox)) {
@@ -343,7 +385,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
         offer(reaction, inbox, 0, false, name);
     }
     const resources = moves.reduce((bits, { resource }) => (resource < 0 ? bits : bits | (1 << resource)), 0);
-    site.menu = { moves: compact(moves), echoes: compact(echoes), idle, resources };
+    site.menu = { moves: compact(moves), idle, resources };
     return site.menu;
   }
 
@@ -364,11 +406,24 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
     key[2] = zone;
     const known = this.#siteIds.get(key);
     if (known !== undefined) return known;
-    const id = this.#sites.push({ local, inbox, zone, isDown, menu: isDown ? emptyMenu : null, restarts: null }) - 1;
+    const id =
+      this.#sites.push({
+        local,
+        inbox,
+        zone,
+        isDown,
+        menu: isDown ? emptyMenu : null,
+        echoes: isDown ? noEchoes : null,
+        restarts: null,
+      }) - 1;
     this.#siteIds.add(key, id);
     return id;
   }
 }
+
+/** Whether the step does nothing but send, and set timers anew. */
+const isQuiet = ({ source, target, decisions, fault }: Reaction): boolean =>
+  target === source && decisions.length === 0 && fault === null;
 
 /** Reactions to one input may differ only in the delay of a timer, which the site may not tell. */
 function addMove(moves: NodeMove[], move: NodeMove): void {

@@ -152,8 +152,8 @@ export class NodeGraph {
 
   /** Returns one reaction for each outcome that the random numbers can give. */
   reactionsOf(source: Local, input: NodeInput): readonly Reaction[] {
-    const known = this.#results[this.#resultsByInput.get(source.id, input.id)];
-    if (known !== undefined) return known;
+    const known = this.#resultsByInput.get(source.id, input.id);
+    if (known >= 0) return this.#results[known] ?? none;
     const reactions: Reaction[] = [];
     const untried = [none as readonly number[]];
     for (const wanted of untried) {

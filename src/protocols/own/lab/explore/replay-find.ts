@@ -15,7 +15,7 @@ import { type ProtocolRun, type ProtocolSetup, runOnStage } from '../run-protoco
 import type { StageOptions } from '../stage.js';
 import { bodyOf } from '../steps.js';
 import { type ClientMove, doClientsWait } from './client-states.js';
-import type { ClusterMove, NodeMove } from './cluster-space.js';
+import type { ClusterMove, Echo, NodeMove } from './cluster-space.js';
 import type { SentInput } from './node-graph.js';
 
 /** `setup` has the run's random numbers, for those who shrink it. */
@@ -122,7 +122,7 @@ class Replay {
     }
   }
 
-  *#moveNode(stage: ManualStage, move: NodeMove): Generator<void, void> {
+  *#moveNode(stage: ManualStage, move: NodeMove | Echo): Generator<void, void> {
     const { input, source } = move.reaction;
     if (input.type === 'start') yield this.#take(stage, move, () => stage.crash(source.node));
     else if (input.type === 'timer') {
@@ -130,7 +130,7 @@ class Replay {
       if (timer !== undefined) yield this.#take(stage, move, () => stage.fire(timer));
     } else {
       if (input.from >= this.setup.protocol.nodes) yield* this.#retry(stage, input, 1);
-      yield* this.#deliver(stage, move, input, move.passed);
+      yield* this.#deliver(stage, move, input, move.type === 'step' ? move.passed : 0);
     }
   }
 
@@ -165,7 +165,12 @@ class Replay {
     }
   }
 
-  *#deliver(stage: ManualStage, move: NodeMove | null, message: SentInput, passed: number): Generator<void, void> {
+  *#deliver(
+    stage: ManualStage,
+    move: NodeMove | Echo | null,
+    message: SentInput,
+    passed: number,
+  ): Generator<void, void> {
     const copies = this.#copiesOf(stage, message);
     const last = copies[passed] ?? copies.at(-1);
     for (const datagram of last === undefined ? [] : stage.arrivalsUpTo(last))
@@ -193,7 +198,7 @@ class Replay {
   }
 
   /** `move` is null for a step that only the stage needs. */
-  #take(stage: ManualStage, move: NodeMove | null, act: () => void): void {
+  #take(stage: ManualStage, move: NodeMove | Echo | null, act: () => void): void {
     this.#wantedRandoms.clear();
     this.#move = move;
     if (move !== null) {

@@ -1,0 +1,77 @@
+/** The shortcuts with which the state of a node is read must not hide a change. */
+import { expect, test } from 'vitest';
+import { assignedNamesOf, mayCaptureThis } from '../../src/system/object-state/function-text.js';
+import { sharedObjectsOf } from '../../src/system/object-state/shared-objects.js';
+import { StateWriter } from '../../src/system/object-state/state-writer.js';
+
+test.each([
+  'x = 1',
+  '(x) ??= 1',
+  'x >>>= 1',
+  'x++',
+  '-- (x)',
+  'x /* why */ = 1',
+  '[a, ...x] = b',
+  '({ a: { x } } = b)',
+  "[x, a = ']'] = b",
+  'for (x of a);',
+  'for ([x] of a);',
+  'eval(a)',
+])('%s may assign to x', (text) => {
+  expect(assignedNamesOf(text) ?? ['x']).toContain('x');
+});
+
+test.each(['x === 1', 'x <= 1', 'a.x = x', 'this.a[x] = 1', '[this.x, this.a] = [x, 1]', 'x => x + 1', 'ax = 1'])(
+  '%s does not assign to x',
+  (text) => expect(assignedNamesOf(text)).not.toContain('x'),
+);
+
+test.each([
+  ['() => this.a', true],
+  ['a => f(this)', true],
+  ['() => this instanceof A', true],
+  ['a() { return this.a; }', false],
+  ['() => { /* not this. */ return "this"; }', false],
+])('%s captures this: %s', (text, captures) => expect(mayCaptureThis(text)).toBe(captures));
+
+/** Returns a writer that has left its first, thorough writings behind. */
+function seasonedWriter(create: () => object): StateWriter {
+  const writer = new StateWriter(sharedObjectsOf([create], 1));
+  for (let writing = 0; writing < 60; writing++) writer.write(create(), [], false);
+  return writer;
+}
+
+function createCounter() {
+  let count = 0;
+  return { read: () => count, raise: () => ++count };
+}
+
+test('a variable that only a later method changes is still seen', () => {
+  const writer = seasonedWriter(createCounter);
+  const counter = createCounter();
+  writer.noteStart(counter, [], 'start');
+  const before = writer.write(counter, [], false);
+  expect(writer.write(createCounter(), [], true)).toEqual(before);
+  counter.raise();
+  expect(writer.write(counter, [], false)).not.toEqual(before);
+});
+
+test('methods that only seemed to share their variables are refused', () => {
+  const create = () => ({ read: createCounter().read, raise: createCounter().raise });
+  const writer = seasonedWriter(create);
+  const mixed = create();
+  mixed.raise();
+  expect(writer.write(mixed, [], true)).toEqual({ unreadable: expect.stringContaining('only at times') });
+});
+
+const createReader = (list: number[] = []) => ({ read: () => list });
+
+test('a constant that differs between two starts is seen', () => {
+  const writer = seasonedWriter(createReader);
+  const texts = [[1], [2]].map((list) => {
+    const node = createReader(list);
+    writer.noteStart(node, [list], 'start');
+    return writer.write(node, [], false);
+  });
+  expect(texts[0]).not.toEqual(texts[1]);
+});
