@@ -14,6 +14,9 @@ export class LeftWork {
   readonly #openRequests = new Map<NodeId, Set<number>>();
   /** A restarted client of a user's protocol repeats the requests that were answered before. */
   readonly #answeredIds = new Set<number>();
+  /** Typed requests wait behind those, and have the ids after the file's. */
+  readonly #typedCounts = new Map<NodeId, number>();
+  #fileRequests = 0;
   #decree = 0;
   readonly #knownDecrees = new Map<NodeId, Set<number>>();
   readonly #appliedCounts = new Map<NodeId, number>();
@@ -28,6 +31,7 @@ export class LeftWork {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') this.#lagMaxMs *= paces[record.preset.pace].timeScale;
     if (record.kind === 'step') this.#foldStep(record);
+    if (record.kind === 'finding' && record.finding.type === 'checks') this.#fileRequests = record.finding.requests;
     if (record.kind === 'decree') this.#decree = record.decree;
     if (record.kind !== 'process') return;
     if (record.event.type === 'spawned') this.#dead.delete(record.subject);
@@ -35,6 +39,7 @@ export class LeftWork {
     this.#dead.add(record.subject);
     this.hasLostRequest ||= (this.#openRequests.get(record.subject)?.size ?? 0) > 0;
     this.#openRequests.delete(record.subject);
+    this.#typedCounts.delete(record.subject);
   }
 
   /** Names something that a living node has not done, or returns null. */
@@ -43,7 +48,10 @@ export class LeftWork {
     const living = (nodes: readonly NodeId[]): readonly NodeId[] => nodes.filter((node) => !this.#dead.has(node));
     for (const [node, open] of this.#openRequests)
       if ([...open].some((id) => !this.#answeredIds.has(id))) return `node ${node} has an open request`;
-    if (guests !== undefined) return null;
+    if (guests !== undefined) {
+      const [node] = [...this.#typedCounts].find(([, count]) => count > 0) ?? [];
+      return node === undefined ? null : `node ${node} has a typed request left`;
+    }
     if (log === undefined) {
       const node = living([...learners, ...clients]).find((each) => !this.#knownDecrees.get(each)?.has(this.#decree));
       return node === undefined ? null : `node ${node} does not know decree ${this.#decree}`;
@@ -64,6 +72,8 @@ export class LeftWork {
       // A learner prints all values again.
       if (this.layout.multicast !== undefined) this.#appliedCounts.delete(node);
     }
+    const answered = effects.filter((each) => each.type === 'respond' && each.sequence >= this.#fileRequests).length;
+    this.#typedCounts.set(node, (this.#typedCounts.get(node) ?? 0) + Number(input.type === 'propose') - answered);
     for (const effect of effects) {
       if (effect.type === 'invoke') this.#openRequests.get(node)?.add(effect.sequence);
       if (effect.type === 'respond') this.#openRequests.get(node)?.delete(effect.sequence);

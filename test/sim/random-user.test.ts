@@ -36,6 +36,12 @@ test.each(parts)('users %i..%i see no violation, get their work done, and save t
   if (last - first >= 39) expect([...tried]).toEqual(expect.arrayContaining([...targets, ...kinds, ...more]));
 });
 
+test('a typed request that waits behind a repeated one is work that is left', async () => {
+  const { problem, kinds } = await visit(1462, folder);
+  expect(problem).toBeNull();
+  expect(kinds).toContain('not judged');
+});
+
 test('a random user notices a broken version', async () => {
   const problems: (string | null)[] = [];
   for (let seed = targets.indexOf('run2'); seed < 80; seed += targets.length)
