@@ -160,7 +160,7 @@ describe('a run with heartbeats', () => {
 
   test('that stalls ends with its last change, and each step that repeats', () => {
     const lines = withoutTimes(squeezed(stepLines({ run, shrunk: null }, false)));
-    const last = lines.slice(lines.indexOf('n1 state: isAngry=true') + 1);
+    const last = lines.slice(lines.indexOf('n1 state: isAngry=true <- its last change') + 1);
     expect(last[0]).toMatch(/^after this, no node changes its state\. Until 10\.000 s/);
     expect(
       last

@@ -1,8 +1,9 @@
 /** The lines in which `sim` prints a run of a user's protocol, and what it leaves out of a long one. */
 import { createTrafficFormatter } from '../../../cli/prove/traffic-lines.js';
 import type { Effect } from '../../../paxos/effect.js';
-import type { TraceRecord } from '../../../schema/trace.js';
+import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { secondsOf } from '../../../sim/traffic-words.js';
+import { hasEffect } from '../../../views/trace/step.js';
 import { formatQuantity, formatThousands } from '../../../views/words/words.js';
 import type { ProtocolRun } from '../lab/run-protocol.js';
 import { OwnTrafficWords, type Shrinking } from '../lab/traffic-words.js';
@@ -32,8 +33,10 @@ export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFo
   const shrunk = given ?? (numbers === undefined ? null : { isByHand: true });
   const traffic = createTrafficFormatter(new OwnTrafficWords(run, shrunk, numbers));
   const width = numbers === undefined ? 0 : `${numbers.size}.`.length + 1;
+  const lastChanges = new Set<TraceRecord>(isStalled(run) ? lastChangesOf(run.records).values() : []);
   const all = run.records.map((record): Printed => {
-    const [texts, number] = [traffic.formatRecord(record), numbers?.get(record)];
+    const [texts, number] = [[...traffic.formatRecord(record)], numbers?.get(record)];
+    if (lastChanges.has(record) && texts.length > 0) texts.push(`${texts.pop()}  <- its last change`);
     const marks = [number === undefined ? '' : `${number}.`];
     return { record, texts, lines: texts.map((text, index) => `${(marks[index] ?? '').padStart(width)}${text}`) };
   });
@@ -44,7 +47,12 @@ export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFo
     : all.length;
   const busy = linesOf(all.slice(byHand, idleFrom));
   const isWhole = isAskedFor && shrunk === null && !run.isCutOff;
-  return [...linesOf(all.slice(0, byHand)), ...(isWhole ? busy : endsOf(busy)), ...idleLines(all.slice(idleFrom))];
+  return [
+    ...linesOf(all.slice(0, byHand)),
+    ...(byHand > 0 && busy.length > 0 ? ['from here on, the network is sound:'] : []),
+    ...(isWhole ? busy : endsOf(busy)),
+    ...idleLines(all.slice(idleFrom)),
+  ];
 }
 
 const linesOf = (printed: readonly Printed[]): readonly string[] => printed.flatMap(({ lines }) => lines);
@@ -94,16 +102,18 @@ function keyOf(record: TraceRecord, lines: readonly string[]): string {
   return lines.map((line) => line.trimStart().slice(secondsOf(record.atMs).length)).join();
 }
 
+/** For each node, the last step that changed its state. */
+const lastChangesOf = (records: readonly TraceRecord[]): ReadonlyMap<number, StepRecord> =>
+  new Map(records.flatMap((each) => (each.kind === 'step' && hasEffect(each, 'state') ? [[each.node, each]] : [])));
+
 /** Each node's state at the end of a stall, and when it last changed. */
 export function stateLines({ states, records }: ProtocolRun): readonly string[] {
-  const latest = new Map<number, string>();
-  for (const record of records.filter((each) => each.kind === 'step'))
-    for (const effect of record.effects)
-      if (effect.type === 'state')
-        latest.set(record.node, `${stateWords(effect.text)}  (since ${secondsOf(record.atMs)})`);
-  const words = states
-    .slice(0, statesShownMax)
-    .map((state, node) => (state === null ? 'down' : (latest.get(node) ?? '')));
+  const lastChanges = lastChangesOf(records);
+  const words = states.slice(0, statesShownMax).map((state, node) => {
+    const step = lastChanges.get(node);
+    const text = step?.effects.find((effect) => effect.type === 'state')?.text ?? '{}';
+    return state === null ? 'down' : step === undefined ? '' : `${stateWords(text)}  (since ${secondsOf(step.atMs)})`;
+  });
   if (words.every((each) => each === '')) return [];
   const more = states.length > words.length ? [`  and ${states.length - words.length} more`] : [];
   return ['the nodes at the end:', ...words.map((each, node) => `  n${node}: ${each}`), ...more];
