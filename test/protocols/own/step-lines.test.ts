@@ -6,6 +6,7 @@ import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol
 import { type Director, ManualStage } from '../../../src/protocols/own/lab/manual-stage.js';
 import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { runOnStage, runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
+import { stepNumbersOf } from '../../../src/protocols/own/lab/schedule.js';
 import { runUserCode } from '../../../src/system/user-code.js';
 
 const [n0, n1] = [nodeId(0), nodeId(1)];
@@ -94,6 +95,24 @@ describe('a message', () => {
   });
 });
 
+test('a numbered message that changes nothing says what it sends', () => {
+  const create = (id: number) => ({
+    start: () => (id === 0 ? [{ send: { type: 'ask' }, to: 1 }] : []),
+    message: (from: number) => (id === 1 ? [{ send: { type: 'ok' }, to: from }] : [{ save: 1 }]),
+  });
+  const director: Director = function* (stage) {
+    for (const datagram of stage.sent) yield stage.deliver(datagram);
+  };
+  const run = runOnStage(setupOf({ create }), (options) => new ManualStage(options, director, false));
+  const lines = stepLines({ run, shrunk: { isByHand: true }, numbers: stepNumbersOf(run.records) }, false);
+  expect(squeezed(lines).slice(1)).toEqual([
+    '1. 0.001 n0 -> n1 ask',
+    '0.001 n1 shows no change, and sends ok to n0',
+    '2. 0.002 n1 -> n0 ok',
+    '0.002 n0 saves 1',
+  ]);
+});
+
 describe('a disk', () => {
   const saver = (...saves: readonly unknown[]) => ({
     create: (id: number, _: unknown, disk: unknown) => ({
@@ -114,14 +133,14 @@ describe('a disk', () => {
       'n0 timer "1"',
       'n0 saves the same data again',
       'n0 crashes and restarts; its disk holds vote="€"',
-      'n1 crashes and restarts; its disk is empty',
+      'n1 crashes and restarts; its disk is empty: it had saved nothing',
     ]);
   });
 
   test('with much data shows what changes, and how a long list ends', () => {
     const log = Array.from({ length: 500 }, (_, index) => index);
     const lines = withoutTimes(byHand(saver({ term: 1, log }, { term: 2, log }), saveAndCrash));
-    expect(lines).toContain('n0 saves term=2');
+    expect(lines).toContain('n0 saves a change: term=2');
     expect(lines.at(-2)).toMatch(/^n0 crashes and restarts; its disk holds term=2 log=\[0,1,.{9,99} \.\.\. .*,499\]$/);
   });
 

@@ -160,10 +160,10 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
 function shrunkText(
   { isByHand, eventsBefore }: NonNullable<ShownRun['shrunk']>,
   { run, numbers }: ShownRun,
-  { noLoss }: Assumptions,
+  { noLoss, nodesDownMax }: Assumptions,
 ): string {
   if (!isByHand) return 'the run is shrunk to the fewest faults that break it:';
-  const late = 'late, or lost in a crash';
+  const late = nodesDownMax === 0 ? 'late' : 'late, or lost in a crash';
   const until = (run.lastFaultMs / 1000).toFixed(3);
   if ((run.verdict.violations[0]?.property ?? 'progress') === 'progress')
     return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;

@@ -1,10 +1,13 @@
 /** How `sim` prints the steps of a user's protocol. */
 import type { NodeId } from '../../../paxos/ballot.js';
+import { labelOf } from '../../../paxos/configuration.js';
+import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { secondsOf, type StepTexts, type TrafficWords } from '../../../sim/traffic-words.js';
 import { loopbackPace } from '../../../sim/world/world.js';
 import { messageKeyText } from '../../../views/trace/step.js';
+import { hostedMessageParts } from '../../../views/words/json-words.js';
 import { decisionWords } from '../../../views/words/words.js';
 import { dataAfter, writtenRecord } from '../core/saved-data.js';
 import { stateWords } from '../view/own-protocol-words.js';
@@ -23,6 +26,7 @@ export type Shrinking = { readonly isByHand: boolean } | null;
 
 export class OwnTrafficWords implements TrafficWords {
   readonly showsOnlyArrivals: boolean;
+  readonly #layout: ClusterLayout;
   readonly #timerNames = new TimerNames();
   readonly #states = new Map<NodeId, string>();
   readonly #disks = new Map<NodeId, string>();
@@ -37,11 +41,12 @@ export class OwnTrafficWords implements TrafficWords {
   readonly #restarting = new Set<NodeId>();
 
   constructor(
-    { records, history }: Pick<ProtocolRun, 'records' | 'history'>,
+    { records, history, configuration }: Pick<ProtocolRun, 'records' | 'history' | 'configuration'>,
     private readonly shrunk: Shrinking,
     /** A step with a number gets a line, even if nothing else shows it. */
     private readonly numbers: ReadonlyMap<TraceRecord, number> = new Map(),
   ) {
+    this.#layout = configuration;
     this.showsOnlyArrivals = shrunk?.isByHand === true;
     this.#takenAtMs = new Map(history.flatMap((each) => (each.kind === 'step' ? [[each.effects, each.atMs]] : [])));
     this.#briefExits = new Set(records.filter((record, index) => isRestartOf(record, records[index + 1])));
@@ -72,13 +77,26 @@ export class OwnTrafficWords implements TrafficWords {
     const { node, input, effects } = step;
     const timer = this.#timerNames.fold(step);
     if (input.type === 'timer' && this.numbers.has(step)) return `timer "${timer ?? clientTimerName}"`;
+    if (input.type === 'message' && this.numbers.has(step)) return this.#unchangedText(step);
     if (input.type !== 'boot') return timer === null || effects.length === 0 ? null : `timer "${timer}"`;
     const disk = input.recovered.reduce(dataAfter, '');
     this.#states.delete(node);
     this.#disks.set(node, disk);
     if (input.incarnation === 1) return null;
-    const held = disk === '' ? 'is empty' : `holds ${shortenedDisk(stateWords(disk) || disk)}`;
+    const nothing = input.canVote ? 'is empty: it had saved nothing' : 'is lost';
+    const held = disk === '' ? nothing : `holds ${shortenedDisk(stateWords(disk) || disk)}`;
     return `${this.#restarting.delete(node) ? 'crashes and restarts' : 'restarts'}; its disk ${held}`;
+  }
+
+  /** A bug is often what a step fails to do, so a message that changes nothing says what it does instead. */
+  #unchangedText({ effects }: StepRecord): string | null {
+    if (effects.some(({ type }) => ['state', 'persist', 'decide', 'respond'].includes(type))) return null;
+    const sends = effects.flatMap((effect) => {
+      if (effect.type !== 'send' || effect.message.type !== 'json' || effect.to.length === 0) return [];
+      const receivers = effect.to.map((node) => labelOf(this.#layout, node)).join(' ');
+      return `${hostedMessageParts(effect.message.body).type || 'a message'} to ${receivers}`;
+    });
+    return sends.length === 0 ? 'shows no change' : `shows no change, and sends ${sends.join(', ')}`;
   }
 
   /** A message is late if a sound network would have been quicker, or if the steps let its sender move on first. */
@@ -110,7 +128,9 @@ export class OwnTrafficWords implements TrafficWords {
     const after = effects.flatMap((effect) => writtenRecord(effect) ?? []).reduce(dataAfter, before);
     this.#disks.set(node, after);
     if (after === before) return 'saves the same data again';
-    return `saves ${shortenedDisk(this.#wholeOrChanges(after, before) || after)}`;
+    const words = this.#wholeOrChanges(after, before) || after;
+    const isWhole = words === after || words === stateWords(after);
+    return `saves ${isWhole ? '' : 'a change: '}${shortenedDisk(words)}`;
   }
 
   #wholeOrChanges(json: string, earlierJson: string | undefined): string {
