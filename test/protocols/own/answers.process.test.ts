@@ -15,7 +15,7 @@ const counter = serviceText('counter', null);
 
 test.each([
   ['right', counter, 0, 'linearizability'],
-  ['wrong', serviceText('counter', 'each-its-own'), 1, 'but the model allows only'],
+  ['wrong', counter.replace('answers.get(id)', 'answers.get(id) + 9'), 1, 'but the model allows only'],
   ['throws', counter.replace('  model,', '  model: { ...model, apply: () => null.x },'), 4, 'cannot be checked'],
 ])('%s', async (name, text, code, words) => {
   const [file, simulated, live] = ['cjs', 'sim.ndjson', 'live.ndjson'].map((end) => join(folder, `${name}.${end}`));
