@@ -122,7 +122,6 @@ class TwoPhaseCommit {
 
 /** @type {Protocol<TwoPhaseCommit, Disk>} */
 export default {
-  paxosTuiFormat: 2,
   nodes: 4,
   create: (id, nodes, disk) => new TwoPhaseCommit(id, nodes, disk),
   requests,
