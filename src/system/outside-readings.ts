@@ -38,7 +38,11 @@ export function watchOutsideReadings(): OutsideReadings {
     };
     Reflect.set(owner, name, new Proxy(original, spy));
   }
-  syncBuiltinESMExports();
+  const announce = (): void => {
+    Date.prototype.constructor = Date;
+    syncBuiltinESMExports();
+  };
+  announce();
   return {
     take() {
       const call = latest;
@@ -47,7 +51,7 @@ export function watchOutsideReadings(): OutsideReadings {
     },
     close() {
       for (const { owner, name, original } of originals) Reflect.set(owner, name, original);
-      syncBuiltinESMExports();
+      announce();
     },
   };
 }

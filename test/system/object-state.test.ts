@@ -75,3 +75,23 @@ test('a constant that differs between two starts is seen', () => {
   });
   expect(texts[0]).not.toEqual(texts[1]);
 });
+
+function createRoles() {
+  const follower = (): string => 'follows';
+  const leader = (): string => 'leads';
+  let role = follower;
+  return {
+    toggle() {
+      role = role === follower ? leader : follower;
+    },
+  };
+}
+
+test('functions that take turns in a variable are read the same with and without shortcuts', () => {
+  const writer = seasonedWriter(createRoles);
+  const node = createRoles();
+  node.toggle();
+  const quick = writer.write(node, [], false);
+  expect(quick).toHaveProperty('text');
+  expect(writer.write(node, [], true)).toEqual(quick);
+});

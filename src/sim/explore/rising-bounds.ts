@@ -92,6 +92,9 @@ const statesPerAdvance = 32;
 const workPerTurn = 20_000;
 /** A layer above an unfinished one begins once that has done several times this work. */
 const headStart = 500_000;
+/** A small layer above a large one should not wait until all others have caught up. */
+const shareOfWorkBelow = 1 / 4;
+/** For each unfinished layer below it, the work of a layer counts so many times more. */
 const slowdownPerHeight = 3;
 
 export const isWithin = (usage: Usage, bound: Usage): boolean =>
@@ -225,7 +228,8 @@ export class RisingBounds<Step> {
       );
       if (this.#hasWork(layer)) {
         const work =
-          ((layer.workBelow + layer.work) * layer.weight + headStart) * (1 + slowdownPerHeight * layer.height);
+          ((layer.workBelow * shareOfWorkBelow + layer.work) * layer.weight + headStart) *
+          (1 + slowdownPerHeight * layer.height);
         if (best === null || work < leastWork) [best, leastWork] = [layer, work];
       } else if (
         this.#open.every((other) => other === layer || other.isFinished || !isWithin(other.usage, layer.usage))

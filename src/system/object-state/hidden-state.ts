@@ -24,7 +24,7 @@ export type Source = {
   readonly text: string;
   /** The inspector does not show the `this` that an arrow function has captured. */
   readonly capturesThis: boolean;
-  /** By the name of the field that holds such a function. */
+  /** By the name of the field that holds such a function, and by the functions beside it. */
   readonly habits: Map<string, Habit>;
 };
 
@@ -74,9 +74,9 @@ export class HiddenState {
         (!isObject(value) && typeof value !== 'symbol') || this.shared.has(value) || given.includes(value);
       const names = Object.getOwnPropertyNames(node).filter((name) => {
         const method = methodOf(name);
-        return (
-          typeof method === 'function' && !this.shared.has(method) && !this.sourceOf(method).habits.get(name)?.isSteady
-        );
+        if (typeof method !== 'function' || this.shared.has(method)) return false;
+        const { habits } = this.sourceOf(method);
+        return habits.size === 0 || [...habits.values()].some(({ isSteady }) => !isSteady);
       });
       const found = hiddenPartsOf(names.map(methodOf) as object[]).map(
         (parts, at) => [names[at] ?? '', parts] as const,
@@ -93,14 +93,19 @@ export class HiddenState {
 
   /** Takes objects that `mayHide`. Returns one of them instead if an earlier shortcut was wrong about it. */
   read(objects: readonly HeldObject[], isThorough: boolean): readonly Hidden[] | HeldObject {
-    const usual = objects.map((held) => (isThorough ? undefined : this.#usualLeaderOf(held, objects)));
+    const sourcesByHolder = new Map<object | null, string>();
+    for (const { object, holder, name } of objects)
+      if (typeof object === 'function')
+        sourcesByHolder.set(holder, `${sourcesByHolder.get(holder) ?? ''} ${name}=${this.sourceOf(object).id}`);
+    const placeOf = ({ holder, name }: HeldObject): string => `${name}${sourcesByHolder.get(holder)}`;
+    const usual = objects.map((held) => (isThorough ? undefined : this.#usualLeaderOf(held, placeOf(held), objects)));
     const wanted = objects.filter((_, at) => usual[at] === undefined);
     const asked = wanted.map(({ object }) => object).filter((object) => isThorough || !this.#isUnchanged(object));
     for (const [at, parts] of hiddenPartsOf(asked).entries()) this.#inspected.set(asked[at] as object, parts);
     const hidden: Hidden[] = [];
     for (const [at, held] of objects.entries()) {
       const found = usual[at] === undefined ? this.#hiddenOf(held, wanted) : usual[at];
-      if (usual[at] === undefined && !this.#noteHabit(held, found)) return held;
+      if (usual[at] === undefined && !this.#noteHabit(held.object, placeOf(held), found)) return held;
       hidden.push(found);
     }
     return hidden;
@@ -125,8 +130,12 @@ export class HiddenState {
   }
 
   /** Returns undefined if the object has no steady habit. */
-  #usualLeaderOf({ object, holder, name }: HeldObject, others: readonly HeldObject[]): HeldObject | null | undefined {
-    const habit = typeof object === 'function' ? this.sourceOf(object).habits.get(name) : undefined;
+  #usualLeaderOf(
+    { object, holder }: HeldObject,
+    place: string,
+    others: readonly HeldObject[],
+  ): HeldObject | null | undefined {
+    const habit = typeof object === 'function' ? this.sourceOf(object).habits.get(place) : undefined;
     if (habit?.isSteady !== true) return undefined;
     const isLeader = (other: HeldObject): boolean =>
       other.holder === holder && typeof other.object === 'function' && this.sourceOf(other.object) === habit.leader;
@@ -136,13 +145,13 @@ export class HiddenState {
   }
 
   /** Returns false if a habit has broken on which a reading has relied. */
-  #noteHabit({ object, name }: HeldObject, hidden: Hidden): boolean {
+  #noteHabit(object: object, place: string, hidden: Hidden): boolean {
     if (typeof object !== 'function') {
       if (hidden === null) this.#plainPrototypes.add(Object.getPrototypeOf(object));
       return true;
     }
     const leader = hidden !== null && 'object' in hidden ? this.sourceOf(hidden.object) : null;
-    const habit = getOrAdd(this.sourceOf(object).habits, name, () => ({ leader, isSteady: true, isReliedOn: false }));
+    const habit = getOrAdd(this.sourceOf(object).habits, place, () => ({ leader, isSteady: true, isReliedOn: false }));
     habit.isSteady &&= (hidden === null || leader !== null) && habit.leader === leader;
     return habit.isSteady || !habit.isReliedOn;
   }

@@ -13,6 +13,8 @@ export function sharedObjectsOf(roots: readonly unknown[], functionsMax = 1_000)
   const globals = partsOf(globalThis).filter(isObject);
   const shared = new Set<unknown>([globalThis, process, console, ...partsOf(console), ...partsOf(Symbol), ...globals]);
   for (const global of globals) if (global !== globalThis) for (const part of partsOf(global)) shared.add(part);
+  // ../outside-readings.ts puts a proxy in front of `Date`.
+  shared.add(Date.prototype);
   let functionsLeft = functionsMax;
   for (let reached = roots; reached.length > 0 && shared.size < objectsMax; ) {
     const fresh = [...new Set(reached)].filter((each) => !shared.has(each));

@@ -10,11 +10,13 @@ import { getOrAdd } from '../../collections/update.js';
 import { type HeldObject, type Hidden, HiddenState } from './hidden-state.js';
 import { isObject, membersOf } from './shared-objects.js';
 
-/** `unreadable` completes "the node holds ...". */
-type Written = { readonly text: string } | { readonly unreadable: string };
+/** `unreadable` completes "the node holds ...". `advice` is a sentence, if keeping to plain data is not the cure. */
+type Written = { readonly text: string } | { readonly unreadable: string; readonly advice?: string };
 
 type Part = HeldObject & { readonly role: 'field' | 'variable' | 'prototype' };
 
+/** Enough for the name of a field, and the indentation before it. */
+const fieldTextMax = 200;
 const partsMax = 100_000;
 const thoroughWritingsAtFirst = 50;
 const builtInFieldsOfFunctions = new Set<PropertyKey>(['length', 'name', 'arguments', 'caller']);
@@ -40,7 +42,7 @@ export class StateWriter {
     if (!types.isProxy(node)) this.#hidden.noteStart(node, given, key);
   }
 
-  /** `ours` are objects without a state that we have handed to the code. A thorough writing takes no shortcut. */
+  /** `ours` are functions that we have handed to the code. A thorough writing takes no shortcut. */
   write(root: object, ours: readonly unknown[], isThorough: boolean): Written {
     const isEarly = ++this.#writings <= thoroughWritingsAtFirst;
     this.#numbers = new Map(ours.map((each, index) => [each, index]));
@@ -65,9 +67,12 @@ export class StateWriter {
         return { unreadable: `a function in "${hidden.name}" that shares its variables with others only at times` };
       for (const [at, part] of hiding.entries()) text += this.#hiddenText(part, hidden[at] ?? null);
     }
-    const arrow = parts.find(({ object }) => typeof object === 'function' && this.#hasUnseenThis(object));
+    const arrow = parts.find((part) => typeof part.object === 'function' && this.#hasUnseenThis(part));
     if (arrow === undefined) return { text };
-    return { unreadable: `an arrow function in "${arrow.name}" that uses the "this" of an object outside its fields` };
+    return {
+      unreadable: `an arrow function in "${arrow.name}" whose "this" cannot be seen`,
+      advice: 'Write it as a method or with "function", or let it use a variable, such as const self = this',
+    };
   }
 
   #reference(value: unknown, name: string, role: Part['role']): string {
@@ -141,20 +146,22 @@ export class StateWriter {
     return `<${this.#numbers.get(object)} ${hidden.place} ${variables}>`;
   }
 
-  /** An arrow function's `this` counts as seen if the function was written in a class or method of a part. */
-  #hasUnseenThis(arrow: object): boolean {
+  /**
+   * An arrow function's `this` counts as seen only if it is the object that holds the function: the class or a method
+   * of that object must assign this very text to this very field.
+   */
+  #hasUnseenThis({ object: arrow, holder, name }: Part): boolean {
     const { capturesThis, text } = this.#hidden.sourceOf(arrow);
     if (!capturesThis) return false;
-    const surrounds = (method: unknown): boolean => {
+    const assignsIt = (method: unknown): boolean => {
       const source = typeof method === 'function' ? this.#hidden.sourceOf(method) : null;
-      return source !== null && !source.capturesThis && source.text.includes(text);
+      const [before = '', after] = source === null || source.capturesThis ? [] : source.text.split(text);
+      const [, field] = /(?:\bthis\.|[{};\n]\s*)(#?[\p{IDC}$]+)\s*=\s*$/u.exec(before.slice(-fieldTextMax)) ?? [];
+      return after !== undefined && field === name;
     };
-    return !this.#parts.some(({ object, role }) => {
-      if (typeof object === 'function' || role === 'prototype') return false;
-      for (let holder = object; holder !== null && holder !== Object.prototype; holder = Object.getPrototypeOf(holder))
-        if (Object.values(Object.getOwnPropertyDescriptors(holder)).some(({ value }) => surrounds(value))) return true;
-      return false;
-    });
+    for (let owner = holder; owner !== null && owner !== Object.prototype; owner = Object.getPrototypeOf(owner))
+      if (Object.values(Object.getOwnPropertyDescriptors(owner)).some(({ value }) => assignsIt(value))) return false;
+    return true;
   }
 }
 

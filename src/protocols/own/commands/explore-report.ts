@@ -80,7 +80,7 @@ function summaryOf({ job: { protocol }, options, search }: Explored, { end, reas
     checked,
     assumptions: assumptionNames(assumptionsOf(protocol)),
     leftOut: leftOutOf({
-      hasDrawn: graph.hasDrawn,
+      drawsMax: graph.drawsMax,
       hasInvariants: checked.includes('invariants'),
       lacksModel: requestCountOf(requestListsOf(protocol)) > 0 && modelOf(protocol) === null,
     }),

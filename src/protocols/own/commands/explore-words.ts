@@ -46,14 +46,15 @@ export function boundJson({ crashes, timeouts, states }: CountedBound): object {
   return { crashes, ...(byName === null ? { timeouts } : { timeoutsByName: byName }), states };
 }
 
-export function leftOutOf(facts: { hasDrawn: boolean; hasInvariants: boolean; lacksModel: boolean }): string[] {
+export function leftOutOf(facts: { drawsMax: number; hasInvariants: boolean; lacksModel: boolean }): string[] {
   const tried = formatList(triedRandoms.toSorted().map(String));
   return [
     'progress',
     'clocks',
-    facts.hasDrawn
-      ? `other random numbers than ${tried} (from draw ${variedDrawsMax + 1} of a step, only one is tried)`
-      : 'other random numbers',
+    facts.drawsMax > 0 ? `other random numbers than ${tried}` : 'other random numbers',
+    ...(facts.drawsMax > variedDrawsMax
+      ? [`all but one random number after the first ${variedDrawsMax} of a step`]
+      : []),
     ...(facts.hasInvariants ? ['invariants while a node is paused'] : []),
     ...(facts.lacksModel ? ['the answers (there is no model)'] : []),
     'state outside the nodes, as in variables of the module',
@@ -69,7 +70,8 @@ export function summaryLines(summary: ExploreSummary, limits: ExploreLimits): re
     ...complete.map((bound) => `  ${countedBoundText(bound)}`),
     ...(checked.length === 0 ? [] : [`checked: ${checked.join(', ')}`]),
     ...(assumptions.length === 0 ? [] : [`assumed: ${assumptions.join(', ')}`]),
-    `left out: ${leftOut.join('; ')}`,
+    `left out: ${leftOut.slice(0, 3).join(', ')}`,
+    ...leftOut.slice(3).map((each) => `  and ${each}`),
   ];
   const longer = `to search longer, add --time-limit ${Math.ceil(limits.seconds * 10)}`;
   const elsewhere = 'for deeper runs, search at random with "sim --seeds"';

@@ -54,8 +54,8 @@ export class ProtocolMachine implements Machine {
    */
   unknownReason: string | null = null;
   savedData = new SavedData();
-  /** What `create` has got, and may keep: the host with its functions, and the list of nodes and the disk. */
-  hostParts: readonly unknown[] = [];
+  /** What `create` has got, and may keep: the host's functions, and the objects, which it may change. */
+  hostFunctions: readonly unknown[] = [];
   startData: readonly unknown[] = [];
   readonly #translator: EffectTranslator;
   readonly #warned = new Set<string>();
@@ -211,8 +211,8 @@ export class ProtocolMachine implements Machine {
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
     const host = this.#recordingHost();
     const nodes = nodeListOf(protocol);
-    this.hostParts = [host, host.now, host.random];
-    this.startData = [nodes, disk];
+    this.hostFunctions = [host.now, host.random];
+    this.startData = [nodes, disk, host];
     const create = (): UserNode => createNode(protocol, self, disk, host, (text) => this.#warn(text), nodes);
     const node = this.#call('create', given, () => watchCall(create, this.#onEscape));
     if (node === undefined || node === null) return missingNode;

@@ -29,7 +29,7 @@ test('a complete search names its bounds, and what it leaves out', async () => {
   expect(code).toBe(0);
   expect(stdout).toContain('\ncomplete for 1 timeout of "go" and no crash: 7 states\n');
   expect(stdout).toContain('\nsearch complete: checked 288 states; raising the bounds adds no state\n');
-  expect(stdout).toMatch(/^left out: progress; clocks; other random numbers; .*variables of the module$/m);
+  expect(stdout).toMatch(/^left out: progress, clocks, other random numbers\n[\s\S]*variables of the module$/m);
 });
 
 test('given bounds are not raised, and --json prints one object', async () => {
@@ -91,12 +91,13 @@ test.each([
   expect(stdout).toContain(reason);
 });
 
-test('a node may build on classes of Node.js, and print', async () => {
+test('a node may build on classes of Node.js, hold a Date, and print', async () => {
   const file = fileOf(
     'emitter.mjs',
     `import { EventEmitter } from 'node:events';
     class Node extends EventEmitter {
       log = console.log;
+      epoch = new Date(0);
       start = () => [{ decide: this.log('noise') ?? 1 }];
     }
     export const nodes = 2, create = () => new Node();`,

@@ -45,8 +45,9 @@ class PrivateCounter {
 
 class ArrowCounter {
   count = 0;
+  next = (): boolean => ++this.count === 3;
   createNext(): () => boolean {
-    return () => ++this.count === 3;
+    return () => this.next();
   }
 }
 
@@ -188,7 +189,20 @@ describe('state is seen', () => {
   });
 });
 
+test('state is seen on the host', () => {
+  const create: Create = (_id, _nodes, _disk, host: NodeHost & { count?: number }) => ({
+    start: () => [{ send: 0, to: 0 }],
+    message: () => [{ decide: Object.assign(host, { count: (host.count ?? 0) + 1 }).count === 20 }],
+  });
+  expect(exploreProtocol(protocolOf(1, create, noCrashes)).end).toBe('violated');
+});
+
 let sharedCount = 0;
+
+function besideAnotherInstance(): () => boolean {
+  const [{ next }, other] = [new ArrowCounter(), new ArrowCounter()];
+  return () => other.count === 0 && next();
+}
 
 describe('what cannot be seen makes the result unknown', () => {
   test.each<[string, () => () => boolean]>([
@@ -213,7 +227,8 @@ describe('what cannot be seen makes the result unknown', () => {
         (items) => items.next().done === true,
       ),
     ],
-    ['uses the "this" of an object outside its fields', () => new ArrowCounter().createNext()],
+    ['whose "this" cannot be seen', () => new ArrowCounter().createNext()],
+    ['an arrow function in "next"', besideAnotherInstance],
     [
       'reacts in two ways to the same inputs',
       using(
@@ -349,6 +364,14 @@ test('answers that cause answers without end are followed', () => {
     message: (_from: number, count: number) => (count === 50 ? [{ decide: true }] : [{ send: count + 1, to: 0 }]),
   });
   expect(exploreProtocol(protocolOf(1, create, noCrashes)).end).toBe('violated');
+});
+
+test('an invariant sees the nodes start one by one', () => {
+  const create: Create = (_id, _nodes, _disk, host) => ({ isHigh: host.random() > 0.9 });
+  const invariants = {
+    'not while one is missing': (nodes: { isHigh: boolean }[]) => nodes.length !== 4 || !nodes[3]?.isHigh,
+  };
+  expect(exploreProtocol(protocolOf(5, create, { invariants, ...noCrashes })).end).toBe('violated');
 });
 
 test('an invariant sees a node that is down', () => {

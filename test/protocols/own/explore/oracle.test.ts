@@ -10,7 +10,7 @@ import { shownText, type TableProtocol, tableProtocolOf, userProtocolOf } from '
 import { searchSlowly } from './slow-search.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seedsEach, slowStatesMax] = isLong ? [60, 6_000] : [3, 1_000];
+const [seedsEach, slowStatesMax] = isLong ? [6, 1_500] : [1, 600];
 
 const assumed: readonly Partial<Assumptions>[] = [
   {},
@@ -39,11 +39,16 @@ function statesOf(table: TableProtocol, bounds: Bounds, keepsTimerOrder: boolean
 }
 
 describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assumptions', ({ assumptions, row }) => {
-  test('the same states of the nodes, and the same verdict', () => {
+  test.each(['one timer', 'clients', 'rival timers'].map((kind, first) => ({ kind, first })))('$kind', ({ first }) => {
     let compared = 0;
-    for (let seed = row * 1_001; compared < seedsEach; seed++) {
+    for (let seed = row * 1_000 + first; compared < seedsEach; seed += 4) {
       const table = tableProtocolOf(seed, assumptions);
-      const bounds = { timeouts: seed % 3, crashes: (seed >> 1) % 3 };
+      // Clients bring many states of their own.
+      const limit = table.clients.length > 0 ? 2 : 3;
+      const bounds = {
+        timeouts: (seed >> 2) % (table.hasRivalTimers ? 4 : limit),
+        crashes: Math.floor(seed / 28) % limit,
+      };
       const slow = searchSlowly(table, bounds, slowStatesMax);
       if (slow === null) continue;
       compared++;

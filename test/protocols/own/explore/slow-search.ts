@@ -20,8 +20,6 @@ type World = {
   answers: string[];
   /** Such as "ask 0" and "answer 0 1", in their order. */
   history: string[];
-  /** The pairs of client and node for which a request was sent. */
-  asked: string[];
   decision: number | null;
   timeouts: number;
   crashes: number;
@@ -138,19 +136,19 @@ export function searchSlowly(
 
   function* movesOfClient(world: World, client: number): Generator<(next: World) => unknown> {
     const request = protocol.clients[client]?.[0] ?? '';
-    if (!world.history.includes(`ask ${client}`)) yield (next) => next.history.push(`ask ${client}`);
+    const ask = (next: World, to: number): void => send(next, count + client, to, request);
+    // The client turns to one node after the other. That is free, but to ask a node again takes a timeout.
+    if (!world.history.includes(`ask ${client}`))
+      yield (next) => {
+        next.history.push(`ask ${client}`);
+        for (const to of world.nodes.keys()) ask(next, to);
+      };
     else if (!world.history.some((event) => event.startsWith(`answer ${client}`))) {
-      for (let to = 0; to < count; to++)
-        if (!world.asked.includes(`${client} ${to}`))
-          yield (next) => {
-            next.asked = [...next.asked, `${client} ${to}`].sort();
-            send(next, count + client, to, request);
-          };
-        else if (noDuplicates && world.timeouts < bounds.timeouts)
-          yield (next) => {
-            next.timeouts++;
-            send(next, count + client, to, request);
-          };
+      for (const to of noDuplicates && world.timeouts < bounds.timeouts ? world.nodes.keys() : [])
+        yield (next) => {
+          next.timeouts++;
+          ask(next, to);
+        };
       for (const answer of world.answers.filter((each) => each.startsWith(`${client} `)))
         yield (next) =>
           next.history.push(`answer ${answer}`) > 0 && (!protocol.hasModel || isLinearizable(next.history));
@@ -159,16 +157,18 @@ export function searchSlowly(
 
   const first: World = {
     nodes: Array.from({ length: count }, () => ({
-      status: 'running',
+      status: 'down',
       node: { phase: 0, value: 0 },
       disk: undefined,
       timers: [],
     })),
     links: Array.from({ length: count + protocol.clients.length }, () => Array.from({ length: count }, () => [])),
-    ...{ answers: [], history: [], asked: [], decision: null, timeouts: 0, crashes: 0 },
+    ...{ answers: [], history: [], decision: null, timeouts: 0, crashes: 0 },
   };
-  for (let self = 0; self < count; self++) react(first, self, 'start');
-  check(first);
+  for (const [self, node] of first.nodes.entries()) {
+    node.status = 'running';
+    step(first, self, 'start');
+  }
   visited.add(JSON.stringify(first));
   for (const text of visited) {
     if (visited.size > statesMax) return null;

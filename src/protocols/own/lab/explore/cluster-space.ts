@@ -11,6 +11,7 @@ import type { Assumptions } from '../../../../paxos/settings/assumptions.js';
 import { createInternTable, createPairMap, createVectorMap, intern, itemOf } from '../../../../sim/explore/intern.js';
 import { noResource, type Reach, type ResourceSpace, type Usage } from '../../../../sim/explore/rising-bounds.js';
 import { assumptionsOf } from '../../core/assumptions.js';
+import { formatOf } from '../../core/file-format.js';
 import type { UserProtocol } from '../../core/user-protocol.js';
 import { crashedMaxOf } from '../protocol-faults.js';
 import { type ClientMove, ClientStates, clientsAtStart } from './client-states.js';
@@ -98,7 +99,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
   readonly #echoesByInput = createPairMap();
 
   constructor(
-    protocol: UserProtocol,
+    private readonly protocol: UserProtocol,
     private readonly graph: NodeGraph,
     private readonly bounds: FileBounds,
     keepsTimerOrder: boolean,
@@ -133,6 +134,7 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
     this.#downCount = 0;
     this.#begin(Int32Array.from([...moves.map(({ site }) => site), 0, clientsAtStart, 1]), true);
     for (const move of moves) this.#carryOut(move);
+    if (this.#hasInvariants) this.#fault ??= this.#findingAtStart(moves);
     this.#send(this.clients.firstSends);
     this.#end(reach);
     return true;
@@ -167,6 +169,23 @@ export class ClusterSpace implements ResourceSpace<ClusterMove> {
     if (!(isNew || this.#downCount > 0) || !this.#hasNodeStepped || !this.#hasInvariants) return null;
     for (let node = 0; node < this.#nodeCount; node++) this.invariants.nodes[node] = this.#siteOf(next, node);
     return this.invariants.finding();
+  }
+
+  /** The nodes start one by one. Format 1 checks after a start that saves only once all have started. */
+  #findingAtStart(starts: readonly NodeMove[]): string | null {
+    for (const [last, { reaction }] of starts.slice(0, -1).entries()) {
+      if (formatOf(this.protocol) === 1 && reaction.target.disk !== null) continue;
+      for (const [
+        node,
+        {
+          reaction: { source, target },
+        },
+      ] of starts.entries())
+        this.invariants.nodes[node] = { local: node > last ? source : target, isDown: node > last };
+      const finding = this.invariants.finding();
+      if (finding !== null) return finding;
+    }
+    return null;
   }
 
   #take(state: Int32Array, node: number, move: NodeMove, reach: Reach): void {

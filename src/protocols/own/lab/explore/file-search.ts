@@ -21,15 +21,13 @@ export type SearchEvent =
   /** `states` takes time to count. */
   | { readonly type: 'bound'; readonly bound: FileBound; states(): number }
   /** Give these moves to `confirm`, outside the watchdog. */
-  | { readonly type: 'find'; readonly find: Find | null; readonly moves: readonly ClusterMove[] }
+  | { readonly type: 'find'; readonly find: Find; readonly moves: readonly ClusterMove[] }
   /** The search begins anew, with the timers in their order. */
   | { readonly type: 'timers-ordered'; readonly finding: string }
   | { readonly type: 'unexplorable'; readonly reason: string }
   /** Every state within the given bounds is visited. */
   | { readonly type: 'exhausted' };
 
-/** Invariants are also checked while the nodes start one by one. The stage does that for so many initial states. */
-const startsPlayedMax = 30;
 /** So many finds may fail on the stage before the timers get their order. */
 const looseFindsMax = 30;
 /** After so many failures with one finding, only every so-manyth is played. */
@@ -51,7 +49,6 @@ export class FileSearch {
     states: 0,
     steps: 0,
   };
-  #nextStart = 0;
   #isExhausted = false;
 
   constructor(
@@ -133,15 +130,14 @@ export class FileSearch {
   }
 
   /** Returns the run of the stage, if that fails too. */
-  confirm({ find, moves }: SearchEvent & { type: 'find' }): ReplayedFind | null {
+  confirm({ find, moves }: SearchEvent & { type: 'find' }): ReplayedFind {
     const replayed = replayFind(this.setup, moves);
-    if (replayed === null && find !== null) getOrAdd(this.#suspect, find.usage, () => find.finding);
+    if (replayed === null) getOrAdd(this.#suspect, find.usage, () => find.finding);
     return replayed;
   }
 
   #advance(): SearchEvent | null {
     const search = this.#search;
-    if (this.#nextStart < startsPlayedMax) return this.#playStart();
     const { unconfirmed } = this;
     const mayOrder = unconfirmed !== null && !this.#keepsTimerOrder && this.graph.hasRivalTimers;
     if (mayOrder && (this.#findCounts.get(unconfirmed) ?? 0) >= looseFindsMax) return this.#orderTimers(unconfirmed);
@@ -160,17 +156,6 @@ export class FileSearch {
     this.#finished.push(usage);
     const bound = this.bounds.boundOf(usage);
     return { type: 'bound', bound, states: () => this.#statesWithin(bound) };
-  }
-
-  #playStart(): SearchEvent | null {
-    const space = this.#space;
-    let moves: readonly ClusterMove[] = [];
-    const hasMore = space.start(this.#nextStart++, () => {
-      moves = space.stepsTaken();
-    });
-    if (hasMore) return { type: 'find', find: null, moves };
-    this.#nextStart = startsPlayedMax;
-    return null;
   }
 
   #eventOf(find: Find): SearchEvent | null {

@@ -19,7 +19,7 @@ export type CodeWatch = {
     node: object,
     ours: readonly unknown[],
     isThorough: boolean,
-  ): { readonly text: string } | { readonly unreadable: string };
+  ): { readonly text: string } | { readonly unreadable: string; readonly advice?: string };
   /** Is told of each start, with all that `create` has got. Starts with one key are alike. */
   noteStart(node: object, given: readonly unknown[], key: string): void;
   /** Returns what has read the real clock or real chance since the last call, such as `Math.random()`, or null. */
@@ -88,7 +88,8 @@ export class NodeGraph {
   doubt: string | null = null;
   readonly warnings = new Set<string>();
   work = 0;
-  hasDrawn = false;
+  /** The most random numbers that one step has drawn. */
+  drawsMax = 0;
   hasDecided = false;
   /** Whether a node has ever had two timers at once. */
   hasRivalTimers = false;
@@ -292,7 +293,7 @@ export class NodeGraph {
     if (input.type === 'start' && machine.node !== null)
       this.watch.noteStart(
         machine.node,
-        [...machine.hostParts, ...machine.startData],
+        [...machine.hostFunctions, ...machine.startData],
         `${node} ${input.id} ${this.#drawn}`,
       );
     if (effects.some(isWrite)) copy.disk = machine.savedData.json;
@@ -311,7 +312,7 @@ export class NodeGraph {
     const draw = this.#drawn.length;
     const number = this.#wanted[draw] ?? randomOfDraw(draw);
     this.#drawn.push(number);
-    this.hasDrawn = true;
+    this.drawsMax = Math.max(this.drawsMax, draw + 1);
     return number;
   }
 
@@ -340,12 +341,12 @@ export class NodeGraph {
 
   #hashOf(node: NodeId, { machine, timers, disk }: Copy, isThorough: boolean): readonly [number, number] {
     this.work += workPerState;
-    const state = this.watch.stateOf(machine.node ?? {}, machine.hostParts, isThorough);
+    const state = this.watch.stateOf(machine.node ?? {}, machine.hostFunctions, isThorough);
     if ('text' in state)
       return hashOfText(`${node} ${JSON.stringify([...timers.values()].sort())} ${disk ?? ''}\n${state.text}`);
     throw new Unexplorable(
       `n${node} holds ${state.unreadable}, so its states cannot be compared. ` +
-        'Keep its state in fields or variables that hold objects, arrays, Maps and Sets',
+        (state.advice ?? 'Keep its state in fields or variables that hold objects, arrays, Maps and Sets'),
     );
   }
 }
