@@ -5,8 +5,8 @@
  * it, so raising a bound repeats no work.
  *
  * The layer with the least work behind it goes on first, so cheap bounds are completed first. Most bugs need a little
- * of several resources, so a layer that uses much, above all of one, gets a smaller share of the work. So does a layer above an
- * unfinished one, which cannot wait, since the one below may never end.
+ * of several resources, so a layer that uses much, above all of one, gets a smaller share of the work. So does a layer
+ * above an unfinished one, which cannot wait, since the one below may never end.
  */
 import { maxOf } from '../../collections/long-lists.js';
 import { getOrAdd, retainItems } from '../../collections/update.js';

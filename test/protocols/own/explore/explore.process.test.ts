@@ -21,7 +21,11 @@ const endless = fileOf(
   'endless.mjs',
   `export const nodes = 3;
   const tick = [{ timer: 'tick', afterMs: 10 }];
-  export const create = () => ({ ticks: 0, start: () => [{ decide: 1 }, ...tick], timer() { this.ticks++; return tick; } });`,
+  export const create = () => ({
+    ticks: 0,
+    start: () => [{ decide: 1 }, ...tick],
+    timer() { this.ticks++; return tick; },
+  });`,
 );
 
 test('a complete search names its bounds, and what it leaves out', async () => {
@@ -62,7 +66,9 @@ test('a find that needs a rare random number and a crash is saved, and can be ta
   const file = fileOf(
     'rare.mjs',
     `export const nodes = 2;
-    export const create = (id, all, disk, host) => ({ start: () => [{ save: 1 }, { decide: disk === 1 && host.random() > 0.94 }] });`,
+    export const create = (id, all, disk, host) => ({
+      start: () => [{ save: 1 }, { decide: disk === 1 && host.random() > 0.94 }],
+    });`,
   );
   const recording = path.join(folder, 'rare.ndjson');
   const found = await run('explore', file, '--out', recording);
@@ -81,7 +87,10 @@ test.each([
     `let votes;
     export function create() {
       votes = 0;
-      return { start: () => [{ send: 0, to: 0 }, { decide: 1 }], message: () => (++votes === 3 ? [{ decide: 2 }] : []) };
+      return {
+        start: () => [{ send: 0, to: 0 }, { decide: 1 }],
+        message: () => (++votes === 3 ? [{ decide: 2 }] : []),
+      };
     }`,
   ],
 ])('the result is unknown: %s', async (reason, text) => {

@@ -10,7 +10,7 @@ import { shownText, type TableProtocol, tableProtocolOf, userProtocolOf } from '
 import { searchSlowly } from './slow-search.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seedsEach, slowStatesMax] = isLong ? [6, 1_500] : [1, 600];
+const [seedsEach, slowStatesMax] = isLong ? [6, 1_500] : [1, 800];
 
 const assumed: readonly Partial<Assumptions>[] = [
   {},
@@ -23,6 +23,9 @@ const assumed: readonly Partial<Assumptions>[] = [
   { orderedLinks: true, noLoss: true },
   { orderedLinks: true, noLoss: true, noDuplicates: true },
 ];
+
+/** The kind of a protocol follows from the rest of its seed by 4. */
+const kinds = ['one timer', 'clients', 'rival timers'].map((kind, first) => ({ kind, first }));
 
 type Bounds = { readonly timeouts: number; readonly crashes: number };
 
@@ -39,9 +42,10 @@ function statesOf(table: TableProtocol, bounds: Bounds, keepsTimerOrder: boolean
 }
 
 describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assumptions', ({ assumptions, row }) => {
-  test.each(['one timer', 'clients', 'rival timers'].map((kind, first) => ({ kind, first })))('$kind', ({ first }) => {
+  test.each(isLong ? kinds : kinds.filter(({ first }) => first === row % kinds.length))('$kind', ({ first }) => {
     let compared = 0;
     for (let seed = row * 1_000 + first; compared < seedsEach; seed += 4) {
+      expect(seed, 'too few protocols are small enough').toBeLessThan((row + 1) * 1_000);
       const table = tableProtocolOf(seed, assumptions);
       // Clients bring many states of their own.
       const limit = table.clients.length > 0 ? 2 : 3;

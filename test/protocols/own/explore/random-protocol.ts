@@ -46,6 +46,12 @@ export function tableProtocolOf(seed: number, assumptions: Partial<Assumptions>)
     for (let phase = 0; phase < phases; phase++)
       for (const input of ['start', 't', 'u', 'read', 'write', ...messages])
         rules.set(`${self} ${phase} ${input}`, drawRule(random, { nodes, phase, input, mayEcho, hasRivalTimers }));
+  // Clients bring many states of their own, so their nodes do only what a request sets off.
+  for (const [key, rule] of hasClients ? rules : []) {
+    const isKept = ({ timer, send }: TableEffect): boolean =>
+      timer === undefined && (send === undefined || (key.endsWith('write') && rule.rise > 0));
+    rules.set(key, { ...rule, effects: rule.effects.filter(isKept) });
+  }
   const forbidden = Array.from({ length: nodes }, () => [random.between(1, phases - 1), random.between(0, 1)]);
   const watchesDown = seed % 5 === 0;
   return {
