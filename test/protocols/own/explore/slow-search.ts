@@ -119,16 +119,17 @@ export function searchSlowly(
   }
 
   function* arrivalsOf(world: World, from: number, to: number): Generator<(next: World) => unknown> {
+    // A client has only one request, so its link has no order.
+    const isOrdered = orderedLinks && from < count;
     const isDown = world.nodes[to]?.status === 'down';
     for (const [at, { body, hasArrived }] of linkOf(world, from, to).entries()) {
-      if (orderedLinks && at > 0) return;
+      if (isOrdered && at > 0) return;
       // A message that is never delivered is as good as lost, unless others wait behind it.
-      if (orderedLinks && (!noLoss || hasArrived || isDown || from >= count))
-        yield (next) => linkOf(next, from, to).splice(at, 1);
+      if (isOrdered && (!noLoss || hasArrived || isDown)) yield (next) => linkOf(next, from, to).splice(at, 1);
       if (isDown) continue;
       yield (next) => {
         if (noDuplicates) linkOf(next, from, to).splice(at, 1);
-        else if (orderedLinks) linkOf(next, from, to)[at] = { body, hasArrived: true };
+        else if (isOrdered) linkOf(next, from, to)[at] = { body, hasArrived: true };
         return step(next, to, body, from - count);
       };
     }

@@ -130,7 +130,7 @@ export class FileSearch {
   }
 
   /** Returns the run of the stage, if that fails too. */
-  confirm({ find, moves }: SearchEvent & { type: 'find' }): ReplayedFind {
+  confirm({ find, moves }: SearchEvent & { type: 'find' }): ReplayedFind | null {
     const replayed = replayFind(this.setup, moves);
     if (replayed === null) getOrAdd(this.#suspect, find.usage, () => find.finding);
     return replayed;
