@@ -3,7 +3,7 @@ import { hashNumbers, type Random, seededRandom } from '../../../../src/faults/r
 import type { Assumptions } from '../../../../src/paxos/settings/assumptions.js';
 
 export type TableNode = { phase: number; value: number };
-export type TableEffect = {
+type TableEffect = {
   readonly send?: string;
   readonly to?: number;
   readonly timer?: string;
