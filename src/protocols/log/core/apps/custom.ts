@@ -64,9 +64,10 @@ let onApplyError: ((text: string) => void) | null = null;
  * `apply` only makes the command fail, so the first one becomes a warning.
  */
 export function watchCustomApp<Result>(seed: number, warn: (text: string) => void, simulate: () => Result): Result {
+  const errors: string[] = [];
   onApplyError = (text) => {
     onApplyError = null;
-    warn(`with seed ${seed}, ${text}. The client gets the result "failed"`);
+    errors.push(text);
   };
   try {
     return simulate();
@@ -74,6 +75,8 @@ export function watchCustomApp<Result>(seed: number, warn: (text: string) => voi
     throw isUserCodeError(error) ? new UserCodeError(`with seed ${seed}, ${error.message}`, { cause: error }) : error;
   } finally {
     onApplyError = null;
+    // Within a step, our warning would be taken for a line that the state machine prints.
+    for (const text of errors) warn(`with seed ${seed}, ${text}. The client gets the result "failed"`);
   }
 }
 
