@@ -5,7 +5,7 @@ import { printNotice } from '../../../cli/basics/say.js';
 import { exitCodeWithRecording } from '../../../cli/output/record-file.js';
 import { printLines } from '../../../cli/output/verdict-lines.js';
 import type { ExploreOptions } from '../../../sim/explore/explorer.js';
-import { formatCount, formatList, formatThousands, shellQuoted } from '../../../views/words/words.js';
+import { formatCount, formatList, shellQuoted } from '../../../views/words/words.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { requestCountOf, requestListsOf } from '../core/client-requests.js';
 import { modelOf } from '../core/user-model.js';
@@ -60,7 +60,7 @@ export function reportExploration(explored: Explored, ending: Ending): number {
     printRun(job, shown, saved?.file ?? null);
   }
   if (shown === null) tellOfIdleOptions(explored, end);
-  printNotice(`${formatThousands(search.steps)} steps in ${costs.seconds.toFixed(1)} s, on 1 core`);
+  printNotice(`${formatCount(search.steps, 'step')} in ${costs.seconds.toFixed(1)} s, on 1 core`);
   const code = end === 'violated' ? exitCodes.propertyViolated : exitCodes.verdictUnknown;
   return exitCodeWithRecording(saved?.problem ?? null, end === 'complete' ? exitCodes.success : code);
 }

@@ -42,9 +42,8 @@ export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFo
   });
   // The steps of a shrunk run are what the failure needs, so none of them is left out.
   const byHand = shrunk?.isByHand === true ? all.findLastIndex(({ record }) => record.atMs <= run.lastFaultMs) + 1 : 0;
-  const idleFrom = isStalled(run)
-    ? Math.max(byHand, all.findLastIndex(({ record }) => isChange(record)) + 1)
-    : all.length;
+  const endsIdle = isStalled(run) || (numbers !== undefined && run.verdict.state === 'holds');
+  const idleFrom = endsIdle ? Math.max(byHand, all.findLastIndex(({ record }) => isChange(record)) + 1) : all.length;
   const busy = linesOf(all.slice(byHand, idleFrom));
   const isWhole = isAskedFor && shrunk === null && !run.isCutOff;
   return [
