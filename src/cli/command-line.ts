@@ -107,7 +107,7 @@ export function defineCommands(installation: Installation, setExitCode: (code: n
 
   program.commandsGroup('Test the protocol:');
   addSimCommand(program, installation, setExitCode);
-  addExploreCommand(program, setExitCode);
+  addExploreCommand(program, installation, setExitCode);
 
   program.commandsGroup('Start nodes yourself:');
   addReplicaCommand(program, setExitCode);

@@ -23,6 +23,8 @@ import {
   missedBugText,
   type TypedExploreOptions,
 } from './explore-options.js';
+import type { Installation } from '../basics/installation.js';
+import { protocolPathOf } from '../basics/load-run.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../../system/writable.js';
@@ -37,6 +39,7 @@ import { createProgressLine, type ProgressOutput } from '../output/progress-line
 export async function runExploreCommand(
   file: string | undefined,
   typed: RunOptions & TypedExploreOptions,
+  installation: Installation,
 ): Promise<number> {
   if (file === undefined) {
     const options = exploreOptionsOf(typed);
@@ -49,7 +52,7 @@ export async function runExploreCommand(
   const given = givenBoundsOf(typed);
   if (typeof given === 'string') return exitWithUsageError(given);
   const { exploreProtocolFile } = await import('../../protocols/own/commands/explore.js');
-  return exploreProtocolFile(file, { ...typed, given });
+  return exploreProtocolFile(protocolPathOf(file, installation), { ...typed, given });
 }
 
 async function explorePaxos(options: ExploreOptions & { readonly json: true | undefined }): Promise<number> {

@@ -371,7 +371,7 @@ Exit codes:
   143  another process stopped paxos-tui (SIGTERM)
 `;
 
-export function addExploreCommand(program: Command, setExitCode: (code: number) => void): void {
+export function addExploreCommand(program: Command, installation: Installation, setExitCode: SetExitCode): void {
   const { proposers, acceptors, learners, rounds, crashes } = singleDecreeBoundsMax;
   const { slots, catchUps } = logBoundsMax;
   program
@@ -433,7 +433,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .addHelpText('after', exploreHelpText)
     .action(async (file: string | undefined, own: TypedExploreOptions) => {
       const { runExploreCommand } = await import('./explore.js');
-      setExitCode(await runExploreCommand(file, { ...program.opts<RunOptions>(), ...own }));
+      setExitCode(await runExploreCommand(file, { ...program.opts<RunOptions>(), ...own }, installation));
     });
 }
 
