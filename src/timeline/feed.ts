@@ -45,7 +45,7 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
    * To let the user go back in time in a live cluster, we keep the newest records and some checkpoints (copies of the
-   * state). With these limits, they take about 350 MB of memory unless `pack` is added. Checkpoints are rare, because
+   * state). With these limits, they take about 350 MB of memory unless they are packed. Checkpoints are rare, because
    * making one blocks the dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
@@ -61,7 +61,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
   ...feedOptionsByKind.recorded,
   checkpointSpacing: 8_000,
   recordStore,
-  pack: (data) => recordStore.append(data),
+  currentPack: () => (data) => recordStore.append(data),
 });
 
 export class RecordFeed {

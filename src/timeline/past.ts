@@ -42,6 +42,8 @@ const clusterStateRecordsMax = 2_000;
 
 /** Takes plain data out of the heap. Returns a function that makes a copy of it. */
 export type Pack = <Data>(data: Data) => () => Data;
+/** Returns how to pack what is due now. With null, that stays in the heap until it is dropped. */
+export type CurrentPack = () => Pack | null;
 
 /** Records are packed in pages of this many. Packing or unpacking one takes a few milliseconds. */
 const memoryPageEvents = 500;
@@ -54,7 +56,7 @@ type MemoryPage = {
   records: TraceRecord[] | (() => readonly TraceRecord[]);
 };
 
-/** Records in memory. With `pack`, all but the newest are packed. */
+/** Records in memory. All but the newest are packed, if `currentPack` allows it. */
 export class MemoryRecords implements PastRecords {
   /** The pages by their number, in ascending order. */
   readonly #pages = new Map<number, MemoryPage>();
@@ -65,7 +67,7 @@ export class MemoryRecords implements PastRecords {
   readonly #lasting = new Map<number, TraceRecord>();
 
   constructor(
-    private readonly pack: Pack | null,
+    private readonly currentPack: CurrentPack,
     private readonly pageEvents = memoryPageEvents,
   ) {}
 
@@ -79,7 +81,7 @@ export class MemoryRecords implements PastRecords {
     }
     this.#pages.set(number, { latestMs: record.atMs, records: [record] });
     const old = this.#pages.get(number - openPagesMax);
-    if (this.pack !== null && Array.isArray(old?.records)) old.records = this.pack(old.records);
+    if (Array.isArray(old?.records)) old.records = this.currentPack()?.(old.records) ?? old.records;
   }
 
   recordAt(event: number): TraceRecord | null {

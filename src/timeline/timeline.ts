@@ -21,7 +21,7 @@ import {
   foldRecord,
   type FoldedViews,
   memoryCheckpoint,
-  type Pack,
+  type CurrentPack,
   packedCheckpoint,
   MemoryRecords,
   type PastRecords,
@@ -72,8 +72,8 @@ export type TimelineOptions = {
   readonly checkpointSpacing: number;
   /** The file of the records; null if they are kept in memory. */
   readonly recordStore?: StoredRecords | null;
-  /** Packs the checkpoints, and the older records that are kept in memory. Null if all stays as it is. */
-  readonly pack?: Pack | null;
+  /** Packs the checkpoints, and the older records that are kept in memory. */
+  readonly currentPack?: CurrentPack;
   readonly decreeIndexSpacing?: number;
   /**
    * Whether checkpoints include the event log and the message list. Set this to false to save memory if these lists are
@@ -103,7 +103,7 @@ export class Timeline {
   readonly #recordsMax: number;
   readonly #hasPastLists: boolean;
   readonly #checkpointsMax: number;
-  readonly #pack: Pack | null;
+  readonly #currentPack: CurrentPack;
   readonly #milestones = new Milestones();
   readonly #records: PastRecords;
   readonly #decreeIndex: DecreeIndex;
@@ -132,7 +132,7 @@ export class Timeline {
       recordsMax,
       checkpointSpacing,
       recordStore = null,
-      pack = null,
+      currentPack = () => null,
       decreeIndexSpacing,
       hasPastLists = true,
     }: TimelineOptions,
@@ -144,8 +144,8 @@ export class Timeline {
     this.#recordsMax = recordsMax;
     this.#hasPastLists = hasPastLists;
     this.#checkpointsMax = checkpointsMax[recordStore === null ? 'held' : 'shelved'];
-    this.#pack = pack;
-    this.#records = recordStore === null ? new MemoryRecords(pack) : new DiskRecords(recordStore);
+    this.#currentPack = currentPack;
+    this.#records = recordStore === null ? new MemoryRecords(currentPack) : new DiskRecords(recordStore);
     this.#decreeIndex = new DecreeIndex(decreeIndexSpacing);
     this.#checkpoints = [memoryCheckpoint(0, this.#folds)];
     this.#verdicts.add(0, folds.judge.verdict());
@@ -470,7 +470,7 @@ export class Timeline {
   }
 
   #keepCheckpoint(): void {
-    const [event, folds, pack] = [this.total, this.#folds, this.#pack];
+    const [event, folds, pack] = [this.total, this.#folds, this.#currentPack()];
     this.#checkpoints.push(
       pack === null ? memoryCheckpoint(event, folds, this.#hasPastLists) : packedCheckpoint(event, folds, pack),
     );

@@ -7,7 +7,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { createPack } from '../../src/system/packed-data.js';
-import { MemoryRecords, type Pack } from '../../src/timeline/past.js';
+import { type CurrentPack, MemoryRecords } from '../../src/timeline/past.js';
 import { nextLineId, type PastMoment, Timeline } from '../../src/timeline/timeline.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { TurningPointFold } from '../../src/views/trace/turning-points.js';
@@ -33,11 +33,11 @@ function timelineOf(
   records: readonly TraceRecord[],
   checkpointSpacing: number,
   recordsMax = Number.POSITIVE_INFINITY,
-  pack: Pack | null = null,
+  currentPack: CurrentPack = () => null,
 ): Timeline {
   const all = folds();
   const { eventLog, messages, judge } = all;
-  const timeline = new Timeline(all, { recordsMax, checkpointSpacing, pack });
+  const timeline = new Timeline(all, { recordsMax, checkpointSpacing, currentPack });
   for (const record of records) {
     const lineFrom = nextLineId(eventLog);
     judge.fold(record);
@@ -177,11 +177,15 @@ describe('the state after an event', () => {
 });
 
 describe('memory limits', () => {
+  const pack = createPack(1_000);
+  let turn = 0;
+
   test.each([
-    ['plain', null],
-    ['packed', createPack()],
-  ])('a bounded, %s timeline drops its oldest events, and is exact for the remaining ones', (_, pack) => {
-    const timeline = timelineOf(troubled, 100, 500, pack);
+    ['plain', () => null],
+    ['packed', () => pack],
+    ['partly packed', () => (turn++ % 2 === 0 ? pack : null)],
+  ])('a bounded, %s timeline drops its oldest events, and is exact for the remaining ones', (_, currentPack) => {
+    const timeline = timelineOf(troubled, 100, 500, currentPack);
     expect(timeline.total).toBe(troubled.length);
     expect(timeline.first).toBeGreaterThan(troubled.length - 700);
     for (const event of [timeline.first, timeline.first + 1, timeline.first + 333, timeline.total]) {
@@ -195,7 +199,7 @@ describe('memory limits', () => {
     const records = swarm(9).slice(0, 300);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(records.length - 1), fc.nat(), (pageEvents, dropped, at) => {
-        const kept = new MemoryRecords(createPack(1_000), pageEvents);
+        const kept = new MemoryRecords(() => (turn++ % 3 === 0 ? null : pack), pageEvents);
         for (const record of records) kept.add(record);
         kept.discardUpTo(dropped, [1]);
         const expected = records.map((record, index) => (index < dropped ? null : record));
@@ -211,7 +215,7 @@ describe('memory limits', () => {
   });
 
   test('only the newest records and a few that were read stay in the heap', () => {
-    const kept = new MemoryRecords(createPack(1_000), 10);
+    const kept = new MemoryRecords(() => pack, 10);
     const records = troubled.slice(0, 400);
     for (const record of records) kept.add(record);
     const first = kept.recordAt(1);
