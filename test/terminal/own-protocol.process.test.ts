@@ -67,7 +67,7 @@ test('the steps of a failure lead to it, can be left, and are taken again with t
   await terminal.until(/n0 is killed\. You have left the steps/);
   writeFileSync(file, lockText('mended'));
   terminal.press('Sy');
-  await terminal.until(/No failure is left \(lock\.ndjson\) ─+ step 0 of 6/);
+  await terminal.until(/no failure is left \(lock\.ndjson\) ─+ step 0 of 6/);
   terminal.press('E');
   await terminal.until(/All 6 steps were taken, and the violation is gone/);
   terminal.press('q');

@@ -106,7 +106,7 @@ const checks: Readonly<Record<string, Check>> = {
     fold: (submissions, record) => (record.kind === 'step' ? submissions.fold(record) : undefined),
     fork: (submissions) => submissions.fork(),
     seen: (submissions) =>
-      everyNode.flatMap((node) => [0, 1].map((decree) => submissions.pendingValue(node, decreeNumber(decree)))),
+      everyNode.flatMap((node) => [0, 1].map((decree) => submissions.pendingValues(node, decreeNumber(decree)))),
   }),
 };
 

@@ -141,7 +141,7 @@ function cellSpan(cell: LogCell, width: number, { isInConflict, isUnderLoad, val
     !isWrong && (isBatch(cell) || (isUnderLoad && cell.count === 1 && widthOf(printable(cell.text)) > room));
   const text = isCount ? `×${cell.count}` : values.cut(cell.text || (isVote ? '?' : '✓'), room);
   const look = isVote ? (isWrong ? 'bad' : 'voted') : isWrong ? 'badChip' : 'goodChip';
-  return span(centred(`${isWrong ? '!' : ''}${isVote ? `(${text})` : text}`, width), look);
+  return span(centred(`${isVote ? `(${text})` : text}${isWrong ? '!' : ''}`, width), look);
 }
 
 function centred(text: string, width: number): string {

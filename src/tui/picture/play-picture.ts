@@ -16,6 +16,7 @@ import {
 } from './model.js';
 import { faultMarksOf, type Network, type ShownMessage } from './network.js';
 import { acceptorCard, proposalRow, proposerCard } from './paxos-cards.js';
+import { conflictMark } from './values.js';
 
 /** The keys of the network's messages are those of `PlayState.messages`, and a card's node is `PlayNode.node`. */
 export type PlayScene = {
@@ -161,7 +162,7 @@ function contentOf(friend: PlayNode, state: PlayState): CardContent {
 /** Two values that are both chosen are red, even before any node knows of either. */
 const votedValue = (value: string, { chosenValues }: PlayState): readonly Span[] =>
   chosenValues.length > 1 && chosenValues.some((each) => each.value === value)
-    ? [span('!', 'bad'), valueSpan(value, 'bad')]
+    ? [valueSpan(value, 'bad'), conflictMark]
     : [valueSpan(value, 'voted')];
 
 /** The promises that a proposer has received in phase 1; else the votes that it, or a learner, has received. */

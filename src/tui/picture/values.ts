@@ -12,6 +12,9 @@ import { type Span, span } from './model.js';
 /** Below this room, a cut value would say nothing. */
 export const valueWidthMin = 3;
 
+/** Follows its value, since `!1` would read as "not 1". */
+export const conflictMark = span('!', 'bad');
+
 export class ValuesInSight {
   readonly #texts = new Set<string>();
   readonly #decisions = new Map<string, string>();
@@ -42,9 +45,9 @@ export class ValuesInSight {
 
   /** Fits spans into `room` columns, and marks conflicts. Values lose room only after the words behind them have gone. */
   fit(spans: readonly Span[], room: number): readonly Span[] {
-    const marked = spans.flatMap((each) => (this.isInConflict(each) ? [span('!', 'bad'), conflicting(each)] : [each]));
+    const marked = spans.flatMap((each) => (this.isInConflict(each) ? [conflicting(each), conflictMark] : [each]));
     if (spansWidth(marked) <= room) return marked;
-    const kept = marked.slice(0, marked.findLastIndex(({ isValue }) => isValue) + 1);
+    const kept = marked.slice(0, marked.findLastIndex((each) => each.isValue || each === conflictMark) + 1);
     const widths = kept.filter(({ isValue }) => isValue).map((each) => spansWidth([each]));
     if (widths.length === 0) return marked;
     const widthMax = evenShare(widths, room - spansWidth(kept.filter(({ isValue }) => !isValue)));

@@ -147,6 +147,6 @@ test('two values in one decree are marked wherever they stand', async () => {
   const learner = facts.cluster.nodes.get(nodeId(4)) ?? expect.fail('no learner');
   Object.assign(learner, { decidedProposal: { ballot: { round: 2, node: nodeId(0) }, value: 'other' } });
   const text = textOf(paintedOf(facts, 118, 23));
-  expect(text).toMatch(/decided !other/);
-  expect(text).toMatch(/c5 decided !\d+/);
+  expect(text).toMatch(/decided other!/);
+  expect(text).toMatch(/c5 decided \d+!/);
 });

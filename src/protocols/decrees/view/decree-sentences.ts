@@ -224,8 +224,9 @@ function receivedDecisionText(
   { decree, proposal }: DecidedProposal,
   { pendingSubmissions }: DecreeSentenceContext,
 ): string {
-  const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
-  const lost = own === null || own === proposal.value ? '' : ` (it had asked for ${valueWords(own)})`;
+  const own = pendingSubmissions?.pendingValues(node, decree) ?? [];
+  const asked = own.map((value) => valueWords(value)).join(' and ');
+  const lost = own.length === 0 || own.includes(proposal.value) ? '' : ` (it had asked for ${asked})`;
   return `learns the decision: ${valueWords(proposal.value)}${lost}`;
 }
 
@@ -239,7 +240,7 @@ function lateAnswerSentence(
   effects: readonly Effect[],
   { pendingSubmissions, ballotText }: DecreeSentenceContext,
 ): Sentence | null {
-  const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
+  const own = pendingSubmissions?.pendingValues(node, decree).at(-1) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
   const known = `${valueWords(proposal.value)} was already decided in ballot ${ballotText(proposal.ballot)}`;
   if (own === proposal.value) return standingAlone(info(known));

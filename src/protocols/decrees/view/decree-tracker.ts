@@ -118,7 +118,9 @@ function voteKey(message: Message): string | null {
 // Submitted values whose decree is not decided yet. With these values, the event log can say whether a client's value
 // was chosen.
 
-type Submission = { readonly decree: Decree; readonly value: string };
+type Submission = { readonly decree: Decree; readonly values: readonly string[] };
+
+const submittedValuesMax = 8;
 
 export class PendingSubmissions {
   private readonly open = new Map<NodeId, Submission>();
@@ -137,13 +139,15 @@ export class PendingSubmissions {
       if (this.open.get(node)?.decree === input.message.decree) this.open.delete(node);
     }
     for (const effect of effects) {
-      if (effect.type === 'submit') this.open.set(node, { decree: effect.decree, value: effect.value });
+      if (effect.type !== 'submit') continue;
+      const values = new Set([...this.pendingValues(node, effect.decree), effect.value]);
+      this.open.set(node, { decree: effect.decree, values: [...values].slice(-submittedValuesMax) });
     }
   }
 
-  /** Returns the value that `node` has submitted for this decree, or null. */
-  pendingValue(node: NodeId, decree: Decree): string | null {
+  /** Returns the values that `node` has submitted for this decree: its own, and those that the user has typed. */
+  pendingValues(node: NodeId, decree: Decree): readonly string[] {
     const submission = this.open.get(node);
-    return submission?.decree === decree ? submission.value : null;
+    return submission?.decree === decree ? submission.values : [];
   }
 }

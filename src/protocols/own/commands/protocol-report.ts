@@ -167,8 +167,10 @@ function shrunkText(
   const until = (run.lastFaultMs / 1000).toFixed(3);
   if ((run.verdict.violations[0]?.property ?? 'progress') === 'progress')
     return `the run is shrunk. Until ${until} s, a message that is not shown is ${noLoss ? late : 'lost'}:`;
-  const sizes = `from ${formatThousands(eventsBefore)} to ${formatQuantity(numbers?.size ?? run.events, 'step')}`;
-  return `the run is shrunk ${sizes}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;
+  const count = numbers?.size ?? run.events;
+  const steps = formatQuantity(count, 'step');
+  const size = count < eventsBefore ? `is shrunk from ${formatThousands(eventsBefore)} to ${steps}` : `has ${steps}`;
+  return `the run ${size}. A message that is not shown is ${noLoss ? late : 'lost or late'}:`;
 }
 
 export const faultLines = ({ faults, configuration }: ProtocolRun): readonly string[] => [

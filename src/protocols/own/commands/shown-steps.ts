@@ -36,9 +36,9 @@ export async function takeStepsToShow(name: string, loaded: LoadedProtocol, reco
 
 const endingWords = (ending: Ending, nextStep: number): string =>
   ({
-    'still there': 'The failure is still there',
-    'another failure': 'There is another failure',
-    gone: 'No failure is left',
+    'still there': 'At the end, the failure is still there',
+    'another failure': 'At the end, there is another failure',
+    gone: 'At the end, no failure is left',
     'not taken': `Step ${nextStep} cannot be taken`,
     unknown: 'The result is unknown',
   })[ending];

@@ -39,15 +39,22 @@ test("the log names the value that was chosen instead of a client's own, even fo
   const { length } = logOf(script.records);
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
   expect(logOf(script.records).length).toBe(length);
-  const first = new TraceScript();
-  first.acts(c6, { ...late, value: '99' });
-  first.hears(c6, first.acts(p1, send([c6], decision('1.0', 'x'))), {
+});
+
+test.each([
+  [['99'], ' (it had asked for 99)'],
+  [['7', '99', '7'], ' (it had asked for 7 and 99)'],
+  [['x', '99'], ''],
+])('a client that asked for %j and learns x', (values, remark) => {
+  const script = new TraceScript();
+  for (const value of values) script.acts(c6, { type: 'submit', decree, value, proposer: p1 });
+  script.hears(c6, script.acts(p1, send([c6], decision('1.0', 'x'))), {
     type: 'decide',
     decree,
     proposal: proposal('1.0', 'x'),
     counted: false,
   });
-  expect(lastOf(first)).toBe('c6 learns the decision: x (it had asked for 99)');
+  expect(lastOf(script)).toBe(`c6 learns the decision: x${remark}`);
 });
 
 test('a replica that ran before the attach is logged with its state, and not as restarted', () => {
