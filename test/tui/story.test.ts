@@ -40,10 +40,10 @@ test('skips-prepare shows no promise, and marks both values', async () => {
   expect(text()).not.toMatch(/promises [○ ]*●/);
   expect(
     text()
-      .match(/decided +!./g)
-      ?.map((each) => each.at(-1)),
+      .match(/decided +.!/g)
+      ?.map((each) => each.at(-2)),
   ).toEqual(['x', 'y']);
-  expect(text()).not.toMatch(/│ (?:decided|voted) +[xy]/);
+  expect(text()).not.toMatch(/│ (?:decided|voted) +[xy](?!!)/);
 });
 
 test('the messages for a node that has restarted stand on its wire if they will arrive', async () => {
