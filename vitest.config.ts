@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { bindImports } from './test/bind-imports.js';
 
 // Node.js reads these certificates whenever it starts, which takes longer than the rest of its start.
 delete process.env.NODE_EXTRA_CA_CERTS;
@@ -46,7 +47,8 @@ const pure = {
   ...common,
   setupFiles: [...setupFiles, 'test/leftover-timers.ts'],
   // Simulations make many short-lived objects. A larger young generation saves a sixth of their time.
-  execArgv: ['--max-semi-space-size=128'],
+  // Every core has a test file, so none is free to help with the collection.
+  execArgv: ['--max-semi-space-size=128', '--single-threaded-gc'],
   maxWorkers: availableParallelism(),
   isolate: false,
 };
@@ -62,6 +64,7 @@ export default defineConfig({
   test: {
     projects: [
       {
+        plugins: [bindImports],
         test: {
           name: 'pure',
           include: ['test/**/*.test.{ts,tsx}'],
@@ -69,7 +72,7 @@ export default defineConfig({
           ...pure,
         },
       },
-      { test: { name: 'sweeps', include: sweeps, ...pure } },
+      { plugins: [bindImports], test: { name: 'sweeps', include: sweeps, ...pure } },
       { test: { name: 'processes', include: quickProcesses, ...withProcesses } },
       { test: { name: 'slow', include: [processes, slow], exclude: quickProcesses, ...withProcesses } },
       { test: { name: 'alone', include: [alone], ...common, ...besideOthers } },

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Effect } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createMachine } from '../../src/protocols/machines.js';
@@ -152,10 +152,14 @@ describe('a recording', () => {
 
 describe('a recording with one harmless fact changed', () => {
   const file = path.join(folder, 'changed.ndjson');
-  /** Increases the delay of one timer. If `named`, the recording keeps its original code id. */
-  async function change(named: boolean): Promise<void> {
+  let records: string[] = [];
+  beforeAll(async () => {
     await run('sim', 'run3', '--seed', '2', '--record', file);
-    const records = readFileSync(file, 'utf8').trimEnd().split('\n');
+    records = readFileSync(file, 'utf8').trimEnd().split('\n');
+  });
+
+  /** Increases the delay of one timer. If `named`, the recording keeps its original code id. */
+  function change(named: boolean): void {
     const changed = records.findIndex((line) => line.includes('"set-timer"'));
     const lines = records.map((line, at) => (at === changed ? line.replace(/"maxMs":(\d+)/, '"maxMs":1$1') : line));
     if (!named) lines[0] = (lines[0] ?? '').replace(/"core":"[0-9a-f]{16}",/, '');
@@ -163,7 +167,7 @@ describe('a recording with one harmless fact changed', () => {
   }
 
   test('fails the replay with exit code 5 and a JUnit error, if this version wrote it', async () => {
-    await change(true);
+    change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
     expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .*\n {2}The .* first differ at /m);
@@ -174,7 +178,7 @@ describe('a recording with one harmless fact changed', () => {
   });
 
   test('passes if another version may have written it', async () => {
-    await change(false);
+    change(false);
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
     expect(stdout).toMatch(

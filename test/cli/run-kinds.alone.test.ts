@@ -197,7 +197,7 @@ let program = new Command();
 let isActionSkipped = false;
 
 beforeAll(async () => {
-  mkdirSync(path.join(folder, 'in'));
+  for (const name of ['in', 'out']) mkdirSync(path.join(folder, name));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, 'in', name), text);
   const parse = Command.prototype.parseAsync;
   vi.spyOn(Command.prototype, 'parseAsync').mockImplementation(function (this: Command, ...given) {
@@ -224,8 +224,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Runs the command line. Returns the options that it calls ignored, and everything else that it does. */
 async function observe(words: readonly string[], isSkipped: boolean) {
   const out = path.join(folder, 'out');
-  rmSync(out, { recursive: true, force: true });
-  mkdirSync(out);
+  for (const name of readdirSync(out)) rmSync(path.join(out, name), { recursive: true });
   vi.stubEnv('FORCE_COLOR', '');
   [standIns.given, isActionSkipped] = [[], isSkipped];
   const { code, stdout, stderr } = await runHere(...words);
