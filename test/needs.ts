@@ -24,6 +24,7 @@ const probes = {
   python3: () => succeeds('python3', '--version'),
   'bash 5': () => succeeds('bash', '-c', '((BASH_VERSINFO >= 5))'),
   zsh: () => succeeds('zsh', '--version'),
+  micromamba: () => succeeds('micromamba', '--version'),
   fish: () => succeeds('fish', '--version'),
 };
 const known = new Map<string, boolean>();

@@ -20,6 +20,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run
   windows:
     runs-on: windows-latest
@@ -47,4 +48,5 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v3
       - run: npm run test:long -- --shard=${{ matrix.piece }}/8
