@@ -146,5 +146,4 @@ test.runIf(process.env.PAXOS_TUI_LONG !== undefined).each(allBrokenVersions.map(
     for (const mode of name === 'duel' ? (['plain', 'swarm'] as const) : (['plain', 'swarm', 'strokes'] as const))
       for (let seed = 1; seed <= 5; seed++) await judgeEveryWay(preset, mode, seed);
   },
-  600_000,
 );

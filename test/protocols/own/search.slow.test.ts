@@ -50,7 +50,7 @@ test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ 
   expect(walkProtocol(setupOf(raft, seed)).verdict.state).toBe('holds');
 });
 
-test.runIf(isLong).each(bugs)('$bug is found in each of three ranges of seeds', { timeout: 600_000 }, ({ bug }) => {
+test.runIf(isLong).each(bugs)('$bug is found in each of three ranges of seeds', ({ bug }) => {
   const protocol = writeBrokenRaft(folder, bug);
   for (const first of [1, 10_001, 20_001])
     expect(simulate({ protocol, seeds: `${first}..${first + 999}` }).verdict.violations).toHaveLength(1);
@@ -60,7 +60,7 @@ test.each<[string, Protocol]>([
   ['Paxos', paxos],
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
-])('the search finds nothing in %s', { timeout: 600_000 }, (_name, protocol) => {
+])('the search finds nothing in %s', (_name, protocol) => {
   const { verdict, expectation } = simulate({ protocol, seeds: isLong ? 2_000 : 5 });
   expect([verdict.text, expectation.holds]).toEqual(['no property was violated', true]);
 });

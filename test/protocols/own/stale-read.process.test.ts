@@ -23,7 +23,7 @@ const seeds = process.env.PAXOS_TUI_LONG === undefined ? '72..79' : '1..1000';
 test.each<[string, object]>([
   ['udp', {}],
   ['tcp', { orderedLinks: true, noLoss: true, noDuplicates: true, noRestarts: true, nodesDownMax: 1 }],
-])('%s: a stale read is found, shrunk and recorded', { timeout: 600_000 }, async (name, assumptions) => {
+])('%s: a stale read is found, shrunk and recorded', async (name, assumptions) => {
   writeFileSync(join(folder, `${name}-stale.cjs`), primaryBackupText(true, assumptions));
   writeFileSync(join(folder, `${name}-right.cjs`), primaryBackupText(false, assumptions));
   const violation = 'c3 got 1 for "get", but the model allows only 2';

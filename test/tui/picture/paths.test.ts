@@ -47,7 +47,7 @@ test('each path in a shipped scenario joins sender and receiver, after each comm
       expect.soft(untruths(painted, moment, seen), `${file}, event ${event}\n${textOf(painted)}\n`).toEqual([]);
     }
   expect([...seen]).toEqual(expect.arrayContaining(['one', 'several', 'lost']));
-}, 600_000);
+});
 
 describe('while p0 asks the acceptors for promises', async () => {
   const feed = feedOf(await recordsOf('run3', { untilMs: 1_500 }));

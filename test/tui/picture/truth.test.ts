@@ -206,7 +206,7 @@ test('the picture of a shipped scenario agrees with table, checker and messages 
     for (const event of events)
       expect.soft(untruths({ ...drawnAt(feed, event), hasForgeries }, compared), file).toEqual([]);
   expect([...compared]).toEqual(expect.arrayContaining(['voted', 'certificate', 'line', 'in flight', 'drawn once']));
-}, 600_000);
+});
 
 test.each([
   ['stays held', []],
