@@ -86,6 +86,17 @@ test.each([
   expect(failures).toBeGreaterThan(0);
 });
 
+test('a node that is killed again while it starts has crashed once', () => {
+  const protocol = mute(false);
+  const run = runInMode(setupOf(protocol, 348), 'swarm', noFaults);
+  const ofNode = run.records.flatMap((record) => {
+    if (record.kind === 'step' && record.node === 0) return 'step';
+    return record.kind === 'process' && record.subject === 0 && record.event.type === 'exited' ? 'exit' : [];
+  });
+  expect(ofNode.join(' ')).toContain('exit exit');
+  expect(takenAgain(protocol, run).ending).toBe('still there');
+});
+
 type Edit = {
   readonly atStart?: (host: NodeHost) => readonly ProtocolEffect[];
   readonly offer?: (value: number) => readonly unknown[];

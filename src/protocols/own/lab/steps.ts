@@ -114,6 +114,7 @@ class StepList {
   /** The timers of each node that have neither fired nor been cancelled, by their numbers. */
   readonly #timers = new Map<NodeId, Map<number, SetTimer>>();
   readonly #disks = new Map<NodeId, string | undefined>();
+  readonly #down = new Set<NodeId>();
   /** The time as a manual stage will have it: all nodes start at 0, and no timer fires early. */
   #nowMs = 0;
 
@@ -125,7 +126,10 @@ class StepList {
       return;
     }
     const cause = happening.kind === 'step' ? this.#causeOf(happening) : causeOfEvent(happening.event);
-    if (cause === null) return;
+    // A process that is killed during its start leaves no step. For the others, the node has stayed down.
+    if (cause === null || (cause.type === 'crash' && this.#down.has(node))) return;
+    if (cause.type === 'crash') this.#down.add(node);
+    else if (cause.type === 'restart') this.#down.delete(node);
     this.#nowMs = Math.max(this.#nowMs, atMs, cause.type === 'timer' ? cause.sinceMs : 0);
     const before = this.steps.at(-1);
     if (cause.type === 'restart' && before?.type === 'crash' && before.node === node) this.steps.pop();
