@@ -42,7 +42,8 @@ export function shortHostedMessageWords(body: string): string {
 export const answerWords = (answer: string): string => (answer === '' ? '""' : answer);
 
 export function hostedMessageParts(body: string): HostedMessageParts {
-  const value = parseJsonOrUndefined(body);
+  // A parse that fails is slow, and many programs never send JSON.
+  const value = /^\s*[[{]/.test(body) ? parseJsonOrUndefined(body) : undefined;
   if (Array.isArray(value)) return listMessageParts(value);
   if (typeof value !== 'object' || value === null) return textMessageParts(body);
   const { msg_id: _, in_reply_to: __, ...fields } = value as { readonly [name: string]: unknown };
