@@ -11,6 +11,8 @@ import { exitOf } from '../waiting.js';
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 /** The timeout of each wait. Only a program that hangs takes this long. */
 const awaitMs = 45_000;
+/** A dashboard that says this is short of CPU. The wait goes on, up to the test's own limit. */
+const catchesUp = /loading \d+ more events/;
 
 export type Terminal = {
   readonly pid: number;
@@ -82,6 +84,7 @@ function openTerminal(
         resolve();
       };
       const timer = setTimeout(() => {
+        if (holds(catchesUp)) return void timer.refresh();
         watchers.delete(settle);
         reject(new Error(`${what} within ${awaitMs} ms:\n${screen().join('\n')}`));
       }, awaitMs);

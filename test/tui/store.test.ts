@@ -58,6 +58,22 @@ describe('under a thousand batches a second', () => {
     expect(counts.commits).toBeLessThanOrEqual(4);
   });
 
+  test.each([
+    { pendingRecordCount: 999, drawings: [11, 14] },
+    { pendingRecordCount: 1_000, drawings: [3, 4] },
+  ])('with $pendingRecordCount records waiting, it is drawn $drawings times', ({ pendingRecordCount, drawings }) => {
+    const { store, feed, counts } = createStore();
+    counts.commits = 0;
+    feed.pendingRecordCount = pendingRecordCount;
+    for (let ms = 0; ms < 1_000; ms++) {
+      store.onRecordsFolded();
+      vi.advanceTimersByTime(1);
+    }
+    store.close();
+    expect(counts.commits + counts.paints).toBeGreaterThanOrEqual(drawings[0]);
+    expect(counts.commits + counts.paints).toBeLessThanOrEqual(drawings[1]);
+  });
+
   test('React draws the current facts', () => {
     const { store, feed, counts } = createStore();
     vi.advanceTimersByTime(1_500);

@@ -2,7 +2,7 @@
 import { lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { Box } from 'ink';
-import type { RunFacts } from '../state/facts.js';
+import { loadingRecordsMin, type RunFacts } from '../state/facts.js';
 import { guidePlace } from '../state/guide.js';
 import { isOnSteps, type State } from '../state/state.js';
 import { type Glyphs, type Look, looks, paintAs } from '../terminal/look.js';
@@ -148,9 +148,6 @@ function runSegments(state: State, facts: RunFacts, room: number): readonly Segm
 
 const segmentsWidth = (segments: readonly Segment[]): number =>
   segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), -segmentGapWidth);
-
-/** Fewer records than this wait in any busy run, and only for a moment. */
-const loadingRecordsMin = 1_000;
 
 /** Shows how much of a recording has been read so far. The safety verdict in the header covers only that part. */
 function readProgressSegments({ readShare, pendingRecordCount }: RunFacts): readonly Segment[] {

@@ -132,6 +132,9 @@ export type RunFacts = {
  */
 export const longRunEventsMin = 100_000;
 
+/** Fewer records than this wait in any busy run, and only for a moment. */
+export const loadingRecordsMin = 1_000;
+
 export const nodesOf = (facts: RunFacts): readonly NodeView[] => [...facts.cluster.nodes.values()];
 
 export const nodeOf = (facts: RunFacts, id: NodeId | null): NodeView | null =>
