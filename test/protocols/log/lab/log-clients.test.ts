@@ -8,7 +8,7 @@ import { nodeId, type Slot } from '../../../../src/paxos/ballot.js';
 import { type AppName, appNames } from '../../../../src/paxos/settings/app.js';
 import { bankTotal } from '../../../../src/protocols/log/core/apps/bank.js';
 import { commandsOf } from '../../../../src/paxos/encoding/command.js';
-import { createExecutor, execute, readState } from '../../../../src/protocols/log/core/state-machine.js';
+import { createExecutor, execute, isRead, readState } from '../../../../src/protocols/log/core/state-machine.js';
 import type { Workload } from '../../../../src/paxos/settings/workload.js';
 import type { NodeAction, Preset, TimedEvent } from '../../../../src/schema/preset.js';
 import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
@@ -126,19 +126,35 @@ describe.each(presets)('%s', (name) => {
   });
 });
 
-/** Executes the decided log again, and checks that each command has the result that its client received. */
+/**
+ * Executes the decided log again, and checks that each command has the result that its client received. A client that
+ * waits long sends a read as a command too. The leader may still answer it outside the log, from a later state.
+ */
 function expectAnswersOf(preset: Preset, log: ReadonlyMap<Slot, string>, asked: ReadonlyMap<string, Asked>): void {
   const app = preset.configuration.log?.app ?? 'kv';
   const executor = createExecutor(app);
+  let answeredLater: Asked[] = [];
   for (const slot of [...log.keys()].sort((a, b) => a - b)) {
     for (const command of commandsOf(log.get(slot) ?? '') ?? []) {
       const its = asked.get(`${command.session}.${command.sequence}`);
       const result = execute(executor, command, () => its?.result ?? '');
-      if (its?.result !== null && its !== undefined && result !== null) expect(result).toBe(its.result);
+      if (its === undefined || its.result === null || result === null) continue;
+      if (!isRead(executor, its.operation)) expect(result).toBe(its.result);
+      else if (result !== its.result) answeredLater.push(its);
     }
+    answeredLater = answeredLater.filter(({ operation, result }) => readState(executor, operation) !== result);
   }
+  expect(answeredLater).toEqual([]);
   if (app === 'bank') expect(readState(executor, 'total')).toBe(String(bankTotal));
 }
+
+test('a read in the log may be answered from a later state, but not with a value that was never there', async () => {
+  const preset = stormOver(await presetNamed('multiple-clients-multiple-requests'), 'kv', 23);
+  const { asked, log } = run(preset, 23);
+  expectAnswersOf(preset, log, asked);
+  for (const its of asked.values()) if (its.operation.startsWith('get ')) its.result = 'never written';
+  expect(() => expectAnswersOf(preset, log, asked)).toThrow();
+});
 
 describe.each(appNames)('%s under load and random faults', (app) => {
   test.each(seeds)('under seed %i: each operation is answered once, and the checker finds nothing', async (seed) => {
