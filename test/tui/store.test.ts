@@ -59,20 +59,23 @@ describe('under a thousand batches a second', () => {
   });
 
   test.each([
-    { pendingRecordCount: 999, drawings: [11, 14] },
-    { pendingRecordCount: 1_000, drawings: [3, 4] },
-  ])('with $pendingRecordCount records waiting, it is drawn $drawings times', ({ pendingRecordCount, drawings }) => {
-    const { store, feed, counts } = createStore();
-    counts.commits = 0;
-    feed.pendingRecordCount = pendingRecordCount;
-    for (let ms = 0; ms < 1_000; ms++) {
-      store.onRecordsFolded();
-      vi.advanceTimersByTime(1);
-    }
-    store.close();
-    expect(counts.commits + counts.paints).toBeGreaterThanOrEqual(drawings[0]);
-    expect(counts.commits + counts.paints).toBeLessThanOrEqual(drawings[1]);
-  });
+    { pendingRecordCount: 999, least: 11, most: 14 },
+    { pendingRecordCount: 1_000, least: 3, most: 4 },
+  ])(
+    'with $pendingRecordCount records waiting, it is drawn at most $most times',
+    ({ pendingRecordCount, least, most }) => {
+      const { store, feed, counts } = createStore();
+      counts.commits = 0;
+      feed.pendingRecordCount = pendingRecordCount;
+      for (let ms = 0; ms < 1_000; ms++) {
+        store.onRecordsFolded();
+        vi.advanceTimersByTime(1);
+      }
+      store.close();
+      expect(counts.commits + counts.paints).toBeGreaterThanOrEqual(least);
+      expect(counts.commits + counts.paints).toBeLessThanOrEqual(most);
+    },
+  );
 
   test('React draws the current facts', () => {
     const { store, feed, counts } = createStore();
