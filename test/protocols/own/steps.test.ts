@@ -97,6 +97,25 @@ test('a node that is killed again while it starts has crashed once', () => {
   expect(takenAgain(protocol, run).ending).toBe('still there');
 });
 
+test.each([
+  { seed: 3, found: 0, text: /^all \d+ steps were taken/ },
+  {
+    seed: 1,
+    found: 1,
+    text: /^step 1 cannot be taken \(n0 restarts\): the recording lacks the step that wrote this disk/,
+  },
+])('a node that is killed during its first start, and then finds $found records', ({ seed, found, text }) => {
+  const protocol = mute(true);
+  const events = [
+    { atMs: 0, action: { type: 'kill', node: nodeId(0) } },
+    { atMs: 50, action: { type: 'restart', node: nodeId(0), wipe: false } },
+  ] as const;
+  const run = runProtocol(setupOf(protocol, seed), { rules: [], events });
+  const first = run.records.find((record) => record.kind === 'step' && record.node === 0);
+  expect(first).toMatchObject({ incarnation: 2, input: { recovered: { length: found } } });
+  expect(takenAgain(protocol, run).text).toMatch(text);
+});
+
 type Edit = {
   readonly atStart?: (host: NodeHost) => readonly ProtocolEffect[];
   readonly offer?: (value: number) => readonly unknown[];

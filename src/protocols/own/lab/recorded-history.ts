@@ -88,7 +88,9 @@ class StepReader {
     if (this.#withGap.delete(node)) return 'an earlier record of this node';
     if (input.type === 'message') return message === undefined ? 'the step that sent this message' : null;
     const disk = this.#disks.get(node);
-    if (input.type !== 'boot' || disk === undefined || disk.id !== input.disk || this.#haveLied.has(node)) return null;
+    if (input.type !== 'boot') return null;
+    if (disk === undefined) return input.recovered.length === 0 ? null : 'the step that wrote this disk';
+    if (disk.id !== input.disk || this.#haveLied.has(node)) return null;
     const isKnown = JSON.stringify(input.recovered.at(-1)) === disk.last;
     return isKnown ? null : 'the step that wrote this disk, since the node was killed during that step';
   }

@@ -100,7 +100,13 @@ export function stepsOf(history: readonly Happening[]): {
   steps: readonly Step[];
 } {
   const list = new StepList();
-  for (const happening of history) list.add(happening);
+  const startsLater = new Set(history.flatMap(({ kind, node }) => (kind === 'step' ? node : [])));
+  for (const happening of history) {
+    if (happening.kind === 'step') startsLater.delete(happening.node);
+    // A kill or a pause before a node's first step only delays its start.
+    else if (startsLater.has(happening.node) && happening.event.type !== 'disk-lies') continue;
+    list.add(happening);
+  }
   return { starts: list.starts, steps: list.steps };
 }
 
@@ -123,7 +129,8 @@ class StepList {
     if (happening.kind === 'step' && !this.starts.has(node)) {
       if (happening.input.type === 'boot') this.#disks.set(node, happening.input.disk);
       this.starts.set(node, this.#resultOf(happening, firstStart, 0));
-      return;
+      // A first start finds an empty disk.
+      if (happening.input.type !== 'boot' || happening.input.recovered.length === 0) return;
     }
     const cause = happening.kind === 'step' ? this.#causeOf(happening) : causeOfEvent(happening.event);
     // A process that is killed during its start leaves no step. For the others, the node has stayed down.
