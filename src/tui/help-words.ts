@@ -173,7 +173,7 @@ export const messageHelp: readonly HelpLine[] = [
     text: 'answers a bootstrap-probe with "my disk is empty, and I know of no cluster"',
   },
   {
-    keys: 'acceptor-probe',
+    keys: 'acceptor-probe, probe',
     text: 'asks which acceptors are running. A proposer also uses it to send the acceptors a new list of members',
   },
 

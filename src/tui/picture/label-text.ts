@@ -92,7 +92,8 @@ function contentsOf({ slots = [], reportsVote = false }: MessageLabel, detail: s
 /** A verb of several words, such as "AppendEntriesReply", that goes on in the next row; null if it cannot. */
 function inTwoRows(verb: string, room: number): LabelText | null {
   const breaks = [...verb.matchAll(/(?<=[-_ ])|(?<=\p{Ll})(?=\p{Lu})/gu)].map(({ index }) => index);
-  const halves = breaks.map((at) => ({ text: `${verb.slice(0, at).replace(/[- ]$/, '')}-`, below: verb.slice(at) }));
+  const hyphenated = (head: string): string => (/[- ]$/.test(head) ? head.trimEnd() : `${head}-`);
+  const halves = breaks.map((at) => ({ text: hyphenated(verb.slice(0, at)), below: verb.slice(at) }));
   return halves.findLast(({ text, below }) => widthOf(text) <= room && widthOf(below) <= room) ?? null;
 }
 

@@ -20,6 +20,7 @@ const plainVerbs: { readonly [Type in Message['type']]?: string } = {
   read: 'asks',
   'client-reply': 'answer',
   'pre-vote-reply': 'pre-vote',
+  'acceptor-probe': 'probe',
 };
 
 /** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut or left out. */
@@ -137,6 +138,7 @@ test.each<[MessageLabel, number, boolean, string, string]>([
   [{ ...promise, detail: 'Oppenheimer' }, 14, false, 'promise (Opp…)', ''],
   [{ ...promise, detail: 'Oppenheimer' }, 11, false, 'promise+vote', ''],
   [{ ...promise, detail: '', slots: [3, 4] }, 17, false, 'a3 promise (#3-4)', ''],
+  [{ name: 'pre-vote yes', detail: '', look: 'plain' }, 9, true, 'pre-vote', 'yes'],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 19, false, 'AppendEntriesResponse', ''],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, true, 'AppendEntries-', 'Response'],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, false, 'AppendEn…esponse', ''],

@@ -158,6 +158,9 @@ export function slotMessageLabel(message: Message, facts: RunFacts): MessageLabe
       const [answer, note] = message.hearsLeader ? ['no', '(hears a leader)'] : ['yes', '(hears no leader)'];
       return { name: `pre-vote ${answer}`, detail: '', note, look: 'plain' };
     }
+    case 'acceptor-probe':
+      // The wire shows the acceptors, and at 80 columns it may have no room for the whole name.
+      return { ...namedLabel(message, ''), name: 'probe' };
     case 'redirect':
       return namedLabel(message, slotMessageParts(message, wording).value);
     default:
