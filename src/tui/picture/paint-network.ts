@@ -111,7 +111,12 @@ function paintHeads(
   lit: Trunk,
   drawn: Set<Wire>,
 ): void {
-  if (route.wall !== null) grid.fill(networkX, networkX, route.wall.y, '✕', 'bad');
+  if (route.wall !== null) {
+    // Where another path turns into a wire, the cross stands beside it, or that message would seem lost.
+    const directions = lit.directions[route.wall.y] ?? 0;
+    const x = networkX + (directions & towards.left ? 1 : directions & towards.right ? -1 : 0);
+    grid.fill(x, x, route.wall.y, '✕', 'bad');
+  }
   if (route.state !== 'flying' || route.wall !== null) return;
   for (const { from, progress } of route.messages) {
     const wire = cards.get(from)?.wire;

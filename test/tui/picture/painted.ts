@@ -83,7 +83,9 @@ export function readMessages({
     while (leadsDown(top - 1)) top--;
     while (leadsDown(bottom)) bottom++;
     const endsAtWall = !/[▶◀✕]/.test(half.text);
-    const hasCross = rows.slice(top, bottom + 1).some((row) => row[networkX] === '✕');
+    const hasCross = rows
+      .slice(top, bottom + 1)
+      .some((row) => /^..✕|^═✕|✕═$/.test(row.slice(networkX - 2, networkX + 3)));
     const isBroken = /[┄~]/.test(half.text.replace(/ .* /, '')) && !half.text.includes('✕');
     const next = halves[halves.indexOf(half) + 1];
     const below = next?.y === half.y + 1 && !next.isJoined ? next.text.trim() : '';

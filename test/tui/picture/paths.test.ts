@@ -18,7 +18,9 @@ test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
   'each path in %s joins sender and receiver',
   async (preset) => {
     const seen = new Set<string>();
-    for (let seed = 1; seed <= (isLong ? 100 : 3); seed++) {
+    const seeds = Array.from({ length: isLong ? 100 : 3 }, (_, index) => index + 1);
+    // With seed 16, a client's wire meets the network where a wall stops another message.
+    for (const seed of preset === 'replicas' ? [16, ...seeds] : seeds) {
       const feed = feedOf(await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' }));
       const random = seededRandom(seed);
       for (let count = 0; count < 25; count++) {
