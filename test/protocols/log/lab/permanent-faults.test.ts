@@ -11,11 +11,13 @@ import type { Input } from '../../../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import type { Message } from '../../../../src/paxos/message.js';
+import { logBugSetupOf } from '../../../../src/protocols/log/lab/bug-setups.js';
 import { defaultLogProfile } from '../../../../src/protocols/log/lab/schedule/log-faults.js';
 import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { presetNamed } from '../../../sim/judged.js';
 import { appends, runToAnswers, startCluster } from './log-cluster.js';
+import { logSwarmPreset } from './log-swarm-preset.js';
 
 test.each([60, 150, 400])('with a message delay of %i ms, replicas elect leaders and change members', (delay) => {
   const rules = [{ ...noFault, delayMinMs: delay, delayMaxMs: delay }];
@@ -87,6 +89,17 @@ test.each([
   const given = { ...preset, configuration: { ...configuration, log: { ...logSettingsOf(configuration), quorums } } };
   const options = { preset: given, seed, createMachine, logProfile: lasting } as const;
   expect(runLogSchedule({ ...options, onRecord: () => {} })).toMatchObject({
+    mustFinish: true,
+    unfinishedWork: null,
+  });
+});
+
+test.each([
+  ['no follower is left to serve a client that is cut off from it', 0, 14],
+  ['a follower that cannot reach it has no other replica to ask', 1, 32],
+])('a log of one member is spared a permanent fault if %s', (_title, joiners, seed) => {
+  const preset = logSwarmPreset({ ...logBugSetupOf('forgets-mark'), members: 1, joiners }, []);
+  expect(runLogSchedule({ preset, seed, createMachine, logProfile: lasting, onRecord: () => {} })).toMatchObject({
     mustFinish: true,
     unfinishedWork: null,
   });

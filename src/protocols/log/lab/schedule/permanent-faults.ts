@@ -179,14 +179,14 @@ const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) =
   return healthyNodes;
 };
 
-/** Cuts the link between a client and the leader in one direction or in both. */
+/** Cuts the link between a client and the leader in one direction or in both. A follower must serve the client. */
 const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const client = pick(
     random,
     logFaultContext.preset.configuration.clients.filter((node) => healthyNodes.has(node)),
   );
   const leader = leaderOf(logFaultContext, healthyNodes);
-  if (leader === null) return null;
+  if (leader === null || followersOf(logFaultContext, healthyNodes, leader).length === 0) return null;
   const there: FaultRule = { ...noFault, from: client, to: leader, lossRatio: 1 };
   const back: FaultRule = { ...noFault, from: leader, to: client, lossRatio: 1 };
   setRules(logFaultContext, [...logFaultContext.rules, ...pick(random, [[there], [back], [there, back]])]);
@@ -218,13 +218,13 @@ const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 
 /**
  * Lets a client hear only one follower, whose messages do not reach the leader. This follower cannot forward requests.
- * It can only answer what it finds in the log.
+ * It can only answer what it finds in the log. It needs a second follower, which it can ask for the slots that it lacks.
  */
 const limitClientToMutedFollower: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings, preset } = logFaultContext;
   const leader = leaderOf(logFaultContext, healthyNodes);
-  const followers = replicasOf(logSettings).filter((node) => healthyNodes.has(node) && node !== leader);
-  if (leader === null || followers.length === 0) return null;
+  const followers = followersOf(logFaultContext, healthyNodes, leader);
+  if (leader === null || followers.length < 2) return null;
   const follower = pick(random, followers);
   const remains = (node: NodeId): boolean => healthyNodes.has(node) && node !== follower;
   if (!canFormQuorums(world, configurationsInUse(world, progress), remains)) return null;
@@ -283,6 +283,13 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }
+
+/** Returns the healthy replicas other than the leader, whether they are members or not. */
+const followersOf = (
+  { logSettings }: LogFaultContext,
+  healthyNodes: ReadonlySet<NodeId>,
+  leader: NodeId | null,
+): readonly NodeId[] => replicasOf(logSettings).filter((node) => healthyNodes.has(node) && node !== leader);
 
 /** Returns the workload without membership changes. Such a change might wait forever for a stopped node. */
 const dataOperationsOf = ({ operations }: LogFaultContext): readonly string[] =>
