@@ -218,7 +218,7 @@ const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 
 /**
  * Lets a client hear only one follower, whose messages do not reach the leader. This follower cannot forward requests.
- * It can only answer what it finds in the log. It needs a second follower, which it can ask for the slots that it lacks.
+ * It can only answer what it finds in the log. It asks a second follower for the slots that it lacks.
  */
 const limitClientToMutedFollower: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings, preset } = logFaultContext;
