@@ -106,8 +106,9 @@ export class ClusterPause {
 
   pause(cause: RuleMessageType | null): void {
     this.options.runtimeSettings.changeRunningClock('paused', { messageType: cause && ruleTypeName(cause) });
-    this.#watchFor([]);
+    // The clock comes first: a worker that runs and no longer watches would take the message that is on its way.
     this.#sendClock(false);
+    this.#watchFor([]);
   }
 
   async #answer(request: SessionRequest): Promise<SessionAnswer> {

@@ -142,8 +142,9 @@ export class Supervisor {
     worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
     const { runningClock, watchedTypes } = this.options.runtimeSettings;
-    if (runningClock !== neverPausedClock) worker.send({ type: 'running-clock', clock: runningClock, isStep: false });
+    // A worker that comes back must watch before its clock goes on.
     if (watchedTypes.length > 0) worker.send({ type: 'pause-at', types: watchedTypes });
+    if (runningClock !== neverPausedClock) worker.send({ type: 'running-clock', clock: runningClock, isStep: false });
     this.sendScaledClock([worker]);
     // A worker that has lost its link may have missed a change of speed. A new one begins in slow motion.
     if (isBack) worker.send({ type: 'clock', speed: this.options.runtimeSettings.clockSpeed });
