@@ -30,7 +30,7 @@ function tryBindPort(port: number): Promise<{ readonly problem: string | null; r
 }
 
 /** Returns ports that were free a moment ago. We bind them all at the same time, so they are distinct. */
-export async function findFreePorts(count: number): Promise<readonly number[]> {
+async function findFreePorts(count: number): Promise<readonly number[]> {
   const sockets = Array.from({ length: count }, () => createSocket('udp4'));
   const ports = await Promise.all(
     sockets.map(

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { compareBallots, formatBallot } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { decisionsOf, recordsOf, run } from './program.js';
-import { findFreePorts } from '../../src/cluster/network-checks.js';
+import { freeUdpPorts } from '../free-port.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -91,7 +91,7 @@ describe('the presets show what they teach', () => {
 
 describe('users’ own files', () => {
   test('run.sh is started as the cluster that it describes, on its ports', async () => {
-    const ports = await findFreePorts(4);
+    const ports = await freeUdpPorts(4);
     const hosts = hostsWith(ports).map((line, index) => `echo "${line}" ${index === 0 ? '>' : '>>'} hosts.txt`);
     const launches = ['condriver.py 0', 'condriver.py 1', 'condriver.py 2', 'clidriver.py 3 210 0'];
     const file = path.join(folder, 'run.sh');
@@ -107,7 +107,7 @@ describe('users’ own files', () => {
 
   test('hosts.txt defines the nodes; a headless run is refused unless a client has a value', async () => {
     const file = path.join(folder, 'hosts.txt');
-    writeFileSync(file, `${hostsWith(await findFreePorts(4)).join('\n')}\n`);
+    writeFileSync(file, `${hostsWith(await freeUdpPorts(4)).join('\n')}\n`);
     expect(await run(file, '--headless')).toEqual({
       code: 2,
       stdout: '',

@@ -10,7 +10,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { openCourse } from '../standalone/commands/course-programs.js';
 import { mainPath, type Program, start } from '../cli/program.js';
 import { createClusters, realWorker } from '../cluster/clusters.js';
-import { freeUdpPort } from '../free-port.js';
+import { freeUdpPort, freeUdpPorts } from '../free-port.js';
 import { lacks } from '../needs.js';
 
 // A separate temporary folder keeps `connect` from finding the clusters of other tests.
@@ -46,7 +46,7 @@ const errorOf = (request: Promise<unknown>): Promise<PaxosError> =>
 
 async function writeConfigFile(): Promise<string> {
   const config = path.join(folder, 'config.txt');
-  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
+  const ports = await freeUdpPorts(3);
   writeFileSync(config, ports.map((port) => `localhost ${port}\n`).join(''));
   return config;
 }

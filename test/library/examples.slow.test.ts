@@ -9,7 +9,7 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { installNodeReleases, nodeReleases } from '../cli/node-releases.js';
 import { mainPath, type Program, start } from '../cli/program.js';
-import { freeUdpPort } from '../free-port.js';
+import { freeUdpPort, freeUdpPorts } from '../free-port.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -60,7 +60,7 @@ test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs', 'search.mj
 });
 
 async function startReplicas(): Promise<void> {
-  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
+  const ports = await freeUdpPorts(3);
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
   const words = ['replica', '--config', 'config.txt', '--app', 'kv', '--storage', 'memory', '--id'];
   programs.push(...[0, 1, 2].map((id) => start([...words, `${id}`], { cwd: folder })));

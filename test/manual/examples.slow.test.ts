@@ -66,15 +66,11 @@ function createFolder(): string {
 
 /** Moves each address of a cluster file to a free port, and each host to loopback. Multicast stays there anyway. */
 async function onLoopback(text: string): Promise<string> {
-  const ports = new Set<number>();
   const lines: string[] = [];
   for (const line of text.split('\n')) {
     const [, host] = /^([\w-]+|\w+ +239\.[\d.]+) \d{4,5}$/.exec(line) ?? [];
     if (host === undefined) lines.push(line);
-    else {
-      for (const count = ports.size; ports.size === count; ) ports.add(await freeUdpPort());
-      lines.push(`${host.includes(' ') ? host : '127.0.0.1'} ${[...ports].at(-1)}`);
-    }
+    else lines.push(`${host.includes(' ') ? host : '127.0.0.1'} ${await freeUdpPort()}`);
   }
   return lines.join('\n');
 }

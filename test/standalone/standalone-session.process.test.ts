@@ -2,8 +2,6 @@
  * A session attached to nodes that were started by hand. It accepts some requests; the others can be carried out only
  * in the node's own terminal.
  */
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,6 +24,7 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { guardPath } from '../cluster/bundle.js';
 import { observe, processEvent } from '../cluster/observer.js';
 import { readArrivals, setWallClockAllTheTime } from '../cluster/times.js';
+import { freeUdpPort } from '../free-port.js';
 
 let folder: string;
 const runtimeBefore = process.env.XDG_RUNTIME_DIR;
@@ -56,12 +55,9 @@ const logSettings = {
   skipSlot: null,
 } as const;
 
-/** A cluster of one replica at a port that was free a moment ago. */
+/** A cluster of one replica at a free port. */
 async function createPlace() {
-  const socket = createSocket('udp4').bind(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const ports = [{ node: r0, port: socket.address().port }];
-  socket.close();
+  const ports = [{ node: r0, port: await freeUdpPort() }];
   const base = {
     logSettings: logSettings,
     ports,

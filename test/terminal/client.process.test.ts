@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { findFreePorts } from '../../src/cluster/network-checks.js';
+import { freeUdpPorts } from '../free-port.js';
 import { mainPath, openProgram, type Terminal } from './terminal.js';
 
 const size = { columns: 80, rows: 24 };
@@ -16,7 +16,7 @@ let open: Terminal[] = [];
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-client-'));
   config = path.join(folder, 'config.txt');
-  const ports = await findFreePorts(3);
+  const ports = await freeUdpPorts(3);
   writeFileSync(config, ports.map((port) => `localhost ${port}\n`).join(''));
 });
 

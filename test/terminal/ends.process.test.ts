@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { findFreePorts } from '../../src/cluster/network-checks.js';
+import { freeUdpPorts } from '../free-port.js';
 import { untilGone } from '../cluster/processes.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openInShell, openProgram } from './terminal.js';
@@ -125,7 +125,7 @@ test.each([
 ] as const)('closing the window ends %s with code 129, without a crash', async (_, words, isThere) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
-  const ports = await findFreePorts(3);
+  const ports = await freeUdpPorts(3);
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
   // The shell ignores SIGHUP, so that it can still write the exit code.
   const script = `trap '' HUP; cd ${folder}; sh -c 'echo $$ > pid; exec PAXOS_TUI ${words} 2> said'; echo $? > code`;

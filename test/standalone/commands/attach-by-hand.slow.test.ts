@@ -9,7 +9,7 @@ import { toCurrentRecord } from '../../../src/schema/released-names.js';
 import { createJudge } from '../../../src/checker/judge.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { mainPath, type Program, run, start } from '../../cli/program.js';
-import { findFreePorts } from '../../../src/cluster/network-checks.js';
+import { freeUdpPorts } from '../../free-port.js';
 
 let folder: string;
 let config: string;
@@ -19,7 +19,7 @@ const runtimeBefore = process.env.XDG_RUNTIME_DIR;
 beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   config = path.join(folder, 'config.txt');
-  writeFileSync(config, (await findFreePorts(3)).map((port) => `localhost ${port}\n`).join(''));
+  writeFileSync(config, (await freeUdpPorts(3)).map((port) => `localhost ${port}\n`).join(''));
   process.env.XDG_RUNTIME_DIR = path.join(folder, 'runtime');
   mkdirSync(process.env.XDG_RUNTIME_DIR, { mode: 0o700 });
   meetings = path.join(process.env.XDG_RUNTIME_DIR, 'paxos-tui', 'by-hand');

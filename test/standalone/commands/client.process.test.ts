@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { mainPath, type Program, start } from '../../cli/program.js';
-import { freeUdpPort } from '../../free-port.js';
+import { freeUdpPorts } from '../../free-port.js';
 import { exitOf, within } from '../../waiting.js';
 
 let folder = '';
@@ -14,7 +14,7 @@ const clients: { readonly kill: () => void; readonly code: Promise<number | null
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-by-hand-'));
-  const ports = await Promise.all([0, 1, 2].map(freeUdpPort));
+  const ports = await freeUdpPorts(3);
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
 });
 

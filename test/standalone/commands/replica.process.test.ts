@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { mainPath, type Program, start } from '../../cli/program.js';
-import { findFreePorts } from '../../../src/cluster/network-checks.js';
+import { freeUdpPorts } from '../../free-port.js';
 
 let folder: string;
 let config: string;
 beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   config = path.join(folder, 'config.txt');
-  writeFileSync(config, (await findFreePorts(3)).map((port) => `localhost ${port}\n`).join(''));
+  writeFileSync(config, (await freeUdpPorts(3)).map((port) => `localhost ${port}\n`).join(''));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
-import { findFreePorts } from '../../../src/cluster/network-checks.js';
+import { freeUdpPort } from '../../free-port.js';
 import { openSealedSocket, type SealedSocket } from '../../../src/standalone/hosts/sealed-socket.js';
 import type { ReceivedDatagram } from '../../../src/node/network/udp.js';
 
@@ -56,10 +56,8 @@ async function relayTo(
   return { port: socket.address().port, wire, socket };
 }
 
-const freePort = async (): Promise<number> => (await findFreePorts(1))[0] ?? 0;
-
 test('a long datagram is split to fit the MTU, and replays are refused, also after a restart', async () => {
-  const ports = [await freePort(), await freePort()] as const;
+  const ports = [await freeUdpPort(), await freeUdpPort()] as const;
   const relay = await relayTo(ports);
   const one = await side(0, [ports[0], relay.port]);
   const two = await side(1, [relay.port, ports[1]]);
@@ -98,7 +96,7 @@ test('a long datagram is split to fit the MTU, and replays are refused, also aft
 });
 
 test('datagrams with a wrong key, no tag or a changed byte are refused; both sides report it', async () => {
-  const ports = [await freePort(), await freePort()] as const;
+  const ports = [await freeUdpPort(), await freeUdpPort()] as const;
   const relay = await relayTo(ports);
   const one = await side(0, [ports[0], relay.port]);
   const two = await side(1, [relay.port, ports[1]], randomBytes(32));
@@ -106,7 +104,7 @@ test('datagrams with a wrong key, no tag or a changed byte are refused; both sid
   expect(await two.next()).toMatchObject({ refusal: 'other key' });
   expect(await one.next()).toMatchObject({ refusal: 'other key' });
 
-  const friend = await side(0, [await freePort(), ports[0]]);
+  const friend = await side(0, [await freeUdpPort(), ports[0]]);
   friend.socket.send(Buffer.from('hello'), 1);
   expect(Buffer.from((await one.next()).bytes).toString()).toBe('hello');
   const [question] = relay.wire;
@@ -120,7 +118,7 @@ test('datagrams with a wrong key, no tag or a changed byte are refused; both sid
 });
 
 test('a datagram of another version is refused, and its sender gets a single reply', async () => {
-  const ports = [await freePort(), await freePort()] as const;
+  const ports = [await freeUdpPort(), await freeUdpPort()] as const;
   const one = await side(0, ports);
   const other = createSocket('udp4');
   open.push(other);
@@ -132,7 +130,7 @@ test('a datagram of another version is refused, and its sender gets a single rep
   // A version reply gets no reply. Otherwise two nodes of different versions would answer each other for ever.
   say(Uint8Array.of(0x50, 0x53, 1));
   expect(await one.next()).toMatchObject({ refusal: 'other version' });
-  const friend = await side(0, [await freePort(), ports[0]], randomBytes(32));
+  const friend = await side(0, [await freeUdpPort(), ports[0]], randomBytes(32));
   friend.socket.send(Buffer.from('hello'), 1);
   expect(await friend.next()).toMatchObject({ refusal: 'other key' });
   expect(answers.map((bytes) => [...bytes])).toEqual([[0x50, 0x53, 3]]);
