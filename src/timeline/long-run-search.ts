@@ -33,7 +33,7 @@ export function findMomentOfLongRun(
   ];
   const now = timeline.timeOf(event);
   const later = records.findIndex(({ atMs }) => atMs > now);
-  const found = (later === -1 ? null : findMoment(records, moment, later)) ?? findMoment(records, moment);
+  const found = findMoment(records, moment, Math.max(0, later), true);
   const record = found === null ? undefined : records[found - 1];
   if (record !== undefined) return timeline.eventOf(record);
   const early = slot === undefined ? findMoment(timeline.recordsUntil(timeline.discarded + eventsMax), moment) : null;

@@ -426,8 +426,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
         '("2.0s"), a slot ("slot 7") or a ballot.',
     );
   }
-  const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
-  const found = find((atEvent ?? 0) - events.discarded) ?? find(0);
+  const found = findMoment(events.recordsUntil(events.total), text, (atEvent ?? 0) - events.discarded, true);
   if (found === null) return requestRejected(`Nothing in this run matches "${text}". Try ${examples()}.`);
   return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
 }

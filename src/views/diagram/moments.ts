@@ -25,14 +25,16 @@ export function momentExamplesOf(records: Iterable<TraceRecord>): string {
  * - "2.0s" finds the last event up to that time.
  * - "slot 7" finds the event that chose the value of that slot.
  * - Other text, such as the ballot "1.p2", is searched for in the events that follow event number `after`.
+ *   If none of them has it and `wraps` is set, the first of all events that has it is the answer.
  */
-export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0): number | null {
+export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0, wraps = false): number | null {
   const [, digits, unit] = /^(\d+(?:\.\d+)?) ?(ms|s)$/.exec(moment) ?? [];
   if (digits !== undefined) return lastEventUntil(records, Number(digits) * (unit === 's' ? 1_000 : 1));
   const [, number] = /^event (\d+)$/.exec(moment) ?? [];
   if (number !== undefined) return Number(number);
   const [, slot] = /^slot (\d+)$/.exec(moment) ?? [];
-  return slot === undefined ? firstEventWithWords(records, moment, after) : eventThatChose(records, Number(slot));
+  if (slot !== undefined) return eventThatChose(records, Number(slot));
+  return firstEventWithWords(records, moment, after, wraps);
 }
 
 function lastEventUntil(records: Iterable<TraceRecord>, atMs: number): number | null {
@@ -57,19 +59,25 @@ function eventThatChose(records: Iterable<TraceRecord>, slot: number): number | 
 }
 
 /** Finds the first event with these words. Only whole words match, so that "1.p2" does not find "11.p2". */
-function firstEventWithWords(records: Iterable<TraceRecord>, words: string, after: number): number | null {
+function firstEventWithWords(
+  records: Iterable<TraceRecord>,
+  words: string,
+  after: number,
+  wraps: boolean,
+): number | null {
   const escaped = words.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   const pattern = new RegExp(`(?<![\\p{L}\\p{N}.])${escaped}(?![\\p{L}\\p{N}])`, 'iu');
   const log = createEventLog(linesMax);
   const turns = new TurningPointFold(turningPointsMax);
   let names: ReturnType<typeof diagramNamesOf> | null = null;
+  let earlier: number | null = null;
   let event = 0;
   for (const record of records) {
     event++;
     if (record.kind === 'run') names = diagramNamesOf(record.preset.configuration);
     log.fold(record);
     turns.fold(record);
-    if (event <= after || names === null) continue;
+    if (names === null || (event <= after && (!wraps || earlier !== null))) continue;
     const texts = [];
     for (let index = log.lines.length - 1; log.lines[index]?.event === event; index--) {
       const line = log.lines[index];
@@ -77,9 +85,11 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
     }
     const turn = turns.turningPoints.at(-1);
     if (turn?.event === event && turn.change.type !== 'presence') texts.push(turningPointWords(turn.change, names));
-    if (texts.some((text) => pattern.test(text))) return event;
+    if (!texts.some((text) => pattern.test(text))) continue;
+    if (event > after) return event;
+    earlier = event;
   }
-  return null;
+  return earlier;
 }
 
 /** Limits on the turning points and log lines kept during a search. A search needs only the latest ones. */
