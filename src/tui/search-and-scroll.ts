@@ -243,13 +243,15 @@ function selectFoundMessage(store: Store, id: number, words: string): boolean {
 // Searches and exports of a long run work in the background. The footer shows their progress, and Esc cancels them.
 
 const progressIntervalMs = 200;
+/** No id is used twice: a search that was cancelled may not have noticed it when the next one starts. */
+let searchCount = 0;
 
 /**
  * Shows the progress of a search in the footer. The returned `end()` hides the progress, and returns false if the user
  * has cancelled the search.
  */
 export function startBackgroundSearch(store: Store, timeline: Timeline, text: string): RunSearch & { end(): boolean } {
-  const id = (store.state.backgroundSearch?.id ?? 0) + 1;
+  const id = ++searchCount;
   const begunAtMs = performance.now();
   let toldAtMs = begunAtMs;
   store.dispatch({ type: 'looking', backgroundSearch: { id, text, progress: 0 } });
