@@ -337,6 +337,11 @@ export class Timeline {
     return this.#eventOfRecord({ ...record, incarnation }, this.eventAtTime(record.atMs));
   }
 
+  /** Returns null if the event has been discarded, or has not happened yet. */
+  recordAt(event: number): TraceRecord | null {
+    return this.#records.recordAt(event);
+  }
+
   /** Returns the time of that event, in milliseconds of the run. */
   timeOf(event: number): number {
     return this.#records.recordAt(event)?.atMs ?? 0;
@@ -429,10 +434,10 @@ export class Timeline {
 
   /**
    * Returns the records with a lasting effect on the cluster, such as node starts and changes of speed or faults.
-   * Callers must tolerate a few other records in the result.
+   * Callers must tolerate a few other records in the result. All of them come from the events up to `event`.
    */
-  clusterStateRecords(): Iterable<TraceRecord> {
-    return this.#recordsBetween(this.total, this.total);
+  clusterStateRecords(event = this.total): Iterable<TraceRecord> {
+    return this.#recordsBetween(event, event);
   }
 
   /**

@@ -12,7 +12,7 @@ import type { Session } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { RecordFeed, feedOptionsByKind, storedRecordsOptions } from '../../src/timeline/feed.js';
-import { findMomentOfLongRun } from '../../src/timeline/long-run-search.js';
+import { searchMoment } from '../../src/timeline/moment-search.js';
 import { findMoment } from '../../src/views/diagram/moments.js';
 import { whyDecided } from '../../src/timeline/why-decided.js';
 import { factsOf, pastScreenOf, presetNamed, stateAt } from './scene.js';
@@ -126,7 +126,7 @@ describe.each(presets)('a recording of %s, in its file and in memory', (preset) 
     const { held, shelved } = both();
     const { total } = held.timeline;
     const records = [...held.timeline.recordsUntil(total)];
-    const found = (moment: string) => findMomentOfLongRun(shelved.timeline, moment, 0, 1_000);
+    const found = (moment: string) => searchMoment(shelved.timeline, moment, 0, 1_000).next().value;
     for (const moment of preset === 'bank' ? ['slot 0', 'slot 3', 'slot 11'] : []) {
       expect(findMoment(records, moment)).toBeGreaterThan(1);
       expect(found(moment)).toBe(findMoment(records, moment));

@@ -29,15 +29,7 @@ test('a ballot and words are found at their first event, or at the next one', ()
   const first = findMoment(records, 'is decided') ?? 0;
   expect(findMoment(records, 'is decided', first)).toBeGreaterThan(first);
   expect(findMoment(records, '1.r')).toBeNull();
-});
-
-test.each(['is decided', '1.r0', 'qwertz'])('a search for "%s" that wraps around reads the run once', (words) => {
-  const first = findMoment(records, words) ?? 1;
-  for (const after of [0, first - 1, first, records.length >> 1, records.length]) {
-    const twice = findMoment(records, words, after) ?? findMoment(records, words);
-    expect(findMoment(records.values(), words, after, true)).toBe(twice);
-  }
-  expect(findMoment(records, words, records.length)).toBeNull();
+  expect(findMoment(records, 'is decided', records.length)).toBeNull();
 });
 
 test('a time finds the last event at or before it', () => {

@@ -1,7 +1,7 @@
 /** Keys and commands that move back and forth through a run's events, or control a simulation's clock. */
 import { requestRejected } from '../../schema/session.js';
-import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
-import { findMoment, momentExamplesOf } from '../../views/diagram/moments.js';
+import { isSearchedInPart, searchedEventsMax, searchMoment } from '../../timeline/moment-search.js';
+import { momentExamplesOf } from '../../views/diagram/moments.js';
 import { eventAtTypedTime } from '../state/clock.js';
 import type { RunFacts } from '../state/facts.js';
 import { stepGuide } from '../state/guide.js';
@@ -12,6 +12,7 @@ import {
   isOnSteps,
   type KeyEffect,
   type ParsedCommand,
+  parsedCommands,
   parsedEffect,
   type ScreenCommand,
   type State,
@@ -405,31 +406,29 @@ function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
   return parsedEffect((state, facts) => goToEvent(state, facts, event));
 }
 
-/** Maximum number of events to scan for a text. The limit exists because the search blocks the screen. */
-const searchedEventsMax = 200_000;
-
 /**
  * Parses the point in the run to jump to: a time ("2.0s"), an event ("event 120") or words to search for ("crashed").
  * The search starts after the event on the screen, and wraps around to the start of the run.
  */
 function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedCommand {
   const { events } = facts;
-  const examples = (): string => momentExamplesOf(events.recordsUntil(Math.min(events.total, searchedEventsMax)));
-  if (text === '') return requestRejected(`After "goto", type ${examples()}.`);
+  if (text === '') return requestRejected(`After "goto", type ${examplesOf(events)}.`);
   if (/^\d+(?:\.\d+)? ?m?s$|^\d+:\d\d(?:\.\d+)?$/.test(text)) return parseTime(text.replace(' ', ''), facts);
   if (/^event \d+$/.test(text)) return parseEvent(text.slice('event '.length), facts);
-  if (events.total - events.discarded > searchedEventsMax) {
-    const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
-    if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
-    return requestRejected(
-      `"${text}" was not found. This run is too long, so only part of it was searched. You can still go to a time ` +
-        '("2.0s"), a slot ("slot 7") or a ballot.',
-    );
-  }
-  const found = findMoment(events.recordsUntil(events.total), text, (atEvent ?? 0) - events.discarded, true);
-  if (found === null) return requestRejected(`Nothing in this run matches "${text}". Try ${examples()}.`);
-  return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
+  const { done, value: found } = searchMoment(events, text, atEvent ?? 0).next();
+  if (done !== true) return parsedCommands({ type: 'goto', moment: text });
+  if (found === null) return requestRejected(missingMomentText(text, events));
+  return parsedEffect((state, now) => goToEvent(state, now, found));
 }
+
+const examplesOf = (events: RunFacts['events']): string =>
+  momentExamplesOf(events.recordsUntil(Math.min(events.total, searchedEventsMax)));
+
+export const missingMomentText = (text: string, events: RunFacts['events']): string =>
+  isSearchedInPart(events) || events.discarded > 0
+    ? `"${text}" was not found. This run is too long, so only part of it was searched. You can still go to a time ` +
+      '("2.0s"), a slot ("slot 7") or a ballot.'
+    : `Nothing in this run matches "${text}". Try ${examplesOf(events)}.`;
 
 function parseTime(text: string, facts: RunFacts): ParsedCommand {
   const event = eventAtTypedTime(facts, text);

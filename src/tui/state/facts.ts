@@ -98,6 +98,7 @@ export type RunFacts = {
     | 'eventAtTime'
     | 'timeOf'
     | 'eventOf'
+    | 'recordAt'
     | 'eventsOfEvidence'
     | 'recordsUntil'
     | 'recordsOfDecree'

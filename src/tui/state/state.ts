@@ -368,6 +368,8 @@ export type ScreenCommand =
    * event.
    */
   | { readonly type: 'advance'; readonly fromEvent: number | null; readonly eventCount: number }
+  /** Searches a long run for a slot or words, and shows the event. */
+  | { readonly type: 'goto'; readonly moment: string }
   /** Shows the step before the newest one, as soon as the cluster has answered all requests. */
   | { readonly type: 'step-back' }
   /** Continues a simulation from `fromEvent`. The later events are kept as another branch. */

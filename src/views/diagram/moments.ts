@@ -25,16 +25,34 @@ export function momentExamplesOf(records: Iterable<TraceRecord>): string {
  * - "2.0s" finds the last event up to that time.
  * - "slot 7" finds the event that chose the value of that slot.
  * - Other text, such as the ballot "1.p2", is searched for in the events that follow event number `after`.
- *   If none of them has it and `wraps` is set, the first of all events that has it is the answer.
  */
-export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0, wraps = false): number | null {
+export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0): number | null {
   const [, digits, unit] = /^(\d+(?:\.\d+)?) ?(ms|s)$/.exec(moment) ?? [];
   if (digits !== undefined) return lastEventUntil(records, Number(digits) * (unit === 's' ? 1_000 : 1));
   const [, number] = /^event (\d+)$/.exec(moment) ?? [];
   if (number !== undefined) return Number(number);
-  const [, slot] = /^slot (\d+)$/.exec(moment) ?? [];
-  if (slot !== undefined) return eventThatChose(records, Number(slot));
-  return firstEventWithWords(records, moment, after, wraps);
+  const isMoment = momentTestOf(moment);
+  const skipped = slotOfMoment(moment) === null ? after : 0;
+  let event = 0;
+  for (const record of records) {
+    event++;
+    if (isMoment(record) && event > skipped) return event;
+  }
+  return null;
+}
+
+export function slotOfMoment(moment: string): number | null {
+  const [, slot] = /^slot (\d{1,15})$/.exec(moment) ?? [];
+  return slot === undefined ? null : Number(slot);
+}
+
+/** Says whether a record is the event that was described. It must be given all records, in their order. */
+type MomentTest = (record: TraceRecord) => boolean;
+
+/** `moment` is a slot or words. */
+export function momentTestOf(moment: string): MomentTest {
+  const slot = slotOfMoment(moment);
+  return slot === null ? wordsTestOf(moment) : choiceTestOf(slot);
 }
 
 function lastEventUntil(records: Iterable<TraceRecord>, atMs: number): number | null {
@@ -46,38 +64,33 @@ function lastEventUntil(records: Iterable<TraceRecord>, atMs: number): number | 
   return event === 0 ? null : event;
 }
 
-function eventThatChose(records: Iterable<TraceRecord>, slot: number): number | null {
+function choiceTestOf(slot: number): MomentTest {
   const turns = new TurningPointFold(turningPointsMax);
-  for (const record of records) {
+  let now = 0;
+  return (record) => {
+    now++;
     turns.fold(record);
-    const chosen = turns.turningPoints.findLast(
-      ({ change }) => change.type === 'chosen' && change.decree <= slot && slot < change.decree + change.count,
+    return turns.turningPoints.some(
+      ({ event, change }) =>
+        event === now && change.type === 'chosen' && change.decree <= slot && slot < change.decree + change.count,
     );
-    if (chosen !== undefined) return chosen.event;
-  }
-  return null;
+  };
 }
 
-/** Finds the first event with these words. Only whole words match, so that "1.p2" does not find "11.p2". */
-function firstEventWithWords(
-  records: Iterable<TraceRecord>,
-  words: string,
-  after: number,
-  wraps: boolean,
-): number | null {
+/** Only whole words match, so that "1.p2" does not find "11.p2". */
+function wordsTestOf(words: string): MomentTest {
   const escaped = words.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   const pattern = new RegExp(`(?<![\\p{L}\\p{N}.])${escaped}(?![\\p{L}\\p{N}])`, 'iu');
   const log = createEventLog(linesMax);
   const turns = new TurningPointFold(turningPointsMax);
   let names: ReturnType<typeof diagramNamesOf> | null = null;
-  let earlier: number | null = null;
   let event = 0;
-  for (const record of records) {
+  return (record) => {
     event++;
     if (record.kind === 'run') names = diagramNamesOf(record.preset.configuration);
     log.fold(record);
     turns.fold(record);
-    if (names === null || (event <= after && (!wraps || earlier !== null))) continue;
+    if (names === null) return false;
     const texts = [];
     for (let index = log.lines.length - 1; log.lines[index]?.event === event; index--) {
       const line = log.lines[index];
@@ -85,11 +98,8 @@ function firstEventWithWords(
     }
     const turn = turns.turningPoints.at(-1);
     if (turn?.event === event && turn.change.type !== 'presence') texts.push(turningPointWords(turn.change, names));
-    if (!texts.some((text) => pattern.test(text))) continue;
-    if (event > after) return event;
-    earlier = event;
-  }
-  return earlier;
+    return texts.some((text) => pattern.test(text));
+  };
 }
 
 /** Limits on the turning points and log lines kept during a search. A search needs only the latest ones. */
