@@ -2,13 +2,16 @@
 import { expect, test } from 'vitest';
 import { ClusterPause } from '../../src/cluster/pause.js';
 import { RuntimeSettings } from '../../src/cluster/workers/conditions.js';
+import { Supervisor } from '../../src/cluster/workers/supervisor.js';
 import { paces } from '../../src/faults/pace.js';
 import { WorkerPause } from '../../src/node/process/pause.js';
 import { createScheduler } from '../../src/node/process/scheduler.js';
 import { nodeId } from '../../src/paxos/ballot.js';
+import type { HubToWorker } from '../../src/schema/control.js';
 import { presetNamed } from './pause-cases.js';
 
-test('while a cluster stops at a message, a worker watches for it until its own clock stands still', async () => {
+/** A supervisor with one worker, and what that worker does after each frame about the pause that reaches it. */
+async function createCluster() {
   const preset = await presetNamed('run');
   const node = nodeId(1);
   const clock = { nowMs: () => 0, setAlarm() {}, clearAlarm() {} };
@@ -16,17 +19,44 @@ test('while a cluster stops at a message, a worker watches for it until its own 
   const scheduler = createScheduler({ pace: paces.full, clock, drain });
   const workerPause = new WorkerPause(scheduler, drain, (report) => pause.handleReport(node, report));
   const states: string[] = [];
-  const send = (frame: Parameters<WorkerPause['handleFrame']>[0]) => {
+  const send = (frame: HubToWorker) => {
+    if (frame.type !== 'running-clock' && frame.type !== 'pause-at' && frame.type !== 'settle') return;
     workerPause.handleFrame(frame);
     states.push(scheduler.isPaused ? 'stands' : workerPause.watcher === null ? 'runs' : 'watches');
   };
   const journal = { subscribe() {}, add() {}, note() {}, nowMs: () => 0 };
-  const supervisor = { workers: () => [{ node, isUp: true, isPaused: false, requestedEnd: null, send }] };
   const runtimeSettings = new RuntimeSettings(preset, 'full', journal);
+  const supervisor = new Supervisor({ preset, journal, runtimeSettings } as never);
+  const worker = {
+    node,
+    incarnation: 1,
+    isUp: true,
+    isPaused: false,
+    requestedEnd: null,
+    send,
+    attachLink: () => true,
+  };
+  Object.assign(supervisor.workerSlots.get(node) ?? expect.fail('run has a node 1'), { worker });
   const pause = new ClusterPause({ preset, journal, supervisor, runtimeSettings } as never);
+  const reconnect = () =>
+    supervisor.handleHello({ type: 'hello', node, incarnation: 1, port: 1, disk: '00000000000000aa' }, {} as never);
+  return { pause, runtimeSettings, workerPause, states, reconnect };
+}
 
+test('while a cluster stops at a message, a worker watches for it until its own clock stands still', async () => {
+  const { pause, workerPause, states } = await createCluster();
   await pause.request({ type: 'pause-at', types: ['accept'] });
   pause.handleReport(nodeId(0), { type: 'paused-at', messageType: 'accept' });
   expect([...new Set(states)]).toEqual(['watches', 'stands']);
   expect(workerPause.watcher).toBeNull();
+});
+
+test('a worker that was away when the cluster resumed watches for the message before its clock goes on', async () => {
+  const { pause, runtimeSettings, states, reconnect } = await createCluster();
+  await pause.request({ type: 'pause-cluster' });
+  // The worker hears nothing of these two changes.
+  runtimeSettings.watchedTypes = ['accept'];
+  runtimeSettings.changeRunningClock('resumed');
+  expect(reconnect()).toBe(true);
+  expect([...new Set(states)]).toEqual(['stands', 'watches']);
 });
