@@ -83,6 +83,8 @@ export type Card = {
   readonly lines?: readonly (readonly Span[])[];
   /** A word or two, for a card that has shrunk to a cell. */
   readonly brief: Span;
+  /** The newest decision that the node knows. */
+  readonly decided?: Span | null;
   /** Stands in the lower edge of a frame: a replica's store, say. */
   readonly footnote?: readonly Span[];
 };

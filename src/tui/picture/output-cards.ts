@@ -100,13 +100,12 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const count = span(isKnown ? formatCount(progress.lineCount, 'value') : slotText, 'good');
   const lag = isKnown ? learnerLag(node, facts) : 0;
   const summary = textRow('learned', count);
-  const last = textRow(
-    'last',
-    decisionSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), `line ${progress.lineCount}`),
-  );
+  const newest = decisionSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), `line ${progress.lineCount}`);
+  const last = textRow('last', newest);
   return {
     rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatCount(lag, 'value'), 'warn')))])],
     summary,
+    decided: newest.text === '' ? null : newest,
     lines: [[span('learned ', 'dim'), count], [count]],
     brief: isKnown ? span(`×${formatThousands(progress.lineCount)}`, 'good') : count,
   };

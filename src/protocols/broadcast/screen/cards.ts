@@ -57,6 +57,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   return {
     standing: leadingStanding(node, facts) ?? span('standby', 'dim'),
     tag: ballot,
+    decided: slot === null ? null : decision,
     isLeader: node.isLeader || diedAsLeader(node, facts),
     rows: [follows, proposes, busy, slot === null && follows !== null ? null : decided].filter((row) => row !== null),
     summary: proposes ?? meter ?? follows ?? decided,

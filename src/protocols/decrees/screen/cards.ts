@@ -122,7 +122,7 @@ export function decreePicture(facts: RunFacts): Picture {
 /** Until a node has its role, its card shows its part in the ring election. */
 function cardWithElection(node: NodeView, facts: RunFacts, content: CardContent): Card {
   if (node.hasAssignedRole || node.roles.includes('client') || node.decidedProposal !== null)
-    return cardOf(node, facts, content);
+    return cardOf(node, facts, { ...content, decided: decidedSpan(node, facts) });
   const isElecting = facts.cluster.leader === null && node.passedToken !== null;
   const word = node.isLeader ? 'elected' : isElecting ? `token ${node.passedToken}` : 'no role';
   const standing = span(word, node.isLeader ? 'accent' : 'dim');

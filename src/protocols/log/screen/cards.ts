@@ -138,6 +138,7 @@ function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): 
     tag: ballot,
     isLeader: isLeading(node) || diedAsLeader(node, facts),
     rows,
+    decided: decision,
     footnote: storeFootnote(node.node, replica, facts),
     summary: proposes ?? meter ?? awaits ?? (ballot === '' ? promised : decided),
     ...(proposes === null || meter === null ? {} : { aside: meter }),

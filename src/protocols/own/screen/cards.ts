@@ -90,7 +90,8 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, isInRol
   const { fields = [], changedNames = [], decisions = [] } = node.userNode ?? {};
   const packed = packedRows(bodyFields(node), changedNames, textWidth);
   const rows = packed.length <= fieldRowsMax ? packed : [...packed.slice(0, fieldRowsMax - 1), moreRow];
-  const value = hasCells ? undefined : decisions.at(-1)?.value;
+  const newest = decisions.at(-1);
+  const value = hasCells ? undefined : newest?.value;
   const decided = value === undefined ? [] : [inEdge('lower', textRow('decided', decisionSpan(value, 'slot 0')))];
   const timer = timerRow(node, facts);
   const counts = textRow('', span(`${formatThousands(node.receivedMessages)} messages in`, 'dim'));
@@ -106,6 +107,7 @@ function nodeContent(node: NodeView, facts: RunFacts, hasCells: boolean, isInRol
   return {
     standing,
     isLeader: node.isLeader,
+    decided: newest === undefined ? null : decisionSpan(newest.value, `slot ${newest.slot}`),
     rows: [first, ...others.map(minor), ...decided, ...(timer === null ? [] : [timer])],
     summary: decided[0] ?? rows.find(hasValue) ?? counts,
     brief: brief === '' ? nothing : brief === value ? decisionSpan(brief, 'slot 0') : valueSpan(brief),
