@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('..', import.meta.url));
 /** npm lists here what it has installed, once it has finished. */
 export const installedList = path.join(root, 'node_modules/.package-lock.json');
+const wantedList = path.join(root, 'package-lock.json');
 const builtList = path.join(root, 'node_modules/.cache/paxos-tui-built.txt');
 const sources = [
   'src',
@@ -21,16 +22,26 @@ const sources = [
 ];
 const products = ['dist', 'course/paxos.cjs'];
 
-/** @returns {boolean} */
-export function isInstalled() {
+/**
+ * @param {{ tools: boolean }} needs Whether the tools for tests, types and lint count too.
+ * @returns {boolean}
+ */
+export function isInstalled({ tools }) {
   const installed = packagesIn(installedList);
-  const wanted = packagesIn(path.join(root, 'package-lock.json'));
+  const wanted = packagesIn(wantedList);
   if (installed === null || wanted === null) return false;
-  return Object.entries(wanted).every(([folder, { version, optional }]) => {
+  return Object.entries(wanted).every(([folder, { version, optional, dev, devOptional }]) => {
+    if (!tools && (dev === true || devOptional === true)) return true;
     // The empty name is the project itself. An optional package that npm left out is for another system.
     if (folder === '' || (optional === true && !(folder in installed))) return true;
     return installed[folder]?.version === version && existsSync(path.join(root, folder, 'package.json'));
   });
+}
+
+/** @returns {boolean} */
+export function hasAnyTool() {
+  const wanted = Object.entries(packagesIn(wantedList) ?? {});
+  return wanted.some(([folder, { dev }]) => dev === true && existsSync(path.join(root, folder, 'package.json')));
 }
 
 /** @returns {boolean} */

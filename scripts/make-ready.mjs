@@ -2,21 +2,29 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
-import { installedList, isBuilt, isInstalled, root } from './clone-state.mjs';
+import { hasAnyTool, installedList, isBuilt, isInstalled, root } from './clone-state.mjs';
 
-/** Ends the process if a step fails or is interrupted. */
-export async function makeReady() {
-  if (!isInstalled()) await install();
-  if (!isBuilt()) await runStep('building the program', process.execPath, ['build.mjs']);
+/**
+ * Ends the process if a step fails or is interrupted.
+ * @param {{ tools?: boolean, build?: boolean }} needs `tools` are the packages for tests, types and lint.
+ */
+export async function makeReady({ tools = true, build = true } = {}) {
+  // An install begins by emptying node_modules, so it must bring back the tools that were there.
+  if (!isInstalled({ tools })) await install({ tools: tools || hasAnyTool() });
+  if (build && !isBuilt()) await runStep('building the program', process.execPath, ['build.mjs']);
 }
 
-export async function install() {
+/** @param {{ tools: boolean }} needs */
+export async function install({ tools }) {
   rmSync(installedList, { force: true });
+  // TypeScript is an optional peer of valibot. Unless npm ignores peers, it comes along and doubles the size.
+  const selection = tools ? ['--include=dev'] : ['--omit=dev', '--legacy-peer-deps'];
   // Under `npm install -g`, npm would pass the -g on.
-  const words = ['ci', '--global=false', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
+  const words = ['ci', '--global=false', ...selection, '--ignore-scripts', '--no-audit', '--no-fund'];
   // On Windows, npm is a batch file, which only a shell can start.
   const [command, ...rest] = process.platform === 'win32' ? ['cmd.exe', '/c', 'npm', ...words] : ['npm', ...words];
-  await runStep('installing the packages, which can take half a minute', command, rest);
+  const packages = tools ? 'the packages and development tools, which can take half a minute' : 'the packages';
+  await runStep(`installing ${packages}`, command, rest);
 }
 
 /**

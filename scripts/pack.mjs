@@ -1,6 +1,7 @@
 /**
  * Packs the built program, and prints the name of the file: `npm run pack -- [FOLDER]`. It packs a copy whose
- * package.json has no scripts. A packed file is built already, but npm would warn everybody who installs it of `prepare`.
+ * package.json has no scripts and no dependencies. A packed file is built already, and its bundles contain the packages.
+ * Otherwise npm would download them again, and warn everybody who installs the file of `prepare`.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -27,7 +28,8 @@ const copy = mkdtempSync(path.join(tmpdir(), 'paxos-tui-pack-'));
 try {
   for (const file of (await pack(root, '--dry-run')).files)
     cpSync(path.join(root, file.path), path.join(copy, file.path));
-  const manifest = { ...JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')), scripts: undefined };
+  const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  for (const key of ['scripts', 'dependencies']) delete manifest[key];
   writeFileSync(path.join(copy, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   process.stdout.write(`${(await pack(copy, '--pack-destination', destination)).filename}\n`);
 } finally {

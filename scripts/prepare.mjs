@@ -11,9 +11,9 @@ const { npm_config_global: isGlobal, npm_config_global_prefix: prefix, _PACOTE_N
 const { npm_command: command, npm_config_local_prefix: userFolder } = process.env;
 
 if (command === 'exec' && isThisFolder(userFolder)) {
-  if (!(isInstalled() && isBuilt())) leaveWorkToStart();
+  if (!(isInstalled({ tools: false }) && isBuilt())) leaveWorkToStart();
 } else {
-  if (!existsSync('node_modules/esbuild')) await install();
+  if (!existsSync('node_modules/esbuild')) await install({ tools: false });
   if (isGlobal === 'true' && fromGit !== undefined && prefix !== undefined) replaceGlobalLink(prefix);
   await import('../build.mjs');
 }
