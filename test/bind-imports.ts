@@ -1,6 +1,6 @@
 /**
  * Vitest turns each use of an imported name into a call of a getter. This plugin reads each name once, which is the
- * same here: the linter forbids cycles of imports, and no module assigns to what it exports.
+ * same here: tidy.test.ts forbids cycles of imports, and no module assigns to what it exports.
  */
 import type { Plugin } from 'vitest/config';
 
