@@ -53,9 +53,11 @@ describe('the terminal is restored', () => {
     expectRestored(terminal);
   });
 
-  test('during a suspend, and fg brings back keys, bracketed paste and the screen', async () => {
-    const script =
-      'set -m; PAXOS_TUI run2 --sim; before=$(stty -a | grep -c " icanon"); echo stopped $before; fg; echo code $?';
+  test.each([
+    ['on its own', 'PAXOS_TUI run2 --sim'],
+    ['under a wrapper, as with npm', "sh -c 'PAXOS_TUI run2 --sim; exit $?'"],
+  ])('during a suspend %s, and fg brings back keys, bracketed paste and the screen', async (_how, command) => {
+    const script = `set -m; ${command}; before=$(stty -a | grep -c " icanon"); echo stopped $before; fg; echo code $?`;
     const terminal = kept(openInShell(`${script}; read _`, size));
     await terminal.until(/SAFE +run2/);
     terminal.press('\u001a');

@@ -1,6 +1,6 @@
 /** Signals may arrive in any order, and faster than the screen is drawn. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type Screen, listenToTerminal } from '../../src/tui/terminal/screen.js';
+import { type Screen, listenToTerminal, suspendProcessGroup } from '../../src/tui/terminal/screen.js';
 
 /** The calls in their order. */
 let calls: string[] = [];
@@ -48,6 +48,13 @@ test('the size is read again before a continued program draws', () => {
   process.emit('SIGCONT');
   vi.runAllTimers();
   expect(calls).toEqual(['read size', 'resume', 'draw']);
+});
+
+test('ctrl-z releases the terminal, and only then stops the process group, once', () => {
+  suspendProcessGroup();
+  suspendProcessGroup();
+  expect(calls).toEqual(['suspend', 'kill SIGTSTP']);
+  expect(process.kill).toHaveBeenCalledWith(0, 'SIGTSTP');
 });
 
 test('a suspended program continues by itself if no shell stopped it', () => {
