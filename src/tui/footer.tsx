@@ -29,6 +29,7 @@ import { helpCaretColumn } from './help.js';
 import { shownGuide } from './state/guide.js';
 import { selectedMessage } from './state/selected-message.js';
 import { tryLineOf } from './state/tries.js';
+import { visiblePart } from './state/edited-line.js';
 import { printable } from '../views/words/printable.js';
 import { findStep } from './state/tour.js';
 import type { Caret } from './terminal/screen.js';
@@ -319,12 +320,7 @@ function promptOf({ purpose }: InputLine, state: State, facts: RunFacts): string
 
 /** Returns as much of the typed text as fits beside the prompt, scrolled to the caret. */
 function visibleInput(line: InputLine, prompt: string, columns: number): readonly [beforeCaret: string, rest: string] {
-  const characters = [...line.text];
-  const width = Math.max(1, columns - widthOf(prompt) - 3);
-  const room = Math.max(0, width - widthOf(characters[line.cursor] ?? ' '));
-  const before = characters.slice(Math.max(0, line.cursor - room), line.cursor);
-  while (widthOf(before.join('')) > room) before.shift();
-  return [before.join(''), truncate(characters.slice(line.cursor).join(''), width - widthOf(before.join('')))];
+  return visiblePart(line, Math.max(1, columns - widthOf(prompt) - 3));
 }
 
 /** Where the next typed character appears; null if no field is open. Input methods draw at the terminal's cursor. */
@@ -333,7 +329,10 @@ export function caretOf(state: State, facts: RunFacts): Caret | null {
   if (isScreenTooSmall(columns, rows + tourRows)) return null;
   if (overlay?.type === 'help') {
     const { top = 0, left = -1 } = pageFrameOf(state) ?? {};
-    return { row: tourRows + top + 1, column: left + 1 + helpCaretColumn(overlay.query, pageSizeOf(state).columns) };
+    return {
+      row: tourRows + top + 1,
+      column: left + 1 + helpCaretColumn(overlay.query, overlay.cursor, pageSizeOf(state).columns),
+    };
   }
   if (overlay?.type !== 'input') return null;
   const prompt = promptOf(overlay, state, facts);

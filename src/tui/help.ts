@@ -1,10 +1,9 @@
 /** The help: keys, commands, marks, and the terms that the screens use. The user searches the help by typing. */
 import { helpOverviewRows } from './help-overview.js';
 import { accent, bold, dim, type Glyphs } from './terminal/look.js';
-import { alignLeft, suffixOf, truncate, widthOf, wrapText } from './terminal/width.js';
+import { alignLeft, truncate, widthOf, wrapText } from './terminal/width.js';
 import { type PageSize, paintScrollingRows } from './parts/page-view.js';
 import { timeMarkLegend } from './panes/time-line.js';
-import { printable } from '../views/words/printable.js';
 import { propertyHelp } from '../protocols/checkers.js';
 import { faultUsageNote } from '../faults/grammar/parse-fault.js';
 import { glossary, type GlossaryTerm } from '../views/words/glossary.js';
@@ -21,17 +20,19 @@ import {
 import { commandNotes, commandUsage } from './keys/command-line.js';
 import type { KeyScope } from './keys/key-row.js';
 import { type KeyBinding, keyBindings, displayedKeyName } from './keys/keymap.js';
+import { visiblePart } from './state/edited-line.js';
 import type { State } from './state/state.js';
 
 type HelpView = {
   readonly query: string;
+  readonly cursor?: number;
   readonly offset: number;
   readonly screen: State['screen'];
   readonly scopes?: readonly KeyScope[];
 };
 
 export function paintHelp(
-  { query, offset, screen, scopes }: HelpView,
+  { query, cursor = 0, offset, screen, scopes }: HelpView,
   size: PageSize,
   glyphs: Glyphs,
 ): readonly string[] {
@@ -42,18 +43,17 @@ export function paintHelp(
   const found = isFirstScreen ? [] : helpLines(query, screen, scopes).flatMap((line) => wrappedHelpLine(line, columns));
   const content = [...overview, ...found.map((line) => paintHelpLine(line, columns))];
   const lines = content.length === 0 ? [dim('  Nothing here matches.')] : content;
-  const head = `${dim(searchPrompt)} ${visibleQuery(query, columns)}`;
+  const head = `${dim(searchPrompt)} ${visibleQuery(query, cursor, columns).join('')}`;
   return paintScrollingRows({ title: 'Help', head, lines, offset }, size, glyphs);
 }
 
 const searchPrompt = 'type to search:';
 
-/** The end of the query, as far as it fits beside the prompt and the caret. */
-const visibleQuery = (query: string, columns: number): string =>
-  suffixOf(printable(query), columns - searchPrompt.length - 3);
+const visibleQuery = (query: string, cursor: number, columns: number): readonly [string, string] =>
+  visiblePart({ text: query, cursor }, columns - searchPrompt.length - 2);
 
-export const helpCaretColumn = (query: string, columns: number): number =>
-  searchPrompt.length + widthOf(visibleQuery(query, columns)) + 2;
+export const helpCaretColumn = (query: string, cursor: number, columns: number): number =>
+  searchPrompt.length + widthOf(visibleQuery(query, cursor, columns)[0]) + 2;
 
 const keyColumnWidth = (columns: number): number => (columns < 60 ? 8 : 22);
 
@@ -134,8 +134,8 @@ const typingHelp: HelpSection = {
     {
       keys: 'editing',
       text:
-        'ctrl-a goes to the start of the line, and ctrl-e to the end. ctrl-w deletes a word, and ctrl-u deletes ' +
-        'everything before the cursor',
+        'ctrl-a goes to the start of the line, and ctrl-e to the end. alt-b and alt-f move by a word. ctrl-w cuts ' +
+        'a word, ctrl-u everything before the cursor, and ctrl-k everything after it. ctrl-y pastes what you cut',
     },
   ],
 };

@@ -30,7 +30,7 @@ import { traceRecordsMax } from '../../src/schema/trace.js';
 import { valueBytesMax } from '../../src/schema/wire/messages.js';
 import { seedMax } from '../../src/system/seed.js';
 import { bytesLimitText, fileBytesMax } from '../../src/system/user-file.js';
-import { inputLengthMax } from '../../src/tui/keys/input-keys.js';
+import { inputLengthMax } from '../../src/tui/keys/edit-keys.js';
 
 const count = (number: number): string => number.toLocaleString('en');
 const size = (kind: keyof typeof fileBytesMax): string => bytesLimitText(fileBytesMax[kind]);

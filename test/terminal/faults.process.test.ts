@@ -30,6 +30,8 @@ describe('run3 at 80 x 24', () => {
     terminal.press('jjjjj\r');
     await terminal.until(/^ Add: cut p0 -> a1/m);
     terminal.press('\r');
+    await terminal.untilNot(/Faults to add/);
+    terminal.press('B');
     await terminal.until(/In force now\n.*cut from p0 to a1 +cut p0 -> a1/);
     terminal.press('gx');
     await terminal.until(/No fault is in force/);

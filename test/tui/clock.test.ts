@@ -105,7 +105,7 @@ describe('keys', () => {
   });
 
   test('keys that change the cluster are refused in the past, with a hint to press E', () => {
-    for (const key of ['X', 'z', 'p', 'd', 'L', '+', 'K']) {
+    for (const key of ['X', 'z', 'd', '+', 'K']) {
       const { state, commands } = press1(at(100), key);
       expect(commands).toEqual([]);
       expect(state.notice?.text).toBe(

@@ -56,7 +56,7 @@ describe('the panel', () => {
     run.fromElsewhere({ type: 'loss', node: null, lossRatio: 0.2 });
     expect(pointedAt(run)).toBe('heal everything');
     run.press('enter');
-    expect(run.rules).toEqual([]);
+    expect([run.rules, run.state.overlay]).toEqual([[], null]);
   });
 
   test('Enter on an active fault opens its command for editing, and replaces the fault', () => {
@@ -65,13 +65,13 @@ describe('the panel', () => {
     expect(run.state.overlay).toMatchObject({ type: 'input', text: 'cut p0 -> a3' });
     run.press('ctrl-u').type('loss 30% p0 -> a4').press('enter');
     expect(run.rules).toMatchObject([{ from: p0, to: 4, lossRatio: 0.3 }]);
-    expect(run.state.overlay?.type).toBe('faults');
+    expect(run.state.overlay).toBeNull();
   });
 
   test('editing a planned crash to another node removes it from the first node', () => {
     const run = new FaultyRun();
     run.command('crash a3 torn accept').press('B', 'enter', 'ctrl-u').type('crash a4 torn accept').press('enter');
-    expect(textOf(run)).toMatch(/In force now\n.*a4 will crash/);
+    expect(textOf(run.press('B'))).toMatch(/In force now\n.*a4 will crash/);
     expect(textOf(run)).not.toContain('a3 will crash');
   });
 

@@ -35,7 +35,13 @@ test.each([
   ['\u001b[4~', 'end'],
   ['\u001b[5~', 'page-up'],
   ['\u001b[6;5~', 'page-down'],
-  ['\u001b[3~', 'backspace'],
+  ['\u001b[3~', 'delete'],
+  ['\u001b[1;2D', 'left'],
+  ['\u001b[1;5D', 'ctrl-left'],
+  ['\u001b[1;3C', 'ctrl-right'],
+  ['\u001bX', 'alt-X'],
+  ['\u001b\u007f', 'alt-backspace'],
+  ['\u001bé', 'alt-é'],
   ['\u001b[Z', 'shift-tab'],
   ['\u001bOM', 'enter'],
   ['\u001b[<0;10;20M', 'click 9 19'],
@@ -69,9 +75,6 @@ describe('an unknown escape sequence produces no key', () => {
     '\u001b]11;rgb:0000/0000/0000\u0007',
     '\u001b]11;rgb:0000/0000/0000\u001b\\',
     '\u001bP>|xterm(1)\u001b\\',
-    '\u001bX',
-    '\u001b\u007f',
-    '\u001bé',
   ])('%j', (text) => {
     expect(names(`${text}red`)).toEqual(['r', 'e', 'd']);
     for (let at = 1; at < text.length; at++) {

@@ -332,7 +332,7 @@ describe('leaving', () => {
     expect(press(onRow, recorded, 'esc', 'esc', 'esc').commands).toEqual([]);
   });
 
-  test('Esc only shows a hint in a long recording, and at a past event', () => {
+  test('Esc never leaves a recording, but returns to its end', () => {
     const recorded = { ...facts, kind: 'recorded', ownsProcesses: false } as const;
     const events = Object.assign(Object.create(facts.events) as typeof facts.events, {});
     Object.defineProperty(events, 'total', { value: 1_000_000 });
@@ -342,10 +342,7 @@ describe('leaving', () => {
     });
     expect(press({ ...run, atEvent: 5 }, recorded, 'esc')).toMatchObject({
       commands: [],
-      state: {
-        atEvent: 5,
-        notice: { text: expect.stringMatching(/^Press E to return to the end\. Press P to go to the home screen/) },
-      },
+      state: { atEvent: null },
     });
   });
 

@@ -12,8 +12,10 @@ import {
   parsedEffect,
   type SaveRequest,
   type State,
+  transitionTo,
 } from '../state/state.js';
 import { killNode, pauseNode, restartNode, resumeNode, stopNode } from './node-keys.js';
+import { typeText } from './edit-keys.js';
 import { openList } from './fault-keys.js';
 import { alwaysAllowed, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
 import { findNextMatch, goToSlot, mayShowSlots, toggleSlots } from './list-keys.js';
@@ -326,10 +328,7 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
 }
 
 /** Opens the help at its section of commands. */
-const listCommands: KeyEffect = (state) => ({
-  state: { ...state, overlay: { type: 'help', query: '(type : first)', offset: 0 } },
-  commands: [],
-});
+const listCommands: KeyEffect = (state) => transitionTo(typeText(showHelp(state).state, '(type : first)'));
 
 function parseRunCommand(verb: string, words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
   const rest = words.join(' ');

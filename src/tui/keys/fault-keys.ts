@@ -23,6 +23,7 @@ import {
 } from '../state/state.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
+import { promptInPresent } from './time-keys.js';
 import { runPage } from '../screens/pages/run-page.js';
 
 const mayRemoveFault: Permission = (state, facts) => {
@@ -38,6 +39,8 @@ const mayReleaseMessages: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return facts.heldMessages.length === 0 ? 'Nothing is held.' : null;
 };
+
+const faultPrompt = promptInPresent(addOrChangeFault, mayControl);
 
 const showFaultsKey: KeyRow = {
   keys: 'B',
@@ -61,8 +64,9 @@ export const faultKeys: readonly KeySection[] = [
         keys: 'enter',
         hint: 'add or change',
         label: 'add the selected fault, or change it if it is already active',
-        effect: addOrChangeFault,
-        whyUnavailable: mayControl,
+        effect: faultPrompt.effect,
+        whyUnavailable: (state, facts) =>
+          (isHealingChosen(state, facts) ? mayControl : faultPrompt.whyUnavailable)(state, facts),
       },
       {
         keys: 'x backspace',
@@ -140,6 +144,12 @@ export function openList(type: ListPage['type']): KeyEffect {
 const chosenFaultItem = ({ overlay }: State, facts: RunFacts) =>
   overlay?.type === 'faults' ? chosenItem(faultItems(facts), overlay) : undefined;
 
+/** "heal everything" is the one item that acts without a prompt. */
+function isHealingChosen(state: State, facts: RunFacts): boolean {
+  const item = chosenFaultItem(state, facts);
+  return item?.type === 'kind' && !item.kind.needsArguments;
+}
+
 /**
  * Opens an input line for the selected item of the faults panel. For an active fault, the line is prefilled with the
  * fault's command. For a kind of fault, such as "loss", the line is prefilled with an example.
@@ -147,7 +157,7 @@ const chosenFaultItem = ({ overlay }: State, facts: RunFacts) =>
 function addOrChangeFault(state: State, facts: RunFacts): Transition {
   const item = chosenFaultItem(state, facts);
   if (item === undefined || state.overlay?.type !== 'faults') return transitionTo(state);
-  if (item.type === 'kind' && !item.kind.needsArguments) return transitionTo(state, healNetwork(state, facts));
+  if (isHealingChosen(state, facts)) return transitionTo({ ...state, overlay: null }, healNetwork(state, facts));
   const page = { ...state, overlay: moveChosenItem(faultItems(facts), state.overlay) };
   return transitionTo(
     item.type === 'in-force'

@@ -15,6 +15,7 @@ import {
 } from '../../faults/grammar/fault.js';
 import { faultSentence, networkFaultSettings, currentNodeFault } from '../state/faults-in-force.js';
 import { type RunFacts, nodeLabelIn, nodeOf, nodesOf } from '../state/facts.js';
+import { expectedNode } from '../state/pending-processes.js';
 import { isAlive } from '../../views/trace/node-view.js';
 import {
   formatRatio,
@@ -191,7 +192,7 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
       ? null
       : { type: 'request', request: { type: 'faults', ...after }, doneText, expectedFaults: after };
   }
-  const node = nodeOf(facts, deed.node);
+  const node = expectedNode(state, facts, deed.node);
   if (node === null) return null;
   if (deed.type === 'within') {
     if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return null;

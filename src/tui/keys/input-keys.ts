@@ -27,7 +27,7 @@ import {
   withFocusedListSettings,
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
-import { chosenEntry, isSearching, withHomeFilter, moveChosenEntry } from '../state/menu.js';
+import { chosenEntry, isSearching, moveChosenEntry } from '../state/menu.js';
 import { type KeySection, mayControl } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
 import { askForScenarioFile, maySavePlay } from './play-keys.js';
@@ -41,7 +41,8 @@ import { crashPointByWord, crashPointWords } from '../../faults/grammar/node-fau
 import { faultUsageNote } from '../../faults/grammar/parse-fault.js';
 import { messageNamesForCrash } from '../../faults/grammar/request-problems.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
-import { stripVTControlCharacters } from 'node:util';
+import { lineOf, splitAtCursor } from '../state/edited-line.js';
+import { editKeys, withLine } from './edit-keys.js';
 
 export const inputKeys: readonly KeySection[] = [
   {
@@ -50,23 +51,11 @@ export const inputKeys: readonly KeySection[] = [
     rows: [
       { keys: 'enter', hint: 'ok', label: 'accept the line', effect: submitInput },
       { keys: 'tab', hint: 'complete', label: 'complete the last word', effect: completeInput },
-      { keys: 'up', label: 'previous input', effect: recallInput(-1) },
-      { keys: 'down', label: 'next input', effect: recallInput(1) },
-      { keys: 'left ctrl-b', label: 'one character left', effect: moveCursor('character', -1) },
-      { keys: 'right ctrl-f', label: 'one character right', effect: moveCursor('character', 1) },
-      { keys: 'home ctrl-a', label: 'to the start', effect: moveCursor('end', -1) },
-      { keys: 'end ctrl-e', label: 'to the end', effect: moveCursor('end', 1) },
+      { keys: 'up ctrl-p', label: 'previous input', effect: recallInput(-1) },
+      { keys: 'down ctrl-n', label: 'next input', effect: recallInput(1) },
     ],
   },
-  {
-    heading: 'While typing',
-    scopes: ['input', 'help'],
-    rows: [
-      { keys: 'backspace ctrl-h', label: 'delete the character before the cursor', effect: eraseText('character') },
-      { keys: 'ctrl-w', label: 'delete the word before the cursor', effect: eraseText('word') },
-      { keys: 'ctrl-u', label: 'delete everything before the cursor', effect: eraseText('all') },
-    ],
-  },
+  editKeys,
   {
     heading: 'Questions',
     scopes: ['question'],
@@ -94,32 +83,6 @@ export const inputKeys: readonly KeySection[] = [
   },
 ];
 
-/** Edits the text of the input line, or of the search in the help. */
-function editInput(state: State, edit: (line: EditedLine) => EditedLine): State {
-  const { overlay } = state;
-  if (overlay?.type === 'help') {
-    const { text } = edit({ text: overlay.query, cursor: [...overlay.query].length });
-    return { ...state, overlay: { ...overlay, query: text, offset: 0 } };
-  }
-  if (overlay?.type !== 'input') return state;
-  const line = edit(overlay);
-  const edited = { ...state, overlay: { ...overlay, text: line.text, cursor: line.cursor, problem: null } };
-  return overlay.purpose === 'home-filter'
-    ? { ...edited, home: withHomeFilter(state.home, line.text || (state.home.askedFilter ?? '')) }
-    : edited;
-}
-
-export function typeText(state: State, text: string): State {
-  let isCut = false;
-  const typed = editInput(state, (line) => {
-    isCut = [...line.text, ...printableText(text)].length > inputLengthMax;
-    return insertText(line, text);
-  });
-  if (!isCut || typed.overlay?.type !== 'input') return typed;
-  const problem = `This line is full: it takes ${inputLengthMax} characters. The rest was left out.`;
-  return { ...typed, overlay: { ...typed.overlay, problem } };
-}
-
 const inputHistoryMax = 100;
 
 function addToInputHistory({ inputHistory }: State, { purpose, text: whole }: InputLine): State['inputHistory'] {
@@ -139,21 +102,13 @@ function recallInput(direction: Direction): KeyEffect {
     if (overlay.purpose === 'home-filter')
       return transitionTo({ ...state, home: moveChosenEntry(state.home, 'line', direction) });
     const texts = inputHistory.filter(({ purpose }) => purpose === overlay.purpose).map(({ text }) => text);
-    const line = adjacentHistoryLine(texts, overlay.text, direction);
-    return transitionTo(line === null ? state : editInput(state, () => line));
+    const { recalled } = overlay;
+    const draft = recalled === undefined || recalled.age === 0 ? overlay.text : recalled.draft;
+    const age = (recalled?.age ?? 0) - direction;
+    const text = [draft, ...texts.toReversed()][age];
+    if (text === undefined) return transitionTo(state);
+    return transitionTo(withLine({ ...state, overlay: { ...overlay, recalled: { age, draft } } }, lineOf(text)));
   };
-}
-
-/**
- * Returns the previous or next entry of the input history. Moving past the newest entry gives an empty line. Moving
- * past the oldest entry gives null.
- */
-function adjacentHistoryLine(texts: readonly string[], shown: string, direction: Direction): EditedLine | null {
-  const now = texts.indexOf(shown);
-  const next = (now === -1 ? texts.length : now) + direction;
-  if (next < 0) return null;
-  const text = texts[next] ?? '';
-  return { text, cursor: [...text].length };
 }
 
 /** Handles Enter in the input line. A text that cannot be parsed stays in the line, and the reason is shown. */
@@ -166,8 +121,10 @@ function submitInput(state: State, facts: RunFacts): Transition {
       : parsePlayInput(overlay, playView, facts.playState, state, facts);
   if (!parsed.ok) return transitionTo({ ...state, overlay: { ...overlay, problem: parsed.reason } });
   const { commands, settings = {}, effect } = parsed;
+  // The faults panel would hide what the fault does.
+  const page = overlay.purpose === 'fault' ? null : overlay.pageBehind;
   const accepted = withFocusedListSettings(
-    { ...state, inputHistory: addToInputHistory(state, overlay), overlay: overlay.pageBehind },
+    { ...state, inputHistory: addToInputHistory(state, overlay), overlay: page },
     settings,
   );
   return effect === undefined ? transitionTo(accepted, ...commands) : effect(accepted, facts);
@@ -312,11 +269,8 @@ function completeInput(state: State, facts: RunFacts): Transition {
     protocolScreenOf(facts).lateProposal?.isPossible(facts)
   )
     return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose-late' } });
-  const characters = [...overlay.text];
-  const before = characters.slice(0, overlay.cursor).join('');
-  const completed = completedText(before, overlay.purpose, state, facts);
-  const text = completed + characters.slice(overlay.cursor).join('');
-  return transitionTo({ ...state, overlay: { ...overlay, text, cursor: [...completed].length, problem: null } });
+  const [before, after] = splitAtCursor(overlay);
+  return transitionTo(withLine(state, lineOf(completedText(before, overlay.purpose, state, facts), after)));
 }
 
 const completedText = (text: string, purpose: string, state: State, facts: RunFacts): string =>
@@ -404,53 +358,5 @@ function faultWordCompletions(words: readonly string[], facts: RunFacts): readon
 function commonPrefix(words: readonly string[]): string {
   let [start = ''] = words;
   for (const word of words) while (!word.startsWith(start)) start = start.slice(0, -1);
-  return start;
-}
-
-/** A line of text with its cursor. `cursor` counts characters, from 0 to the length of the text. */
-type EditedLine = { readonly text: string; readonly cursor: number };
-
-export const inputLengthMax = 1_000;
-
-/** Inserts typed or pasted text at the cursor. Control characters of a paste are dropped. */
-function insertText(line: EditedLine, typed: string): EditedLine {
-  const characters = [...line.text];
-  const room = inputLengthMax - characters.length;
-  const added = [...printableText(typed)].slice(0, Math.max(0, room));
-  characters.splice(line.cursor, 0, added.join(''));
-  return { text: characters.join(''), cursor: line.cursor + added.length };
-}
-
-/**
- * Makes pasted text fit into one line: line breaks and tabs become spaces, and other control characters are dropped.
- */
-const printableText = (typed: string): string =>
-  stripVTControlCharacters(typed)
-    .replaceAll(/[\t\n\v\f\r\u0085\u2028\u2029]+/g, ' ')
-    .replaceAll(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069\ufeff]/g, '');
-
-function eraseText(what: 'character' | 'word' | 'all'): KeyEffect {
-  const erased = ({ text, cursor }: EditedLine): EditedLine => {
-    const characters = [...text];
-    const begin = what === 'all' ? 0 : what === 'word' ? wordStart(characters, cursor) : Math.max(0, cursor - 1);
-    characters.splice(begin, cursor - begin);
-    return { text: characters.join(''), cursor: begin };
-  };
-  return (state) => transitionTo(editInput(state, erased));
-}
-
-function moveCursor(by: 'character' | 'end', direction: Direction): KeyEffect {
-  const moved = ({ text, cursor }: EditedLine): EditedLine => {
-    const { length } = [...text];
-    const target = by === 'end' ? (direction === 1 ? length : 0) : cursor + direction;
-    return { text, cursor: Math.min(length, Math.max(0, target)) };
-  };
-  return (state) => transitionTo(editInput(state, moved));
-}
-
-function wordStart(characters: readonly string[], cursor: number): number {
-  let start = cursor;
-  while (start > 0 && characters[start - 1] === ' ') start--;
-  while (start > 0 && characters[start - 1] !== ' ') start--;
   return start;
 }

@@ -27,7 +27,7 @@ import {
   withFocusedListSettings,
   withoutDiagram,
 } from '../state/state.js';
-import { selectAdjacentOnPicture } from '../state/selected-message.js';
+import { drawnOrder, selectAdjacentOnPicture } from '../state/selected-message.js';
 import { closeDiagram, shownGuide, stepGuide } from '../state/guide.js';
 import { scrollStory } from '../panes/story-pane.js';
 import { ask, type KeySection, perform, type Permission } from './key-row.js';
@@ -341,8 +341,9 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
     if (isDiagramFocused(state)) return scrollPane(state, 'diagram', { by, direction });
     if (isSlotPaneFocused(state, facts)) return scrollPane(state, 'slots', { by, direction });
     if (state.focus !== 'nodes') return scrollPane(state, state.focus, { by, direction });
-    const hasPicture = currentLayout(state, facts).picture !== null;
-    if (hasPicture && by === 'line') return transitionTo(selectAdjacentOnPicture(state, direction, facts));
+    const { picture } = currentLayout(state, facts);
+    if (picture !== null && by === 'line')
+      return transitionTo(selectAdjacentOnPicture(state, picture, direction, facts));
     return transitionTo(selectAdjacentNode(state, by, direction, facts));
   };
 }
@@ -377,10 +378,12 @@ function scrollPage(state: State, by: MoveUnit, direction: Direction, facts: Run
 }
 
 function selectAdjacentNode(state: State, by: MoveUnit, direction: Direction, facts: RunFacts): State {
-  const nodes = tableOrder(facts.cluster.nodes.values());
-  const index = nodes.findIndex((node) => node.node === state.selected);
+  const { picture } = currentLayout(state, facts);
+  const nodes =
+    picture === null ? tableOrder(facts.cluster.nodes.values()).map(({ node }) => node) : drawnOrder(picture);
+  const index = state.selected === null ? -1 : nodes.indexOf(state.selected);
   const selected = nodes[indexAfterMove(index, nodes.length, by, direction)];
-  return selected === undefined ? state : { ...state, selected: selected.node, selectedMessageKey: null };
+  return selected === undefined ? state : { ...state, selected, selectedMessageKey: null };
 }
 
 export function toggleSlots(state: State): Transition {

@@ -11,6 +11,8 @@ import {
   transitionTo,
   type UndoableChange,
 } from '../state/state.js';
+import { promptInPresent } from './time-keys.js';
+import { expectedNode } from '../state/pending-processes.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
@@ -69,12 +71,19 @@ function checkSelectedNode(fits: (node: NodeView) => string | null): Permission 
   return (state, facts) => {
     const refusal = mayControl(state, facts);
     if (refusal !== null) return refusal;
-    const node = nodeOf(facts, state.selected);
+    const node = expectedNode(state, facts, state.selected);
     return node === null ? 'No node is selected.' : fits(node);
   };
 }
 
 const mayStopNode = checkSelectedNode((node) => (isAlive(node) ? null : `${node.label} is not running.`));
+
+/** A node that was asked to stop can be killed until it has ended. */
+const mayKillNode: Permission = (state, facts) =>
+  mayStopNode(
+    { ...state, pendingProcesses: state.pendingProcesses.filter((each) => each.processState !== 'stopped') },
+    facts,
+  );
 
 const mayRestartNode = checkSelectedNode((node) =>
   isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null,
@@ -94,7 +103,7 @@ export const nodeKeys: KeySection = {
       hint: 'kill',
       label: 'kill the selected node at once, as in a crash (SIGKILL)',
       effect: withSelectedNode(killNode),
-      whyUnavailable: mayStopNode,
+      whyUnavailable: mayKillNode,
     },
     {
       keys: 'r',
@@ -115,8 +124,10 @@ export const nodeKeys: KeySection = {
       keys: 'l',
       hint: 'loss',
       label: 'set the loss rate for messages to and from the selected node',
-      effect: ask('node-loss'),
-      whyUnavailable: checkSelectedNode(() => null),
+      ...promptInPresent(
+        ask('node-loss'),
+        checkSelectedNode(() => null),
+      ),
     },
     {
       keys: 'x',
@@ -141,7 +152,7 @@ const pauseByKey = (node: NodeView): ScreenCommand =>
 /** Sends a request about the selected node. */
 function withSelectedNode(request: (node: NodeView) => ScreenCommand): KeyEffect {
   return (state, facts) => {
-    const node = nodeOf(facts, state.selected);
+    const node = expectedNode(state, facts, state.selected);
     return node === null ? transitionTo(state) : transitionTo(state, request(node));
   };
 }

@@ -17,6 +17,7 @@ import {
   transitionTo,
   withFooterNotice,
 } from '../state/state.js';
+import { friendsAsDrawn } from '../screens/play-panes.js';
 import { playLayoutOf } from '../screens/play-layout.js';
 import { storyScrollMax } from '../screens/play-story.js';
 import {
@@ -165,7 +166,12 @@ export const playKeys: readonly KeySection[] = [
         whyUnavailable: mayStepForward,
       },
       { keys: 'left', hint: 'back', label: 'go one step back', effect: playStep(-1), whyUnavailable: mayUndoCommand },
-      { keys: 'space', label: null, effect: plays(playNextStep), whyUnavailable: mayPlayNextStep },
+      {
+        keys: 'space',
+        label: 'play the next move of the scenario',
+        effect: plays(playNextStep),
+        whyUnavailable: mayPlayNextStep,
+      },
       {
         keys: 'enter',
         hint: 'continue',
@@ -603,10 +609,14 @@ export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
     if (by === 'page' && state.diagram.isShown)
       return scrollDiagram({ by: 'rows', rows: direction * historyRowsPerKey });
     if (by === 'page') return transitionTo(scrollStory(state, { playView, playState }, facts, direction));
+    const at = { state, playView, playState };
+    const friends = friendsAsDrawn(at, playLayoutOf(at, facts).pictureRows);
     if (focus === 'messages' && by === 'line')
-      return transitionTo({ ...state, playView: withAdjacentPick(playView, playState, direction) });
+      return transitionTo({ ...state, playView: withAdjacentPick(playView, playState, friends, direction) });
     const list = focus === 'messages' && playState.messages.length === 0 ? 'friends' : focus;
-    const index = indexAfterMove(playView.selected[list], playState[list].length, by, direction);
+    const order =
+      list === 'friends' ? friends.map((each) => playState.friends.indexOf(each)) : [...playState[list].keys()];
+    const index = order[indexAfterMove(order.indexOf(playView.selected[list]), order.length, by, direction)] ?? 0;
     const moved = { ...playView, selected: { ...playView.selected, [list]: index } };
     return transitionTo({ ...state, playView: list === 'messages' ? withPickedMessage(playView, index) : moved });
   });

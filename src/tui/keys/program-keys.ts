@@ -26,7 +26,7 @@ import { closeDiagram, showProof } from '../state/guide.js';
 import { skipTry } from '../state/tries.js';
 import { ask, type KeySection, mayControl, perform, type Permission } from './key-row.js';
 import { interruptDashboard, quitDashboard } from './run-keys.js';
-import { goToEvent } from './time-keys.js';
+import { goToEvent, returnToPresent } from './time-keys.js';
 
 const mayOpenChosenEntry: Permission = ({ home }) => {
   if (chosenRow(home) !== undefined) return null;
@@ -111,7 +111,8 @@ function openTour(state: State): Transition {
 }
 
 const leaveKeyLabel = 'close the page, and jump to the event that it describes, if any';
-const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
+const closeKeyLabel =
+  'close the open page, clear the search and the filter, or return to the present. This key never quits the program';
 
 const requiresTries: Permission = ({ tries }) =>
   tries === null ? 'This run has no things to try. The first five presets of the home screen have some.' : null;
@@ -202,7 +203,7 @@ function toggleMouse(state: State): Transition {
 }
 
 export function showHelp(state: State): Transition {
-  return transitionTo({ ...state, overlay: { type: 'help', query: '', offset: 0 } });
+  return transitionTo({ ...state, overlay: { type: 'help', query: '', cursor: 0, offset: 0 } });
 }
 
 function leavePage(state: State, facts: RunFacts): Transition {
@@ -220,7 +221,7 @@ function leavePage(state: State, facts: RunFacts): Transition {
  * 3. Clear one search text or filter.
  * 4. Make all panes follow new events.
  * 5. Hide the diagram.
- * 6. In a guided run, return to the nodes, and select none.
+ * 6. In a guided run, return to the nodes, and select none. In any other run, return to the newest event.
  * 7. Show a notice that names the key for the home screen, or in a lecture the key that quits.
  */
 function closeInnermost(state: State, facts: RunFacts): Transition {
@@ -246,6 +247,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (diagram.isShown) return transitionTo(closeDiagram(state));
   if (state.guide !== null && (state.selected !== null || state.focus !== 'nodes'))
     return transitionTo({ ...state, focus: 'nodes', selected: null });
+  if (state.guide === null && state.atEvent !== null) return returnToPresent(state);
   if (state.guide?.isLecture === true)
     return transitionTo(withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'));
   const end = facts.kind === 'recorded' ? 'the end' : 'the present';

@@ -21,6 +21,7 @@ import {
 } from '../state/state.js';
 import { continuesGame, nextStepTarget, withTourStep } from '../state/tour.js';
 import { ask, type KeySection, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
+import { promptInPresent } from './time-keys.js';
 import { runPage } from '../screens/pages/run-page.js';
 
 const mayPropose: Permission = (state, facts) => {
@@ -90,8 +91,7 @@ const controlKeys: KeySection = {
       keys: 'p',
       hint: 'propose',
       label: 'propose a value, and follow it to its decision. After a decision, your value opens the next decree',
-      effect: ask('propose'),
-      whyUnavailable: mayPropose,
+      ...promptInPresent(ask('propose'), mayPropose),
     },
     {
       keys: 'b',
@@ -127,8 +127,7 @@ const controlKeys: KeySection = {
       keys: 'L',
       hint: 'loss for all',
       label: 'set the message loss rate for all nodes',
-      effect: ask('all-loss'),
-      whyUnavailable: mayControl,
+      ...promptInPresent(ask('all-loss'), mayControl),
     },
     { keys: 'K', label: 'kill all nodes (asks first)', effect: askToKillAll, whyUnavailable: mayKillAll },
     {

@@ -4,7 +4,7 @@ import { isSearchedInPart, searchedEventsMax, searchMoment } from '../../timelin
 import { momentExamplesOf } from '../../views/diagram/moments.js';
 import { eventAtTypedTime } from '../state/clock.js';
 import type { RunFacts } from '../state/facts.js';
-import { stepGuide } from '../state/guide.js';
+import { leaveEvidence, stepGuide } from '../state/guide.js';
 import type { Direction } from '../state/list-window.js';
 import {
   followAllPanes,
@@ -247,6 +247,27 @@ export function returnToPresent(state: State): Transition {
   const { guide } = state;
   const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));
+}
+
+/**
+ * Makes a key whose prompt changes the run return to the present first. If the key were refused, the text that the user
+ * goes on to type would act as keys.
+ */
+export function promptInPresent(
+  open: KeyEffect,
+  permission: Permission,
+): { readonly effect: KeyEffect; readonly whyUnavailable: Permission } {
+  // The steps of `--steps` can be changed at the one on the screen.
+  const mustReturn = (state: State): boolean => state.atEvent !== null && !isOnSteps(state);
+  return {
+    effect(state, facts) {
+      if (!mustReturn(state)) return open(state, facts);
+      return open(returnToPresent(state.evidence === null ? state : leaveEvidence(state)).state, facts);
+    },
+    // The past does not tell which nodes run now. That is checked when the line is entered.
+    whyUnavailable: (state, facts) =>
+      mustReturn(state) ? mayControl(state, { ...facts, viewedEvent: null }) : permission(state, facts),
+  };
 }
 
 function stepForward(state: State, facts: RunFacts): Transition {

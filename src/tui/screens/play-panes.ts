@@ -8,6 +8,8 @@ import { type PlayMove, playMessageText, playSceneOf } from '../picture/play-pic
 import { messageAt, routesOf } from '../picture/routes.js';
 import { firstVisibleLine } from '../state/list-window.js';
 import { markedPlayMessage, selectedFriend } from '../state/play-selection.js';
+import type { PlayNode } from '../../schema/playground.js';
+import { drawnOrder } from '../state/selected-message.js';
 import type { PlayPane } from '../state/state.js';
 import { bold, dim, inverse, paintAs } from '../terminal/look.js';
 import { alignLeft, truncate, widthOf } from '../terminal/width.js';
@@ -25,6 +27,14 @@ function placedScene({ state, playState }: PlayMoment, rows: number, move: PlayM
   const scene = playSceneOf(playState, move);
   const arrangement = arrangeInPane(scene.picture, state.columns, rows);
   return { ...scene, arrangement, top: (rows - 2 - (arrangement?.height ?? 1)) >> 1 };
+}
+
+export function friendsAsDrawn(at: PlayMoment, rows: number): readonly PlayNode[] {
+  const { arrangement } = placedScene(at, rows, null);
+  const { friends } = at.playState;
+  return arrangement === null
+    ? friends
+    : drawnOrder(arrangement).flatMap((id) => friends.filter(({ node }) => node === id));
 }
 
 export function playPictureRows(at: PlayMoment, rows: number, move: PlayMove | null): readonly string[] {

@@ -42,10 +42,15 @@ export const withPickedFriend = (playView: PlayView, index: number): PlayView =>
   selected: { ...playView.selected, friends: index },
 });
 
-export function withAdjacentPick(playView: PlayView, state: PlayState, direction: Direction): PlayView {
+export function withAdjacentPick(
+  playView: PlayView,
+  state: PlayState,
+  friendsInOrder: readonly PlayNode[],
+  direction: Direction,
+): PlayView {
   const { friends, messages } = state;
   const next = adjacentStop(
-    friends,
+    friendsInOrder,
     (friend) => messages.filter(({ from }) => from === friend.name),
     { node: selectedFriend(playView, state), message: markedPlayMessage(playView, state) },
     direction,

@@ -2,10 +2,12 @@
  * The message that is selected on the picture. A message can be selected while it waits: in a pause, or held by a rule.
  * Its sender is then the selected node.
  */
-import { wordingIn, tableOrder } from '../../views/cluster/node-cells.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { wordingIn } from '../../views/cluster/node-cells.js';
 import type { Flight } from '../../views/trace/flights.js';
 import { messageKeyText } from '../../views/trace/step.js';
 import { messageWords } from '../../views/words/message-words.js';
+import type { Arrangement } from '../picture/arrange.js';
 import { visibleFlights } from '../picture/network.js';
 import type { Selection } from '../picture/paint.js';
 import { nodeLabelIn, type RunFacts } from './facts.js';
@@ -43,10 +45,21 @@ export function adjacentStop<Node, Waiting>(
   return stops[Math.max(0, Math.min(stops.length - 1, index + direction))];
 }
 
-export function selectAdjacentOnPicture(state: State, direction: Direction, facts: RunFacts): State {
+/** The left column from top to bottom, and then the right one. Cards that share a row are read from left to right. */
+export const drawnOrder = ({ wires }: Arrangement): readonly NodeId[] =>
+  ['left', 'right']
+    .flatMap((side) => wires.filter(({ column }) => column === side).sort((one, other) => one.y - other.y))
+    .flatMap(({ nodes }) => nodes);
+
+export function selectAdjacentOnPicture(
+  state: State,
+  picture: Arrangement,
+  direction: Direction,
+  facts: RunFacts,
+): State {
   const waiting = waitingMessages(facts);
   const next = adjacentStop(
-    tableOrder(facts.cluster.nodes.values()).map(({ node }) => node),
+    drawnOrder(picture),
     (node) => waiting.filter(({ key }) => key.from === node),
     { node: state.selected ?? undefined, message: selectedMessage(state, facts) ?? undefined },
     direction,

@@ -7,6 +7,7 @@ import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeFault } from '../../schema/node-faults.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
+import type { NodeView } from '../../views/trace/node-view.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import type { RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
@@ -46,7 +47,9 @@ export type InputLine = {
   /** Position of the cursor in characters, from 0. */
   readonly cursor: number;
   readonly problem: string | null;
-  /** The list page hidden behind this input line. The page reappears when the input line closes. */
+  /** Set while an earlier input is shown: how many inputs ago it was, and what the user had typed before. */
+  readonly recalled?: { readonly age: number; readonly draft: string };
+  /** The list page hidden behind this input line. It reappears when the line closes, unless a fault was set. */
   readonly pageBehind: ListPage | null;
   /** When the user edits an active fault: the old fault, which the typed one will replace. */
   readonly replacedFault: Fault | null;
@@ -73,13 +76,15 @@ type PageContent = (state: State, facts: RunFacts) => Page;
 
 /** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
-  | { readonly type: 'help'; readonly query: string; readonly offset: number }
+  | { readonly type: 'help'; readonly query: string; readonly cursor: number; readonly offset: number }
   /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, Ctrl-C quits the dashboard at once. */
   | {
       readonly type: 'question';
       readonly text: string;
       readonly onYes: readonly ScreenCommand[];
       readonly interruptMeansYes: boolean;
+      /** Whether `text` ends with advice about a key that was no answer. */
+      readonly hasAdvice?: boolean;
     }
   | InputLine
   | ListPage
@@ -166,6 +171,9 @@ export type PendingFaults = {
   readonly expectedFaults: readonly NetworkFaults[];
   readonly expiresAtMs: number;
 };
+
+/** The state in which a request of this dashboard will leave a node. `incarnation` is the one that the user saw. */
+export type PendingProcess = Pick<NodeView, 'node' | 'incarnation' | 'processState'>;
 
 /** The position of the student in the tour. */
 export type Tour = {
@@ -305,9 +313,12 @@ export type State = {
    * was entered.
    */
   readonly inputHistory: readonly { readonly purpose: InputPurpose; readonly text: string }[];
+  /** What ctrl-y pastes. While `overlayAfter` is the open overlay, no other edit has followed the cut. */
+  readonly lastCut: { readonly text: string; readonly overlayAfter: Overlay | null } | null;
   /** Changes that can be undone, the latest one last. */
   readonly undoableChanges: readonly UndoableChange[];
   readonly pendingFaults: PendingFaults | null;
+  readonly pendingProcesses: readonly PendingProcess[];
   readonly nowMs: number;
 };
 
@@ -498,8 +509,10 @@ export function initialState(options: {
     notice: null,
     backgroundSearch: null,
     inputHistory: [],
+    lastCut: null,
     undoableChanges: [],
     pendingFaults: null,
+    pendingProcesses: [],
   };
 }
 
@@ -573,7 +586,7 @@ export const openPage = (state: State, content: PageContent): State => ({
   overlay: { type: 'page', content, offset: 0 },
 });
 
-/** Opens a yes/no prompt. The key y answers Yes, and any other key answers No. */
+/** Opens a yes/no prompt. Only the key y answers Yes. */
 export const askQuestion = (
   state: State,
   text: string,

@@ -83,13 +83,10 @@ const keyByFinalLetter: { readonly [final: string]: string } = {
   H: 'home',
   Z: 'shift-tab',
 };
-/**
- * Names of keys by their number in a CSI sequence. Delete acts as Backspace, since some terminals send Delete when the
- * user presses Backspace.
- */
+/** Names of keys by their number in a CSI sequence. */
 const keyByNumber: { readonly [number: string]: string } = {
   '1': 'home',
-  '3': 'backspace',
+  '3': 'delete',
   '4': 'end',
   '5': 'page-up',
   '6': 'page-down',
@@ -169,18 +166,23 @@ export function createKeyReader(): KeyReader {
 
 const keyPress = (name: string): readonly KeyPress[] => [{ type: 'key', name, text: null }];
 
-/**
- * Parses an escape sequence. Special keys lose their modifiers: Ctrl-Up counts as Up. Alt with a character, such as
- * Alt-x, yields no key press.
- */
+/** With Ctrl or Alt, these keys act on a word. Terminals differ in which of the two they pass on, so both are "ctrl-". */
+const wordKeys: readonly string[] = ['left', 'right', 'delete'];
+
+/** Parses an escape sequence. Special keys other than `wordKeys` lose their modifiers: Ctrl-Up counts as Up. */
 function parseEscapeSequence(whole: string): readonly KeyPress[] {
   if (whole.startsWith('\u001b[<')) return parseMouse(whole);
   if (whole.startsWith('\u001b[M')) return parseLegacyMouse(whole);
-  const match = /^\u001b(?:\[|O)(?:1;)?(\d*)(?:;\d+)?([A-Z~])$/.exec(whole);
-  const [, number = '', final = ''] = match ?? [];
+  const [, character = '', ...others] = whole;
+  if (others.length === 0)
+    return parseCharacter(character).flatMap((press) => (press.type === 'key' ? keyPress(`alt-${press.name}`) : []));
+  const [, number = '', modifier = '1', final = ''] = /^\u001b[[O](\d*)(?:;(\d+))?([A-Z~])$/.exec(whole) ?? [];
   const name =
     final === '~' ? keyByNumber[number] : final === 'M' && whole === '\u001bOM' ? 'enter' : keyByFinalLetter[final];
-  return name === undefined ? [] : keyPress(name);
+  if (name === undefined) return [];
+  // The modifier is 1 plus these bits: Shift 1, Alt 2, Ctrl 4, Meta 8.
+  const isForWord = wordKeys.includes(name) && ((Number(modifier) - 1) & 0b1110) !== 0;
+  return keyPress(isForWord ? `ctrl-${name}` : name);
 }
 
 const mouseActions: { readonly [button: string]: Extract<KeyPress, { type: 'mouse' }>['mouseAction'] } = {

@@ -5,6 +5,7 @@ import { nodeId } from '../../../src/paxos/ballot.js';
 import { handleMouse } from '../../../src/tui/keys/mouse.js';
 import { reduce } from '../../../src/tui/reduce.js';
 import { currentPage, plainPageText } from '../../../src/tui/screens/page.js';
+import { nodeOf } from '../../../src/tui/state/facts.js';
 import { selectionOf, waitingMessages } from '../../../src/tui/state/selected-message.js';
 import type { State } from '../../../src/tui/state/state.js';
 import { factsOf, feedOf, framedScreenOf, press, stateAt } from '../scene.js';
@@ -15,6 +16,21 @@ const feed = feedOf(await recordsOf('run3', { untilMs: 1_900, requests: [[100, h
 const facts = factsOf(feed);
 const start = stateAt(100, 30, { nodeView: 'picture', selected: nodeId(0), isMouseEnabled: true });
 const selectedText = (state: State) => selectionOf(state, facts).message?.text ?? `node ${state.selected}`;
+
+const apart = { type: 'partition', groups: [[nodeId(2)], [nodeId(0), nodeId(1)]] } as const;
+
+test.each([
+  ['multicast', 'picture', [], 'c1 c2 p1 p2 a1 a2 a3 l1 l2'],
+  ['multicast', 'table', [], 'p1 p2 a1 a2 a3 c1 c2 l1 l2'],
+  ['replicas', 'picture', [[100, apart]], 'c3 c4 r2 r0 r1'],
+] as const)('Down goes through %s in the order of the %s', async (preset, nodeView, requests, order) => {
+  const shown = factsOf(feedOf(await recordsOf(preset, { untilMs: 1_000, requests })));
+  const labelAfter = (...keys: readonly string[]) =>
+    nodeOf(shown, press(stateAt(120, 36, { nodeView }), shown, ...keys).state.selected)?.label;
+  const labels = order.split(' ');
+  expect(labels.map((_, count) => labelAfter('home', ...Array<string>(count).fill('down')))).toEqual(labels);
+  expect(labelAfter('end', 'up')).toBe(labels.at(-2));
+});
 
 test('Down goes from a node through its waiting messages to the next node, and Up goes back', () => {
   const after = (...keys: readonly string[]) => selectedText(press(start, facts, ...keys).state);
@@ -31,6 +47,7 @@ test('Down goes from a node through its waiting messages to the next node, and U
 test.each([
   ['enter', 'deliver', 'p0 to a3: prepare 1.p0'],
   ['backspace', 'drop', 'p0 to a3: prepare 1.p0'],
+  ['delete', 'drop', 'p0 to a3: prepare 1.p0'],
   ['x', 'drop', 'p0 to a3: prepare 1.p0'],
   ['2', 'duplicate', 'p0 to a2: prepare 1.p0'],
 ])('%s asks to %s the selected message, and then selects %s', (key, how, next) => {

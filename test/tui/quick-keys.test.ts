@@ -1,0 +1,92 @@
+/** Keys that arrive in one chunk, before the screen or the trace shows what the first of them did. */
+import { describe, expect, test } from 'vitest';
+import { requestRejected, type Session, type SessionRequest } from '../../src/schema/session.js';
+import { createKeyReader } from '../../src/tui/terminal/keys.js';
+import { openDashboard } from './simulated-dashboard.js';
+
+const left = '\u001b[D';
+
+/** As with real processes, a request acts only after the chunk, and a restart takes longer than other requests. */
+async function openSlowDashboard(change: Partial<Session> = {}) {
+  const requests: SessionRequest[] = [];
+  const dashboard = await openDashboard('run3', 1, false, (session) => ({
+    kind: 'live',
+    mayControl: true,
+    ended: session.ended,
+    subscribe: (listener) => session.subscribe(listener),
+    close: () => session.close(),
+    async request(request) {
+      await Promise.resolve();
+      if (request.type === 'restart') await Promise.resolve();
+      requests.push(request);
+      return session.request(request);
+    },
+    ...change,
+  }));
+  await dashboard.pass(10_000);
+  const send = async (chunk: string): Promise<void> => {
+    dashboard.store.handleKeyPresses(createKeyReader().read(chunk));
+    await dashboard.pass(0);
+  };
+  return { ...dashboard, requests, send };
+}
+
+test.each([
+  ['Xr', 'kill restart'],
+  ['xr', 'stop restart'],
+  ['xX', 'stop kill'],
+  ['XRy', 'kill restart'],
+  ['Xrr', 'kill restart'],
+  ['XrXr', 'kill restart kill restart'],
+  [':kill p0\rr', 'kill restart'],
+  ['zzz', 'pause resume pause'],
+  ['Xjr', 'kill'],
+])('%j asks for: %s', async (chunk, types) => {
+  const { send, requests } = await openSlowDashboard();
+  await send(chunk);
+  expect(requests.map(({ type }) => type).join(' ')).toBe(types);
+});
+
+test('a node whose kill was refused counts as running', async () => {
+  const { send, store } = await openSlowDashboard({ request: async () => requestRejected('no') });
+  await send('X');
+  await send('r');
+  expect(store.state.notice?.text).toContain('still running');
+});
+
+describe('in the past', () => {
+  test.each([
+    ['phello\r', { type: 'next-decree' }],
+    ['l30\r', { type: 'loss', node: 0 }],
+    ['L30\r', { type: 'loss', node: null }],
+    ['B\r\r', { type: 'faults' }],
+    ['EX', { type: 'kill' }],
+  ])('%j changes the present', async (chunk, request) => {
+    const { send, store, requests } = await openSlowDashboard();
+    await send(':event 1\r');
+    expect(store.state.atEvent).toBe(1);
+    await send(chunk);
+    expect(store.state).toMatchObject({ atEvent: null, overlay: null });
+    expect(requests).toMatchObject([request]);
+  });
+
+  test.each(['f', '/', ':', 'B', 'BG\r', 'X'])('%j stays there', async (chunk) => {
+    const { send, store, requests } = await openSlowDashboard();
+    await send(left + chunk);
+    expect([store.state.atEvent, requests]).toEqual([expect.any(Number), []]);
+  });
+
+  test('p leaves a watcher there', async () => {
+    const { send, store } = await openSlowDashboard({ mayControl: false });
+    await send(`${left}p`);
+    expect(store.state).toMatchObject({ atEvent: expect.any(Number), overlay: null });
+  });
+
+  test('Esc returns to the present once nothing else is open', async () => {
+    const { type, store } = await openSlowDashboard();
+    await type('left', 'i', 'esc');
+    expect(store.state.atEvent).not.toBeNull();
+    await type('esc');
+    expect(store.state.atEvent).toBeNull();
+  });
+});
