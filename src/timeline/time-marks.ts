@@ -19,6 +19,8 @@ export class TimeMarks {
   endMs = 0;
   /** Grows whenever the marks change. */
   version = 0;
+  /** The event at which the highest slot or decree was first decided; null before any decision. */
+  newestDecisionEvent: number | null = null;
   #periodMs = 0.01;
   #byPeriod = new Map<number, TimeMark>();
   #highestDecided = -1;
@@ -49,6 +51,7 @@ export class TimeMarks {
     if (reported.type === 'became-leader') this.add({ kind: 'leader', atMs, event });
     else if ((reported.type === 'learned' || reported.type === 'applied') && reported.decree > this.#highestDecided) {
       this.#highestDecided = reported.decree;
+      this.newestDecisionEvent = event;
       this.add({ kind: 'decision', atMs, event });
     }
   }

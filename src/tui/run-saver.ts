@@ -2,11 +2,11 @@
 import { maxOf, minOf } from '../collections/long-lists.js';
 import type { Session, SessionRequest } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { isDiagramFocused, type SaveRequest } from './state/state.js';
+import type { SaveRequest } from './state/state.js';
 import { diagramPageRows } from './panes/diagram-pane.js';
 import type { HomeTarget } from './state/menu.js';
 import { currentLayout } from './panes/layout.js';
-import { panePageRows, updatePanes, updateLogAndMessages } from './panes/live-panes.js';
+import { updatePanes, updateLogAndMessages } from './panes/live-panes.js';
 import type { Store } from './store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { join } from 'node:path';
@@ -34,9 +34,7 @@ export type RunSaver = (
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
     readonly openedTarget: HomeTarget | null;
-    /** The time range that the screen shows. */
-    readonly fromMs: number;
-    readonly toMs: number;
+    readonly diagramPart: DiagramPart;
   },
 ) => Promise<SaveResult>;
 
@@ -53,7 +51,10 @@ export function recordsToSave(what: SaveRequest['what'], timeline: Timeline, tim
   }
 }
 
-type TimeRange = { readonly fromMs: number; readonly toMs: number };
+export type TimeRange = { readonly fromMs: number; readonly toMs: number };
+
+/** The part of a run that a saved diagram shows. */
+export type DiagramPart = TimeRange & { readonly extent: 'visible' | 'whole' | 'newest' };
 
 /** Reads the run's first `total` records. We ask the session, because the dashboard drops old records of a live run. */
 export function readFirstRecords(
@@ -77,14 +78,28 @@ export function readFirstRecords(
   });
 }
 
-/** The time span of the visible lines. It is taken from the diagram if that is open, and from the log otherwise. */
-export function visibleTimeRange(store: Store): TimeRange {
+/** The screen stands still while a diagram is drawn, so no more events than this are considered. */
+const diagramEventsMax = 10_000;
+
+/** The visible rows of an open diagram. Otherwise the whole run or, of a long one, the events around its last decision. */
+export function diagramPartOf(store: Store, eventsMax = diagramEventsMax): DiagramPart {
+  if (store.state.diagram.isShown) return { extent: 'visible', ...visibleTimeRange(store) };
+  const { events } = store.facts;
+  const { total, first, timeMarks } = events;
+  if (total <= eventsMax) return { extent: 'whole', fromMs: 0, toMs: events.timeOf(total) };
+  const decided = timeMarks.newestDecisionEvent ?? 0;
+  // Some events follow, in which the other nodes learn the decision.
+  const end = decided < first ? total : Math.min(total, decided + Math.ceil(eventsMax / 10));
+  return { extent: 'newest', fromMs: events.timeOf(Math.max(first, end - eventsMax)), toMs: events.timeOf(end) };
+}
+
+function visibleTimeRange(store: Store): TimeRange {
   const { state, facts, panes } = store;
   updatePanes(panes, state, facts);
   const layout = currentLayout(state, facts);
-  const { items, itemsBelow } = isDiagramFocused(state)
-    ? panes.diagram.window.page(diagramPageRows(layout.livePanes.rows - 1, panes.diagram.window.chosen !== null))
-    : panes.eventLog.page(panePageRows(layout, 'eventLog'));
+  const { items, itemsBelow } = panes.diagram.window.page(
+    diagramPageRows(layout.livePanes.rows - 1, panes.diagram.window.chosen !== null),
+  );
   const times = [...items, ...itemsBelow].map(({ atMs }) => atMs);
   return times.length === 0 ? { fromMs: 0, toMs: facts.elapsedMs } : { fromMs: minOf(times), toMs: maxOf(times) };
 }

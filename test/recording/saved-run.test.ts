@@ -29,7 +29,12 @@ async function recordsOf(words: string): Promise<readonly TraceRecord[]> {
 
 async function save(records: readonly TraceRecord[]): Promise<string> {
   const file = newFile();
-  const run = { records, userRequests: [], openedTarget: null, fromMs: 0, toMs: 0 };
+  const run = {
+    records,
+    userRequests: [],
+    openedTarget: null,
+    diagramPart: { extent: 'whole', fromMs: 0, toMs: 0 } as const,
+  };
   const readAllRecords = async (take: (records: readonly TraceRecord[]) => unknown) => void take(records);
   await createRunSaver({} as Installation)({ what: 'recording', file }, { ...run, readAllRecords });
   return file;

@@ -325,7 +325,12 @@ class User {
       { what: 'recording', file },
       {
         readAllRecords: (take) => readFirstRecords(this.#session, this.#recordCount, take),
-        ...{ records: this.#runRecords, userRequests: [], openedTarget: null, fromMs: 0, toMs: 0 },
+        ...{
+          records: this.#runRecords,
+          userRequests: [],
+          openedTarget: null,
+          diagramPart: { extent: 'whole', fromMs: 0, toMs: 0 } as const,
+        },
       },
     );
     const judge = createJudge();

@@ -27,13 +27,13 @@ const decrees = {
 const asCell = (value: string): RegExp => new RegExp(` ${value} `);
 
 const walks = {
-  run: { ...decrees, victim: ['a1', 1], learning: ['p0', 'l2', 'c3'] },
-  run2: { ...decrees, victim: ['a3', 3], learning: ['p0', ...labels('l', 6, 10), ...labels('c', 11, 18)] },
-  run3: { ...decrees, victim: ['a1', 1], learning: ['p0', 'l4', ...labels('c', 5, 8)] },
+  run: { ...decrees, victim: ['a1', 2], learning: ['p0', 'l2', 'c3'] },
+  run2: { ...decrees, victim: ['a3', 11], learning: ['p0', ...labels('l', 6, 10), ...labels('c', 11, 18)] },
+  run3: { ...decrees, victim: ['a1', 5], learning: ['p0', 'l4', ...labels('c', 5, 8)] },
   multicast: {
     roles: [...decrees.roles, 'LEADER'],
     settled: /200 of 200/,
-    victim: ['a1', 2],
+    victim: ['a1', 4],
     learning: ['l1', 'l2'],
     valueFor: (number) => `word${number}`,
     shownAs: asCell,
@@ -41,7 +41,7 @@ const walks = {
   replicas: {
     roles: ['CLIENTS', 'REPLICAS', 'LEADER', 'follower'],
     settled: /│ delete A +│.*\n.*│ got ok/,
-    victim: ['r2', 2],
+    victim: ['r2', 4],
     learning: labels('r', 0, 2),
     valueFor: (number) => `put k ${number}`,
     shownAs: asCell,

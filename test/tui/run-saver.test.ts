@@ -33,8 +33,7 @@ const run = {
     { atMs: 15_500, request: { type: 'next-decree' } as const },
   ],
   openedTarget: presetPlace('run3'),
-  fromMs: 10_000,
-  toMs: 20_000,
+  diagramPart: { extent: 'visible', fromMs: 10_000, toMs: 20_000 } as const,
 };
 
 const keep = (what: SaveRequest['what'], file: string, changed: Partial<typeof run> = {}) =>

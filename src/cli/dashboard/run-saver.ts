@@ -6,11 +6,6 @@ import { pushAll } from '../../collections/long-lists.js';
 import path from 'node:path';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { createMachine } from '../../protocols/machines.js';
-import { diagramOf } from '../../recording/diagram/diagram.js';
-import { withSharedLifelines } from '../../recording/diagram/folded.js';
-import { mermaidOf } from '../../recording/diagram/mermaid.js';
-import { shivizOf } from '../../recording/diagram/shiviz.js';
-import { svgOf } from '../../recording/diagram/svg.js';
 import { createSavedRecord, type RunStartRecord, type TraceRecord } from '../../schema/trace.js';
 import { LineFile, writeWholeLines } from '../../system/line-file.js';
 import { scenarioText } from '../../sim/shrink/script.js';
@@ -18,7 +13,7 @@ import type { HomeTarget } from '../../tui/state/menu.js';
 import type { RunSaver, UserRequest } from '../../tui/run-saver.js';
 import type { SaveRequest } from '../../tui/state/state.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
-import { textDiagramOf } from '../output/export-text.js';
+import { savedDiagram } from './saved-diagram.js';
 import type { Installation } from '../basics/installation.js';
 import { pageRecordsMax, runPageText } from '../output/export-page.js';
 import { recordingChunks } from '../output/record-file.js';
@@ -40,8 +35,6 @@ const fileExtensions: { readonly [what in SaveRequest['what']]: string } = {
   shiviz: 'log',
   html: 'html',
 };
-
-const diagramColumns = 120;
 
 type ExportResult = { readonly text: string; readonly note: string } | { readonly problem: string };
 
@@ -67,7 +60,7 @@ export function createRunSaver(
           )
         : what === 'scenario'
           ? await exportScenario(first, run.records)
-          : exportDiagram(what, first, run.records, run);
+          : savedDiagram(what, first, run.records, run.diagramPart);
     if ('problem' in made) return { isSaved: false, text: made.problem };
     return createSaveResult(
       target,
@@ -130,22 +123,6 @@ async function savePage(
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
   return createSaveResult(target, 'the run as a web page', problem);
-}
-
-function exportDiagram(
-  format: Exclude<SaveRequest['what'], 'recording' | 'scenario' | 'preset' | 'html'>,
-  run: RunStartRecord,
-  records: readonly TraceRecord[],
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
-): ExportResult {
-  const selection = { fromMs, toMs, nodes: null };
-  const text = {
-    text: () => textDiagramOf(run, records, selection, { width: diagramColumns, level: 'info' }),
-    svg: () => svgOf(withSharedLifelines(diagramOf(run, records, selection), run.preset.configuration)),
-    mermaid: () => mermaidOf(diagramOf(run, records, selection)),
-    shiviz: () => shivizOf(run, records, selection).text,
-  }[format]();
-  return { text, note: `the visible diagram (${(fromMs / 1_000).toFixed(3)} s to ${(toMs / 1_000).toFixed(3)} s)` };
 }
 
 /**

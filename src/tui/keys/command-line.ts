@@ -16,6 +16,7 @@ import {
 } from '../state/state.js';
 import { killNode, pauseNode, restartNode, resumeNode, stopNode } from './node-keys.js';
 import { typeText } from './edit-keys.js';
+import { parseFileName, typedName, typedWords } from './file-name.js';
 import { openList } from './fault-keys.js';
 import { alwaysAllowed, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
 import { findNextMatch, goToSlot, mayShowSlots, toggleSlots } from './list-keys.js';
@@ -53,11 +54,12 @@ const saveUsage: readonly string[] = [
 ];
 
 /** Parses `record`, `export` and `save`. Returns null for other verbs. */
-function parseSaveCommand(verb: string, words: readonly string[]): ParsedCommand | null {
-  const keep = (what: SaveRequest['what'], rest: readonly string[]): ParsedCommand => ({
-    ok: true,
-    commands: [{ type: 'keep', saveRequest: { what, file: rest.length === 0 ? null : rest.join(' ') } }],
-  });
+function parseSaveCommand([verb, ...words]: readonly string[]): ParsedCommand | null {
+  const keep = (what: SaveRequest['what'], rest: readonly string[]): ParsedCommand => {
+    const saveTo = (file: string | null): ParsedCommand =>
+      parsedCommands({ type: 'keep', saveRequest: { what, file } });
+    return rest.length === 0 ? saveTo(null) : parseFileName(rest, saveTo);
+  };
   if (verb === 'record') return keep('recording', words);
   const [what, ...rest] = words;
   if (verb === 'export') {
@@ -88,21 +90,22 @@ export const openRunUsage: readonly string[] = [
  * Parses a command that opens another run. Returns null for other verbs. Typing just a preset's name starts the preset,
  * like a program's name in a shell.
  */
-function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCommand | null {
+function parseOpenCommand([verb = '', ...words]: readonly string[], { home }: State): ParsedCommand | null {
+  const rest = words.join(' ');
   const go = (to: HomeTarget): ParsedCommand => parsedEffect((state, facts) => switchToTarget(state, facts, to));
   const named = (what: string, to: (name: string) => HomeTarget): ParsedCommand =>
     rest === ''
       ? requestRejected(`The name of the ${what} is missing. The home screen (key P) lists the names.`)
-      : go(to(rest));
+      : parseFileName(words, (name) => go(to(name)));
   switch (verb) {
     case 'start':
     case 'sim':
       return rest === ''
         ? requestRejected('The name of the preset is missing. The home screen (key P) lists the names.')
-        : parsePresetCommand(rest, verb === 'sim', go);
+        : parsePresetCommand(words, verb === 'sim', go);
     case 'play':
-      return go({ type: 'play', scenario: rest === '' ? null : rest });
     case 'scenario':
+      if (verb === 'play' && rest === '') return go({ type: 'play', scenario: null });
       return named('scenario', (scenario) => ({ type: 'play', scenario }));
     case 'gallery':
       return named('broken version', (name) => ({ type: 'exhibit', name }));
@@ -111,12 +114,12 @@ function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCo
     case 'replay':
       return named('recording', (file) => ({ type: 'recording', file }));
     case 'attach':
-      return rest === '' ? attachToOwnCluster(home, go) : go({ type: 'cluster', url: rest });
+      return rest === '' ? attachToOwnCluster(home, go) : named('cluster', (url) => ({ type: 'cluster', url }));
     default: {
       const isPreset = home.entries.some(({ target }) => target.type === 'preset' && target.name === verb);
       const isPath = /[./]/.test(verb);
       const isWhole = rest === '' || rest.startsWith('--');
-      return (isPreset || isPath) && isWhole ? parsePresetCommand(`${verb} ${rest}`.trimEnd(), false, go) : null;
+      return (isPreset || isPath) && isWhole ? parsePresetCommand([verb, ...words], false, go) : null;
     }
   }
 }
@@ -125,8 +128,19 @@ function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCo
  * Parses a preset's name and its options. Accepts only the options that affect the run itself: --sim, --seed, --pace
  * and --set.
  */
-function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTarget) => ParsedCommand): ParsedCommand {
-  const [name = '', ...options] = text.split(/ (?=--)/);
+function parsePresetCommand(
+  words: readonly string[],
+  isSimulation: boolean,
+  go: (to: HomeTarget) => ParsedCommand,
+): ParsedCommand {
+  const end = words.findIndex((word, at) => at > 0 && word.startsWith('--'));
+  const options =
+    end === -1
+      ? []
+      : words
+          .slice(end)
+          .join(' ')
+          .split(/ (?=--)/);
   const set: string[] = [];
   let isSimulated = isSimulation;
   for (const option of options) {
@@ -141,7 +155,9 @@ function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTa
           '"--set loss=20%".',
       );
   }
-  return go({ type: 'preset', name, isSimulated, ...(set.length === 0 ? {} : { set }) });
+  return parseFileName(end === -1 ? words : words.slice(0, end), (name) =>
+    go({ type: 'preset', name, isSimulated, ...(set.length === 0 ? {} : { set }) }),
+  );
 }
 
 /** Attaches to the user's running cluster. Rejects the command if there is none, or more than one. */
@@ -171,7 +187,9 @@ export function openCommandCompletions(
   { home }: State,
 ): readonly string[] | null {
   const namesOf = (type: HomeTarget['type']): readonly string[] => [
-    ...new Set(home.entries.flatMap(({ target }) => (target.type === type ? (targetArgument(target) ?? []) : []))),
+    ...new Set(
+      home.entries.flatMap(({ target }) => (target.type === type ? (targetArgument(target) ?? []) : [])).map(typedName),
+    ),
   ];
   const isPreset = verb === 'start' || verb === 'sim';
   if (isPreset && others.length > 0) return ['--seed', '--pace', '--set', ...(verb === 'sim' ? [] : ['--sim'])];
@@ -294,7 +312,7 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   if (verb === 'level') return parseLogLevel(rest);
   const clock = parseClockCommand(verb, words, state, facts);
   if (clock !== null) return clock;
-  const kept = parseSaveCommand(verb, words);
+  const kept = parseSaveCommand(typedWords(text));
   if (kept !== null) return facts.kind === null ? requestRejected('No run is open.') : kept;
   const known = commandEffects.get(verb);
   if (known !== undefined) {
@@ -302,7 +320,7 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
     const reason = rest === '' ? permission(state, facts) : `"${rest}" is not understood.`;
     return reason === null ? parsedEffect(effect) : requestRejected(reason);
   }
-  const away = parseOpenCommand(verb, rest, state);
+  const away = parseOpenCommand(typedWords(text), state);
   if (away !== null) return away;
   if (verb === 'slot') return parseSlotCommand(rest, facts);
   const { extraCommandVerbs, parseProposeCommand } = protocolScreenOf(facts);

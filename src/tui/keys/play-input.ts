@@ -5,6 +5,7 @@
 import type { PlayState } from '../../schema/playground.js';
 import { requestRejected } from '../../schema/session.js';
 import { openRunUsage, parseCommand } from './command-line.js';
+import { parseFileName, typedWords } from './file-name.js';
 import {
   type InputLine,
   type InputPurpose,
@@ -40,7 +41,8 @@ export function parsePlayInput(
 ): ParsedCommand {
   const text = inputLine.text.trim().replace(/\s+/g, ' ');
   if (text === '') return parsedCommands();
-  if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
+  if (inputLine.purpose === 'scenario-file')
+    return parseFileName(typedWords(inputLine.text), (name) => parsedCommands({ type: 'save-scenario', name }));
   if (inputLine.purpose === 'propose') {
     if (/ \w+=/.test(text))
       return requestRejected(
@@ -55,7 +57,7 @@ export function parsePlayInput(
   const answer = /^answer (.+)$/.exec(text)?.[1];
   if (answer !== undefined) return parsedCommands({ type: 'answer', text: answer });
   return isDashboardCommand(text, playState)
-    ? parseCommand(text, state, facts)
+    ? parseCommand(inputLine.text, state, facts)
     : parsedCommands({ type: 'play', command: text, inputLine });
 }
 
