@@ -26,12 +26,11 @@ export type RunScene = {
 /** `moment` is the state at `row` of the story. */
 export function runSceneOf(story: RunStory, row: number, moment: PastMoment): RunScene {
   const facts = factsAt(story, row, moment);
-  const picture = pictureOf(facts);
   return {
     event: moment.event,
-    picture,
+    picture: pictureOf(facts),
     network: networkOf(facts),
-    hindrances: hindrances(facts, picture),
+    hindrances: hindrances(facts),
     messages: visibleFlights(facts).map((flight) => ({
       key: messageKeyText(flight.key),
       text: flightText(flight, facts),

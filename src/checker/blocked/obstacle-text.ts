@@ -32,7 +32,7 @@ export function shortObstacleText(obstacle: Obstacle): string {
 }
 
 /** Only a proposer needs a quorum, so acceptors that reach each other are no help. In a log, each member may propose. */
-export const unreachedText = ({ kind, needed, total }: Extract<Obstacle, { reach: unknown }>): string =>
+const unreachedText = ({ kind, needed, total }: Extract<Obstacle, { reach: unknown }>): string =>
   `${kind === 'members-separated' ? 'nobody' : 'no proposer'} reaches ${needed} of ${total}`;
 
 const allLostText = 'all messages are lost (loss 100 %)';

@@ -41,7 +41,7 @@ export function paintPicturePane(
 ): readonly string[] {
   const picture = pictureOf(facts);
   const lines = paintPicture(picture, arrangement, networkOf(facts), selectionOf(state, facts)).rows();
-  const parts = hindrances(facts, picture).map((text) => ({ text, paint: warn }));
+  const parts = hindrances(facts).map((text) => ({ text, paint: warn }));
   const title = { ...nodePaneTitle(state, 'picture', isAlone), parts, rightText: picture.cornerText };
   return framedRows(
     title,

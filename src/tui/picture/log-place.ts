@@ -16,8 +16,8 @@ export type LogPlace = {
   readonly isBeside: boolean;
 };
 
-/** Six narrow cells up to 120 columns, and then two of each three further columns. */
-export const widthBeside = (width: number): number => 42 + Math.floor((Math.max(0, width - 118) * 2) / 3);
+/** Six short commands up to 120 columns, and then two of each three further columns. */
+export const widthBeside = (width: number): number => 46 + Math.floor((Math.max(0, width - 118) * 2) / 3);
 
 /** A log stands beside the cards only if every card on the right has cells. */
 export const mayStandBeside = ({ groups, log }: Picture): boolean =>

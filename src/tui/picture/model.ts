@@ -178,8 +178,6 @@ export type Picture = {
   readonly brokenRule?: string;
   /** A few words for the corner of the frame. */
   readonly cornerText: string;
-  /** Whether the protocol needs a leader, and has none. */
-  readonly lacksLeader?: boolean;
   /** Absent if the protocol does not tell. */
   readonly quorums?: Quorums;
   /** The width of the longest message type so far, in a protocol whose types only the run tells. */

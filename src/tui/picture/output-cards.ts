@@ -1,5 +1,5 @@
 /** The picture of a cluster whose clients submit values, and whose learners print them. */
-import { type CardContent, cardOf, minor, nodesWithRole, progressOf, textRow } from './cards.js';
+import { type CardContent, cardOf, inEdge, nodesWithRole, progressOf, textRow } from './cards.js';
 import { type CardGroup, type CellLog, decisionSpan, type Span, span } from './model.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../state/facts.js';
@@ -27,7 +27,7 @@ export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Co
     {
       title: 'PROPOSERS',
       cards: cards('proposer', proposer),
-      bodyRows: 3,
+      bodyRows: 2,
       textWidth: 18,
       briefWidth: 6,
       column: 'left',
@@ -46,7 +46,7 @@ export function broadcastGroups(facts: RunFacts, proposer: Content, acceptor: Co
     {
       title: 'LEARNERS',
       cards: cards('learner', learnerContent),
-      bodyRows: 3,
+      bodyRows: 2,
       textWidth: 13,
       briefWidth: 5,
       column: 'right',
@@ -103,7 +103,11 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
   const newest = decisionSpan(textOfBytes(progress.lineAt(progress.lineCount - 1) ?? ''), `line ${progress.lineCount}`);
   const last = textRow('last', newest);
   return {
-    rows: [summary, last, ...(lag === 0 ? [] : [minor(textRow('awaits', span(formatCount(lag, 'value'), 'warn')))])],
+    rows: [
+      summary,
+      last,
+      ...(lag === 0 ? [] : [inEdge('lower', textRow('awaits', span(formatCount(lag, 'value'), 'warn')))]),
+    ],
     summary,
     decided: newest.text === '' ? null : newest,
     lines: [[span('learned ', 'dim'), count], [count]],

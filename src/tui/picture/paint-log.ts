@@ -20,8 +20,10 @@ export type LogWindow = {
 
 /** Holds "(×128)" and "put k4". */
 const narrowWidth = 6;
-/** Long values get wider cells only while this many stay in sight. */
-const cellsMin = 6;
+/** Cells of one width are never fewer than this. */
+const evenCellsMin = 6;
+/** Older cells make room for whole values, as long as this many stay in sight. */
+const cellsMin = 3;
 const cellWidthMax = 30;
 const cellsMax = 48;
 /** A value counts as no longer than this when the cells are counted. */
@@ -30,26 +32,13 @@ const longWidth = 17;
 const measuredPositions = 12;
 
 export function logWindow(log: CellLog, place: LogPlace): LogWindow {
-  let usualWidth = narrowWidth;
-  if (log.isUnderLoad !== true)
-    for (let position = Math.max(0, log.end - measuredPositions); position < log.end; position++) {
-      const cell = log.nodes.map((node) => log.cellAt(node, position)).find((each) => 'text' in each);
-      // A value counts with its brackets, so that its decision changes nothing.
-      if (cell !== undefined) usualWidth = Math.max(usualWidth, textWidthOf(cell) + 2);
-    }
-  const fitting = (width: number): number => Math.floor((place.sureWidth + 1) / (width + 1));
-  const count = Math.min(cellsMax, fitting(narrowWidth), Math.max(cellsMin, fitting(Math.min(usualWidth, longWidth))));
-  // The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
-  // undecided, they leave half of the cells to the newest decisions.
-  const usual = Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2));
-  const first = Math.max(0, Math.min(usual, log.keptInSight ?? usual));
+  const count = cellCount(log, place.sureWidth);
+  const first = firstInSight(log, count);
   const rows = log.nodes.map((node) => ({
     node,
     cells: Array.from({ length: count }, (_, index) => log.cellAt(node, first + index)),
   }));
-  const wanted = Array.from({ length: count }, (_, index) =>
-    Math.max(`${log.firstNumber + first + index}`.length, ...rows.map(({ cells }) => wantedWidth(cells[index]))),
-  );
+  const wanted = Array.from({ length: count }, (_, index) => columnWidth(log, first + index));
   const room = place.width + 1 - count;
   const evenWidth = Math.floor(room / count);
   // Cells are of one width, unless that cuts a value while others have room to spare.
@@ -65,6 +54,45 @@ export function logWindow(log: CellLog, place: LogPlace): LogWindow {
   return { log, place, first, columns, rows };
 }
 
+function cellCount(log: CellLog, width: number): number {
+  const fitting = (cellWidth: number): number => Math.floor((width + 1) / (cellWidth + 1));
+  const most = Math.min(cellsMax, fitting(narrowWidth));
+  if (log.isUnderLoad === true) return most;
+  let usualWidth = narrowWidth;
+  for (let position = Math.max(0, log.end - measuredPositions); position < log.end; position++)
+    usualWidth = Math.max(usualWidth, votedWidth(log, position));
+  const areValuesWhole = (count: number): boolean => {
+    const first = firstInSight(log, count);
+    let needed = count - 1;
+    for (let position = first; position < first + count; position++) {
+      const reserved = position === log.end - 1 ? votedWidth(log, position) : 0;
+      needed += Math.min(cellWidthMax, Math.max(columnWidth(log, position), reserved));
+    }
+    return needed <= width;
+  };
+  let count = Math.min(most, Math.max(evenCellsMin, fitting(Math.min(usualWidth, longWidth))));
+  while (count > cellsMin && !areValuesWhole(count)) count--;
+  return count;
+}
+
+/**
+ * The newest position is the last but one, so that the next one is seen to be empty. But however many positions are
+ * undecided, they leave half of the cells to the newest decisions.
+ */
+function firstInSight(log: CellLog, count: number): number {
+  const usual = Math.min(log.end + (count > 4 ? 1 : 0) - count, log.decidedEnd - Math.floor(count / 2));
+  return Math.max(0, Math.min(usual, log.keptInSight ?? usual));
+}
+
+/** The width of a value with the brackets of a vote, so that its decision changes nothing. */
+function votedWidth(log: CellLog, position: number): number {
+  const cell = log.nodes.map((node) => log.cellAt(node, position)).find((each) => 'text' in each);
+  return cell === undefined ? 0 : textWidthOf(cell) + 2;
+}
+
+const columnWidth = (log: CellLog, position: number): number =>
+  Math.max(`${log.firstNumber + position}`.length, ...log.nodes.map((node) => wantedWidth(log.cellAt(node, position))));
+
 function sharedByNeed(wanted: readonly number[], room: number): readonly number[] {
   const share = evenShare(wanted, room);
   const widths = wanted.map((width) => Math.min(width, share));
@@ -73,8 +101,8 @@ function sharedByNeed(wanted: readonly number[], room: number): readonly number[
 }
 
 /** With the brackets of a vote, and the mark of a wrong value. */
-function wantedWidth(cell: LogCell | undefined): number {
-  if (cell === undefined || !('text' in cell)) return 1;
+function wantedWidth(cell: LogCell): number {
+  if (!('text' in cell)) return 1;
   const width = Math.max(1, textWidthOf(cell));
   return width + (cell.state === 'voted' ? 2 : 0) + (cell.isWrong === true ? 1 : 0);
 }

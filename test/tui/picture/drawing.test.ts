@@ -150,14 +150,14 @@ describe('without colours, the picture shows', () => {
 
 test.each<[string, Plan['requests'], readonly string[]]>([
   ['replicas', [], []],
-  ['replicas', [[20_000, { type: 'kill', node: nodeId(0) }]], ['waits for a leader']],
-  ['replicas', [0, 1].map((id) => [20_000, { type: 'kill', node: nodeId(id) }]), ['no quorum: has 1 of 3, needs 2']],
-  ['run3', [1, 2].map((id) => [1_000, { type: 'kill', node: nodeId(id) }]), ['no quorum: has 1 of 3, needs 2']],
+  ['replicas', [[20_000, { type: 'kill', node: nodeId(0) }]], []],
+  ['replicas', [0, 1].map((id) => [20_000, { type: 'kill', node: nodeId(id) }]), ['1 of 3 can vote, 2 needed']],
+  ['run3', [1, 2].map((id) => [1_000, { type: 'kill', node: nodeId(id) }]), ['1 of 3 can vote, 2 needed']],
   ['run3', [[9_000, { type: 'loss', node: null, lossRatio: 0.3 }]], ['all links lose 30 %']],
   ['run3', [[9_000, { type: 'faults', rules: [], groups: [[nodeId(1)], [a2, nodeId(3)]] }]], ['partition a1 | a2 a3']],
 ])('after %s with %j, the frame says %j', async (preset, requests = [], words) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs: 23_000, requests })));
-  expect(hindrances(facts, pictureOf(facts))).toEqual(words);
+  expect(hindrances(facts)).toEqual(words);
 });
 
 test.each([

@@ -1,6 +1,7 @@
 /** The picture of an atomic broadcast: a column for each role, and the newest values of each learner as cells. */
 import { ballotText } from '../../../views/cluster/node-cells.js';
-import type { NodeView } from '../../../views/trace/node-view.js';
+import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
+import { leaderOfBallot } from '../../../views/trace/slots.js';
 import {
   type CardContent,
   inEdge,
@@ -12,14 +13,12 @@ import {
   timerRow,
   withTopic,
 } from '../../../tui/picture/cards.js';
-import { type Picture, type Span, span } from '../../../tui/picture/model.js';
+import { decisionSpan, type Picture, type Span, span } from '../../../tui/picture/model.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import {
-  batchSpan,
   batchText,
   decidedSlotsText,
   diedAsLeader,
-  lacksLeader,
   leadOf,
   leadingStanding,
   slotMessageLabel,
@@ -33,7 +32,6 @@ export const broadcastPicture = (facts: RunFacts): Picture => ({
   log: printedValues(facts),
   captions: checkCaptions(facts),
   cornerText: decidedSlotsText(facts),
-  lacksLeader: lacksLeader(facts),
   quorums: { ...slotQuorums(facts), proposers: nodesWithRole(facts, 'proposer').map(({ node }) => node) },
   labelOf: (message) => slotMessageLabel(message, facts),
 });
@@ -43,31 +41,40 @@ const slotsBelow = (end: number | null | undefined): string => (end == null || e
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const { ballot, proposal, meter } = leadOf(node, 'value', facts);
   const followed = node.ballot === null ? nothing : span(ballotText(node.ballot, facts));
-  const follows = ballot === '' ? textRow('follows', followed) : null;
+  const follows = ballot === '' ? textRow(standbyLabel(node), followed) : null;
   const proposes = proposal && textRow('proposes', proposal);
   const slot = node.replica?.lastDecidedSlot ?? null;
   const value = slot === null ? null : progressOf(node, facts).entryAt(slot)?.value;
+  const batch = value == null ? null : batchText(value, facts);
+  // The size of one batch would be read as the number of all decided values.
   const decision: Span =
-    value == null
+    batch === null || batch.count > 1
       ? span(slot === null ? '' : `slot ${slot}`, 'good')
-      : { ...batchSpan(batchText(value, facts), 'value'), look: 'good', decides: `slot ${slot}` };
+      : decisionSpan(batch.text, `slot ${slot}`);
   const decided = textRow('decided', decision);
-  const busy = meter === null ? timerRow(node, facts) : proposes === null ? meter : inEdge('lower', meter);
+  const work = follows ?? proposes ?? meter ?? textRow('proposes');
+  const wait = meter ?? timerRow(node, facts);
   const known = slot === null ? [] : [span(' ✓', 'dim'), decision];
   return {
     standing: leadingStanding(node, facts) ?? span('standby', 'dim'),
     tag: ballot,
     decided: slot === null ? null : decision,
     isLeader: node.isLeader || diedAsLeader(node, facts),
-    rows: [follows, proposes, busy, slot === null && follows !== null ? null : decided].filter((row) => row !== null),
+    rows: [work, decided, ...(wait === null || wait === work ? [] : [inEdge('lower', wait)])],
     summary: proposes ?? meter ?? follows ?? decided,
     lines: [
       follows === null
         ? [span(ballot), ...(proposal === null ? known : [span(' '), proposal])]
-        : [span('follows ', 'dim'), followed],
+        : [span(`${follows.label} `, 'dim'), followed],
     ],
     brief: followed,
   };
+}
+
+/** A proposer that has died or stepped down may know no newer ballot than its own. */
+function standbyLabel(node: NodeView): string {
+  if (node.ballot !== null && leaderOfBallot(node.ballot) === node.node) return 'had ballot';
+  return isAlive(node) || node.ballot === null ? 'follows' : 'followed';
 }
 
 function acceptorContent(node: NodeView, facts: RunFacts): CardContent {

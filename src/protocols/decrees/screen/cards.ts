@@ -163,6 +163,10 @@ function decidedRow(node: NodeView, facts: RunFacts): CardRow | null {
   return value === null ? null : textRow('decided', value);
 }
 
+/** Stands where the decision will be. */
+const waitingRow = (node: NodeView, facts: RunFacts): CardRow =>
+  timerRow(node, facts) ?? { ...textRow('decided'), rank: 5 };
+
 function clientContent(node: NodeView, facts: RunFacts): CardContent {
   const value = requestedValueOf(node, facts) ?? '';
   const wish = value === '' ? textRow('', span('no value', 'dim')) : minor(textRow('wants', valueSpan(value)));
@@ -192,7 +196,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
       meters: [promises, votes],
       awaited: { preparing: promises, accepting: votes }[ballotPhase],
       decided: decidedSpan(node, facts),
-      timer: timerRow(node, facts),
+      timer: waitingRow(node, facts),
     }),
     // A proposer that stops because it has learned the decision has not failed.
     standing:
@@ -217,9 +221,9 @@ function learnerContent(node: NodeView, facts: RunFacts): CardContent {
     ballot: ballotText(about.ballot, facts),
   };
   const decided = decidedRow(node, facts);
-  const last = decided === null ? timerRow(node, facts) : inEdge('lower', decided);
+  const last = decided === null ? waitingRow(node, facts) : inEdge('lower', decided);
   return {
-    rows: last === null ? [votes] : [votes, last],
+    rows: [votes, last],
     summary: decided ?? votes,
     brief: decidedSpan(node, facts) ?? nothing,
   };

@@ -28,7 +28,6 @@ import {
   decidedSlotsText,
   diedAsLeader,
   isLeading,
-  lacksLeader,
   leadOf,
   leadingStanding,
   slotMessageLabel,
@@ -76,16 +75,15 @@ export function logPicture(facts: RunFacts): Picture {
     },
     captions: withCellLegend(loadCaptions(facts)),
     cornerText: decidedSlotsText(facts),
-    lacksLeader: lacksLeader(facts),
     quorums: slotQuorums(facts),
     labelOf: (message) => slotMessageLabel(message, facts),
   };
 }
 
-const cellLegend = [span('      cells ', 'dim'), span(' decided ', 'goodChip'), span(' (only voted)', 'voted')];
+const cellLegend = [span('cells ', 'dim'), span(' decided ', 'goodChip'), span(' (only voted)', 'voted')];
 
 const withCellLegend = (captions: Picture['captions']): Picture['captions'] => [
-  [...(captions[0] ?? []), ...cellLegend],
+  [...cellLegend, span('      '), ...(captions[0] ?? [])],
   ...captions,
 ];
 
@@ -128,10 +126,14 @@ function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): 
   const known = decision === null ? [] : [span(' ✓', 'dim'), decision];
   const own = ballot === '' ? (promise.text === '' ? nothing : promise) : span(ballot);
   const waits = awaits ?? timerRow(node, facts);
-  // A leader's ballot stands behind its name. Under load, a follower's newest decision changes too fast to be read.
+  // A leader's ballot stands behind its name. Under load, a follower's newest value changes too fast to be read.
   const rows =
     ballot === ''
-      ? [promised, waits ?? minor(executed), ...(isUnderLoad ? [] : [decided])]
+      ? [
+          promised,
+          waits ?? minor(executed),
+          isUnderLoad && cell !== null ? minor(textRow('decided', span(slot, 'good'))) : decided,
+        ]
       : [minor(promised), proposes ?? executed, meter ?? decided];
   return {
     standing: replicaStanding(node, facts),
@@ -165,7 +167,7 @@ function clientContent(node: NodeView, facts: RunFacts): CardContent {
   const operation = valueSpan(wholeOperation(lastOperation));
   if (invokedOperations === 0) {
     const idle = textRow('', span('no request', 'dim'));
-    return { rows: [idle], summary: idle, brief: nothing };
+    return { rows: [idle, textRow('got')], summary: idle, brief: nothing };
   }
   if (lastOperation === '' || open > 1) {
     const done = textRow('done', span(formatThousands(answeredOperations), 'good'));

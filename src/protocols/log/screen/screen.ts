@@ -75,7 +75,7 @@ const columns = columnsByScreen(
   [[ 0,  8,     8,     8,     8,     8], ballotColumn],
   [[ 0,  9,     9,     9,     9,     9], promisedBallotColumn],
   [[ 0,  0,     0,     0,    10,    10], textColumn(...replicaCells.accepted)],
-  [[16, 14,    12,    16,    14,    14], lastDecidedColumn((operation) => operation)],
+  [[16, 14,    12,    16,    14,    14], lastDecidedColumn((last, count) => (count > 1 ? `batch of ${count}` : last))],
   [[ 9,  9,     9,     9,     9,     9], numberColumn('executed', executedSlotsText)],
   [[ 5,  5,     5,     5,     5,     5], numberColumn(...replicaCells.lag, () => looks.warn)],
   [[ 0,  0,    10,    10,    10,    10], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],

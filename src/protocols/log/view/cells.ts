@@ -61,11 +61,13 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
-  // The load generator pads values with dots, which would make the answer look truncated. Show "+ 40 dots" instead.
-  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  // The load generator pads values with dots.
+  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, '…');
   const pending = `${formatThousands(open)} pending`;
   if (client.answeredOperations === 0) return `${formatCount(open, 'request')} pending`;
   const counts = `${formatCount(client.answeredOperations, 'request')} done${open === 0 ? '' : `, ${pending}`}`;
+  // The answers to generated load are filler, and change too fast to be read.
+  if (client.workload?.type === 'load') return counts;
   const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
   const last = `last ${quoted}`;
   const whole = `${counts}; ${last}`;

@@ -30,10 +30,6 @@ export function decidedSlotsText(facts: RunFacts): string {
   return last < 0 ? 'no slot decided' : `${last > 0 ? 'slots ' : ''}${slotsUpTo(last)} decided`;
 }
 
-/** Below the trace level `decisions`, nodes do not say who leads. */
-export const lacksLeader = ({ cluster, endReason }: RunFacts): boolean =>
-  cluster.leader === null && endReason === null && cluster.preset?.trace !== 'counters';
-
 export const isLeading = ({ replica }: NodeView): boolean =>
   replica?.state === 'leading' || replica?.state === 'scouting';
 

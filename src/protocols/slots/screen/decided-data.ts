@@ -7,24 +7,23 @@ import type { RunFacts } from '../../../tui/state/facts.js';
 import { looks } from '../../../tui/terminal/look.js';
 import { decidedBatchAt } from '../../../views/trace/slots.js';
 
-/** @param operationText Converts a stored operation back to the text that was submitted. */
-export const lastDecidedColumn = (operationText: (operation: string) => string) =>
+/** Describes a batch by its last stored operation and its size. */
+type BatchWords = (lastOperation: string, count: number) => string;
+
+export const lastDecidedColumn = (batchWords: BatchWords) =>
   textColumn(
     'decided',
-    (node, facts) => lastDecidedText(node, facts, operationText),
+    (node, facts) => lastDecidedText(node, facts, batchWords),
     () => looks.good,
   );
 
-/** The newest command that the node knows as decided. If the trace lacks the command, names its slot. */
-function lastDecidedText(
-  { replica }: NodeView,
-  { slots }: RunFacts,
-  operationText: (operation: string) => string,
-): string {
+/** The newest batch that the node knows as decided. If the trace lacks its commands, names its slot. */
+function lastDecidedText({ replica }: NodeView, { slots }: RunFacts, batchWords: BatchWords): string {
   const slot = Math.max(replica?.lastDecidedSlot ?? -1, (replica?.decidedBelow ?? 0) - 1);
   if (slot < 0) return '';
   const batch = decidedBatchAt(slots, slot);
   if (batch === noOp) return 'no-op';
-  const last = batch === null ? undefined : commandsOf(batch)?.at(-1);
-  return last === undefined ? `slot ${slot}` : shortOperation(operationText(last.operation));
+  const commands = batch === null ? [] : (commandsOf(batch) ?? []);
+  const last = commands.at(-1);
+  return last === undefined ? `slot ${slot}` : shortOperation(batchWords(last.operation, commands.length));
 }
