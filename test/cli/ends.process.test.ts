@@ -240,6 +240,18 @@ describe('attach', () => {
     await Promise.all([owner.nothingLeft(), viewer.nothingLeft()]);
   });
 
+  test('a viewer that misses the end of a broadcast fails no check', async () => {
+    const owner = start(['multicast', '--headless', '--json', '--pace', 'slow']);
+    const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);
+    const viewer = start(['attach', url, '--json']);
+    await viewer.waitFor(/"kind":"step"/);
+    owner.kill('SIGKILL');
+    expect((await viewer.exit).code).toBe(4);
+    expect(viewer.stderr()).toContain('all learned: unknown');
+    expect(recordsOf(viewer.stdout()).at(-1)).toMatchObject({ kind: 'end', reason: expect.stringMatching(/^cut off/) });
+    await Promise.all([owner.nothingLeft(), viewer.nothingLeft()]);
+  });
+
   test('a wrong token is refused', async () => {
     const owner = start([...endless, '--set', 'expect.within=5m', '--json']);
     const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);

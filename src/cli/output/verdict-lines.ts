@@ -58,7 +58,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
         : [`progress is ${progress.state}: ${progress.text}`]),
       ...unchecked,
       ...(verdict.limits ?? []),
-      ...(result.checks ?? []).map(courseCheckText),
+      ...(result.checks ?? []).map((check) => courseCheckText(check, result)),
       // After a violation, do not print "the outcome is as expected". It would read like a success.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
@@ -91,9 +91,11 @@ export const notCheckedReason = (names: readonly string[]): string =>
 
 /**
  * Formats a check as the course's own script does. That script prints only "OK" or "Failed!", so an unclear result
- * becomes "Failed!".
+ * becomes "Failed!", unless the end of the run is unknown.
  */
-function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
+function courseCheckText({ name, state, text }: LearnerOutputCheck, result: RunResult): string {
+  const isEndUnknown = result.expectation.state === 'unknown' || result.isSavedEarly === true;
+  if (state === 'open' && isEndUnknown) return `${name}: unknown (${text})`;
   return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;
 }
 

@@ -110,8 +110,12 @@ export function watchSession(
         if (isSaved) return { ...last, isSavedEarly: last.expectation.state === 'open' };
         const whole = (isOver && url !== null ? beforeEnd : null) ?? last;
         // A run that was cut off has not run out of time.
-        const isUnknown = isCutOff && whole.expectation.state === 'open';
-        return isUnknown ? { ...whole, expectation: { ...whole.expectation, state: 'unknown' } } : whole;
+        if (!isCutOff) return whole;
+        // Nor has one whose shutdown we have missed: in slow motion, the time of its records says nothing of its limit.
+        const hasMissedEnd = url !== null && beforeEnd === null && whole.expectation.state === 'failed';
+        const known = hasMissedEnd ? resultAt(0) : whole;
+        const isUnknown = known.expectation.state === 'open';
+        return isUnknown ? { ...known, expectation: { ...known.expectation, state: 'unknown' } } : known;
       }
       // The recording is truncated, so a missed deadline is not a failure. Passing time 0 makes the expectation ignore
       // its deadline.

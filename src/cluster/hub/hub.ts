@@ -20,6 +20,7 @@ import { closeWhenSilent } from '../../system/silent-link.js';
 import type { NodeRecord } from '../../schema/trace.js';
 import { authorizeConnection, type Tokens, viewTokenParameter } from './tokens.js';
 import { extractRecordLines, parseViewerFrame, parseWorkerFrame, frameText } from './frames.js';
+import { Outbox } from './outbox.js';
 import type { RecordBatch, Journal } from '../run/journal.js';
 import type { NodeId } from '../../paxos/ballot.js';
 
@@ -51,19 +52,24 @@ export type HubOptions = {
   onRequest(request: SessionRequest): Promise<SessionAnswer>;
 };
 
+/** `caughtUp` resolves when all past records are in the outbox. */
+type Viewer = { readonly outbox: Outbox; readonly caughtUp: Promise<void> };
+
 const viewersMax = 32;
 /** A viewer with more unsent bytes than this is disconnected, since it reads too slowly. */
 const viewerBufferBytesMax = 32 * 1024 * 1024;
 /** Approximate size of the frames that carry records to a viewer. It is far below `frameBytesMax`. */
-const viewerFrameBytes = 1024 * 1024;
-const closeTimeoutMs = 300;
+const viewerFrameBytes = 256 * 1024;
+const closeCheckIntervalMs = 300;
+/** A closing hub drops a viewer that takes no frame for this many checks. Time in which the hub is busy does not count. */
+const stalledChecksMax = 10;
 /** The WebSocket code for a normal close. */
 const normalCloseCode = 1000;
 
 export class WebSocketHub {
   readonly #server: Server;
   readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: frameBytesMax, perMessageDeflate: false });
-  readonly #viewers = new Set<WebSocket>();
+  readonly #viewers = new Map<WebSocket, Viewer>();
   readonly #notedProblems = new Set<string>();
   readonly #authenticatedStreams = new WeakSet<Duplex>();
 
@@ -110,19 +116,20 @@ export class WebSocketHub {
    */
   async close(): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve));
-    await this.options.journal.waitForListeners();
-    for (const socket of this.#sockets.clients) socket.close(1001, 'the run has ended');
-    const waiting = new Map<WebSocket, number>();
+    let isAllSent = false;
     const timer = setInterval(() => {
-      for (const socket of this.#sockets.clients) {
-        const { bufferedAmount } = socket;
-        // The hub is closing. Disconnect the viewer once our send buffer is empty; the kernel still delivers the last
-        // bytes. Also disconnect if the buffer is unchanged since the last check: the viewer has stopped reading.
-        if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
-        waiting.set(socket, bufferedAmount);
-      }
+      for (const [socket, { outbox }] of this.#viewers) if (outbox.checkStall() > stalledChecksMax) socket.terminate();
+      if (!isAllSent) return;
+      // The kernel still delivers what it has taken.
+      for (const socket of this.#sockets.clients) socket.terminate();
       this.#server.closeAllConnections(); // Closes connections that never upgraded to WebSocket.
-    }, closeTimeoutMs);
+    }, closeCheckIntervalMs);
+    for (const { outbox, caughtUp } of this.#viewers.values()) {
+      await caughtUp;
+      await outbox.sent;
+    }
+    for (const socket of this.#sockets.clients) socket.close(1001, 'the run has ended');
+    isAllSent = true;
     await closed;
     clearInterval(timer);
   }
@@ -184,10 +191,16 @@ export class WebSocketHub {
 
   #serveViewer(socket: WebSocket, rights: { readonly mayControl: boolean; readonly wantsRecords: boolean }): void {
     const tell = (frame: HubToViewer): void => socket.send(JSON.stringify(frame));
-    this.#viewers.add(socket);
     tell({ type: 'welcome', mayControl: rights.mayControl, knowsPause: true });
     const { journal } = this.options;
-    const unsubscribe = rights.wantsRecords ? journal.subscribe((batch) => this.#sendBatch(socket, batch)) : () => {};
+    const outbox = new Outbox(socket);
+    let unsubscribe = (): void => {};
+    const caughtUp = new Promise<void>((resolve) => {
+      if (rights.wantsRecords)
+        unsubscribe = journal.subscribe((batch) => this.#sendBatch(socket, outbox, batch), resolve);
+      else resolve();
+    });
+    this.#viewers.set(socket, { outbox, caughtUp });
     socket.once('close', () => {
       this.#viewers.delete(socket);
       unsubscribe();
@@ -214,22 +227,20 @@ export class WebSocketHub {
    * Sends a batch of records to a viewer, and resolves when the batch is sent. The promise provides backpressure while
    * a new viewer catches up on past records. For live records, nobody awaits it.
    */
-  async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
-    if (socket.bufferedAmount > viewerBufferBytesMax) {
+  async #sendBatch(socket: WebSocket, outbox: Outbox, { lines }: RecordBatch): Promise<void> {
+    if (outbox.unsentBytes > viewerBufferBytesMax) {
       socket.terminate();
       this.#noteOnce('slow viewer', 'another dashboard read the events too slowly and was disconnected');
       return;
     }
-    let left: Promise<void> = Promise.resolve();
     for (let from = 0; from < lines.length; ) {
       let bytes = 0;
       let to = from;
       while (to < lines.length && (to === from || bytes < viewerFrameBytes)) bytes += lines[to++]?.length ?? 0;
-      const frame = `{"type":"records","records":[${lines.slice(from, to).join(',')}]}`;
-      left = new Promise((resolve) => socket.send(frame, () => resolve()));
+      outbox.add(`{"type":"records","records":[${lines.slice(from, to).join(',')}]}`);
       from = to;
     }
-    await left;
+    await outbox.sent;
   }
 
   /** Adds a note about a connection problem to the journal, at most once per `kind`. */

@@ -98,11 +98,14 @@ export class Journal {
 
   /**
    * Passes all records to the listener: first the past records, and then each new one. Returns a function that ends the
-   * subscription.
+   * subscription. `onCaughtUp` is called when no past record is left to pass.
    */
-  subscribe(listener: BatchListener): () => void {
+  subscribe(listener: BatchListener, onCaughtUp = (): void => {}): () => void {
     const subscription = { isCancelled: false };
-    const catchingUp = this.#catchUp(listener, subscription).finally(() => this.#catchingUp.delete(catchingUp));
+    const catchingUp = this.#catchUp(listener, subscription).finally(() => {
+      this.#catchingUp.delete(catchingUp);
+      onCaughtUp();
+    });
     this.#catchingUp.add(catchingUp);
     return () => {
       subscription.isCancelled = true;

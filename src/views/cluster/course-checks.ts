@@ -5,6 +5,7 @@
  */
 import { minOf } from '../../collections/long-lists.js';
 import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
+import { cutOffReasonOf } from '../../schema/trace.js';
 import type { ValueCount } from '../trace/learned.js';
 import { type ClusterView, isAlive, type NodeView } from '../trace/node-view.js';
 import { formatQuantity, formatList } from '../words/words.js';
@@ -66,8 +67,12 @@ function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutpu
   return { name, state: 'OK', text: `${formatQuantity(shared, 'line')} identical at ${labels}` };
 }
 
+/** Whether the trace goes up to the end of the run. Until then, what is missing may still come. */
+const isWholeRun = ({ endReason }: ClusterView): boolean =>
+  endReason !== null && cutOffReasonOf({ reason: endReason }) === null;
+
 function checkOnlyProposed(
-  { endReason }: ClusterView,
+  view: ClusterView,
   { orderedLineCount, unproposedValues, isHistoryPartial }: LearnedValues,
 ): LearnerOutputCheck {
   const name = 'only proposed';
@@ -78,7 +83,7 @@ function checkOnlyProposed(
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }
-  if (endReason === null || isHistoryPartial) {
+  if (!isWholeRun(view) || isHistoryPartial) {
     return {
       name,
       state: 'open',
@@ -107,7 +112,7 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
   const counts = behind.map(({ label, count }, index) => `${label} has ${count}${index === 0 ? ofAll : ''}`);
   const text = counts.length === 0 ? `${orderedLineCount}${ofAll}` : counts.join(', ');
   if (isWhole) return { name, state: 'OK', text };
-  if (view.endReason === null || learned.isHistoryPartial) return { name, state: 'open', text };
+  if (!isWholeRun(view) || learned.isHistoryPartial) return { name, state: 'open', text };
   const { firstValue } = learned.unlearnedValues;
   return {
     name,

@@ -173,32 +173,39 @@ describe('records sent to viewers', () => {
     expect(records).toBe(40);
   });
 
-  test('close() waits for a viewer that is still reading', async () => {
+  /** Closes the hub while a viewer is 20 MB behind. `check` lets the hub look at its viewers once. */
+  async function closeWithBacklog(read: (socket: WebSocket, check: () => void) => void): Promise<number> {
     const socket = open(hub.viewUrl, {});
-    const heard = untilFrame(socket, 'records');
-    journal.note('info', 'listen');
-    await heard;
+    for (let each = 0; each < 2; each++) {
+      const heard = untilFrame(socket, 'records');
+      journal.note('info', 'listen');
+      await heard;
+    }
     let records = 0;
-    socket.on('message', (data: Buffer) => {
-      const frame: HubToViewer = JSON.parse(data.toString());
-      if (frame.type === 'records') records += frame.records.length;
-    });
+    socket.on('message', () => records++);
     const closed = new Promise((resolve) => socket.once('close', resolve));
     socket.pause();
     for (let each = 0; each < 20; each++) journal.note('info', 'x'.repeat(1024 * 1024));
-    vi.useFakeTimers({ toFake: ['setInterval'] });
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     try {
       const ending = hub.close();
-      while (vi.getTimerCount() === 0) await new Promise((resolve) => setImmediate(resolve));
-      vi.advanceTimersByTime(300);
+      do await new Promise((resolve) => setImmediate(resolve));
+      while (vi.getTimerCount() === 0);
+      read(socket, () => vi.advanceTimersToNextTimer());
       socket.resume();
-      await closed;
-      vi.advanceTimersByTime(300);
-      await ending;
+      await Promise.all([closed, ending]);
     } finally {
       vi.useRealTimers();
     }
-    expect(records).toBe(20);
+    return records;
+  }
+
+  test('close() waits for a viewer that reads one frame between two checks', async () => {
+    expect(await closeWithBacklog((socket, check) => socket.on('message', check))).toBe(20);
+  });
+
+  test('close() drops a viewer that reads nothing', async () => {
+    expect(await closeWithBacklog((_, check) => Array.from({ length: 11 }, check))).toBeLessThan(20);
   });
 
   test('a viewer that stops reading is disconnected and blocks no other viewer', async () => {
