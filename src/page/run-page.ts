@@ -26,7 +26,7 @@ import { showCertificate, showComparison, showHeadline, showNodes, showVerdict }
 import { bringIntoSight, type PageKey, showAddress, startPage } from './page-shell.js';
 import { type PictureHit, PicturePane } from './picture-pane.js';
 import { factsAt, type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
-import { type RunStory, runStoryOf } from './run-story.js';
+import { openingRowOf, type RunStory, runStoryOf } from './run-story.js';
 import { explainLastRecord } from '../views/sentences/explanations.js';
 
 /** A branch of the run. `firstRow` is its first row that differs from the recording. */
@@ -78,7 +78,7 @@ export class RunPage {
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
     // Save the URL's hash before `#show` overwrites it.
     const { hash } = location;
-    this.#show(this.#recorded, this.#firstInterestingRow());
+    this.#show(this.#recorded, openingRowOf(this.#recorded));
     // Replaying the run for the what-if feature can be slow, so it is deferred until the recording is on screen.
     setTimeout(async () => {
       this.#whatIf = whatIfOf(records);
@@ -96,7 +96,7 @@ export class RunPage {
       ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
       ['g Home', 'go to the first event', () => this.go(0)],
       ['G End', 'go to the last event', () => this.go(this.#story.rows.length - 1)],
-      ['m Space', 'replay the run from this event, or pause the replay', () => this.#replay()],
+      ['m Space', 'play the run from this event, or pause', () => this.#replay()],
       ['h', 'hide the later events, so that an audience can guess what happens next', () => this.#hideFuture()],
       ['y', 'show the promises and votes that decided the value', () => this.#toggleCertificate()],
       [
@@ -141,12 +141,6 @@ export class RunPage {
       `Ballot ${ballot} has two parts: the round number, ${round}, and the name of the proposer, ` +
       `${proposer.join('.')}. A higher ballot beats a lower one.`
     );
-  }
-
-  /** Returns the row of the first client request. The page opens there, to skip the initial leader election. */
-  #firstInterestingRow(): number {
-    const request = this.#recorded.arrows.find(({ view }) => messagePhase(view.message.type) === 'request');
-    return request?.sentRow ?? 0;
   }
 
   async #openAddress(hash: string): Promise<void> {
@@ -403,7 +397,7 @@ export class RunPage {
       return;
     }
     if (this.#row === this.#story.rows.length - 1) this.go(0);
-    elementById('play').setAttribute('aria-pressed', 'true');
+    fill('play-word', 'Pause');
     this.#replayTimer = setInterval(() => {
       if (this.#row === this.#story.rows.length - 1) this.#holdReplay();
       else this.#stepForward(replayStepMs);
@@ -414,7 +408,7 @@ export class RunPage {
   #holdReplay(): void {
     if (this.#replayTimer !== null) clearInterval(this.#replayTimer);
     this.#replayTimer = null;
-    elementById('play').setAttribute('aria-pressed', 'false');
+    fill('play-word', 'Play');
   }
 
   #goToMilestone(direction: -1 | 1): void {

@@ -10,6 +10,7 @@ import { type DiagramRow, DiagramRows, isShownAtLevel, visibleMessages } from '.
 import type { MessageView } from '../views/trace/messages.js';
 import { messageKeyText } from '../views/trace/step.js';
 import type { DiagramNames } from '../views/diagram/diagram-words.js';
+import { type MessagePhase, messagePhase } from '../views/words/message-words.js';
 import { firstPlace } from '../collections/binary-search.js';
 
 /** A message, drawn from `sentRow` to `endRow`. An `endRow` of 3.5 means halfway between rows 3 and 4. */
@@ -150,6 +151,15 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
     arrivalOf: ({ key, to }) => arrivalEvents.get(copyKey(key, to)) ?? null,
     eventOf,
   };
+}
+
+/**
+ * The row at which a page opens, behind the start of the cluster: the first request. The clients of a log ask while its
+ * members still look for each other, so that page opens at the first message of either phase.
+ */
+export function openingRowOf({ arrows, feed }: RunStory): number {
+  const phases: readonly MessagePhase[] = feed.cluster.logView === null ? ['request'] : ['phase-1', 'phase-2'];
+  return arrows.find(({ view }) => phases.includes(messagePhase(view.message.type)))?.sentRow ?? 0;
 }
 
 /** Returns the index of the last row at or before `event`, or -1 if all rows are later. Rows are sorted by event. */

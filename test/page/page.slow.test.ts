@@ -94,8 +94,10 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   test('the picture moves in a replay, and nothing below it jumps', async () => {
     await openRun2('#event-187');
     const height = await browser.evaluate(heightOf('diagram'));
+    expect(await shown('play')).toBe('Play m');
     await browser.press('m');
     await browser.until(isMoving);
+    expect(await shown('play')).toBe('Pause m');
     await browser.until(`!${textOf('when')}.includes('event 187 ') && ${drawn('accepted 57')}`);
     for (const key of 'mG') await browser.press(key);
     await browser.until(`!${isMoving}`);

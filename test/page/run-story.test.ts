@@ -3,7 +3,7 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { textDiagramOf } from '../../src/cli/output/export-text.js';
-import { runStoryOf } from '../../src/page/run-story.js';
+import { openingRowOf, runStoryOf } from '../../src/page/run-story.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
@@ -64,4 +64,12 @@ test('the arrows go through the rows by steps, the same both ways', async () => 
   expect(stops.at(-1)).toBe(rows.length - 1);
   expect(stops.length).toBeLessThan(rows.length / 2);
   expect(stops.slice(1).map((row) => stepRow(row, -1))).toEqual(stops.slice(0, -1));
+});
+
+test.each([
+  ['run3', 'request'],
+  ['replicas', 'slot-prepare'],
+])('the page of %s opens at its first %s', async (preset, type) => {
+  const story = runStoryOf(await simulatedRecords(preset));
+  expect(openingRowOf(story)).toBe(story.arrows.find(({ view }) => view.message.type === type)?.sentRow);
 });
