@@ -10,6 +10,7 @@ import { createClusterView } from '../views/cluster/cluster-view.js';
 import { type TurningPoints, TurningPointFold } from '../views/trace/turning-points.js';
 import { createSlotsView, type UpdatableSlotsView } from '../views/trace/slots.js';
 import { createTrafficView, type UpdatableTrafficView } from '../views/trace/traffic.js';
+import { LivePresent } from './present.js';
 import { nextLineId, Timeline, type TimelineOptions } from './timeline.js';
 import type { UpdatableClusterView } from '../views/cluster/cluster-fold.js';
 
@@ -23,6 +24,8 @@ const foldTimeSliceMs = 8;
 const recordsPerClockCheck = 50;
 /** If more records than this are unprocessed, the session is asked to wait. */
 const pendingRecordsMax = 4_000;
+
+const outsideKinds: ReadonlySet<TraceRecord['kind']> = new Set(['run', 'process', 'faults', 'pause', 'end']);
 
 export type FeedOptions = TimelineOptions & {
   /** Whether records arrive in the order of time. If so, no record has to wait for earlier ones. */
@@ -65,16 +68,20 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 });
 
 export class RecordFeed {
-  /** This view is updated as soon as a record arrives, before the records are sorted by time. */
+  /** These three views and the obstacle of `verdict()` always show the same moment. */
   readonly cluster: UpdatableClusterView;
-  /** The views below get each record slightly later than `cluster`, in time order. So they only need to append rows. */
+  readonly slots: UpdatableSlotsView;
+  readonly traffic: UpdatableTrafficView;
+  /** The views below get the records in time order, so they only need to append rows. In a live run, they trail. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
-  readonly slots: UpdatableSlotsView = createSlotsView(slotsMax);
-  readonly traffic: UpdatableTrafficView = createTrafficView();
   readonly judge: Judge;
   readonly timeline: Timeline;
+  /** Past events are reconstructed from these views, and from the judge's cluster. */
+  readonly #inOrder = { slots: createSlotsView(slotsMax), traffic: createTrafficView(), activity: new Activity() };
+  /** Null unless the run is live. Other runs show the views that are in time order. */
+  readonly #present: LivePresent | null;
   readonly #reorder = new ReorderBuffer();
   /** For each record in `#reorder`, its index in the order of arrival. */
   readonly #places = new Map<TraceRecord, number>();
@@ -86,6 +93,8 @@ export class RecordFeed {
   pendingRecordCount = 0;
   /** Number of received records, whether they are processed or not. */
   receivedCount = 0;
+  /** Counts the starts and ends of processes and of the run, its pauses, and the changes of the network. */
+  outsideChangeCount = 0;
   #scheduled = false;
   #closed = false;
   #caughtUp: { readonly promise: Promise<void>; readonly notify: () => void } | null = null;
@@ -99,11 +108,18 @@ export class RecordFeed {
     this.eventLog = createEventLog(options.logLinesMax ?? eventLogLinesMax);
     this.turns = new TurningPointFold(options.turningPointsMax ?? turningPointsMax);
     this.judge = createJudge(true, options.violationsMax ?? violationsMax);
-    // Past events take their cluster from the judge.
-    const inOrder = new Activity();
-    this.cluster = createClusterView(new Activity(inOrder.news));
-    this.judge.blockedReason.view = createClusterView(inOrder);
-    this.timeline = new Timeline(this, options);
+    const { eventLog, messages, turns, judge } = this;
+    judge.blockedReason.view = createClusterView(this.#inOrder.activity);
+    this.timeline = new Timeline({ ...this.#inOrder, eventLog, messages, turns, judge }, options);
+    this.#present = options.isCompleteWhenQuiet && !options.isTimeOrdered ? new LivePresent(slotsMax) : null;
+    this.cluster = (this.#present ?? judge).blockedReason.view;
+    this.slots = (this.#present ?? this.#inOrder).slots;
+    this.traffic = (this.#present ?? this.#inOrder).traffic;
+  }
+
+  /** The verdict so far, with the obstacle at the moment of `cluster`. */
+  verdict(): Verdict {
+    return { ...this.judge.verdict(), ...this.#present?.blockedReason.explanation() };
   }
 
   /** Queues records for processing. If the queue is too long, returns a promise that resolves when there is room. */
@@ -175,7 +191,8 @@ export class RecordFeed {
   }
 
   #foldInOrder(everything: boolean): void {
-    for (const record of this.#reorder.takeReady(everything)) {
+    const ready = this.#reorder.takeReady(everything);
+    for (const record of ready) {
       const lineFrom = nextLineId(this.eventLog);
       this.judge.fold(record);
       this.messages.fold(record);
@@ -183,12 +200,13 @@ export class RecordFeed {
       const before = this.turns.turningPoints.at(-1);
       this.turns.fold(record);
       const turn = this.turns.turningPoints.at(-1);
-      this.slots.fold(record);
-      this.traffic.fold(record);
+      this.#inOrder.slots.fold(record);
+      this.#inOrder.traffic.fold(record);
       const isTurn = turn !== before && turn?.change.type === 'chosen';
       this.timeline.add(record, lineFrom, isTurn, this.#places.get(record));
       this.#places.delete(record);
     }
+    if (ready.length > 0) this.#present?.settleNews(this.#inOrder.activity.news, this.#reorder.heldFromMs);
   }
 
   /**
@@ -225,7 +243,8 @@ export class RecordFeed {
     for (; this.#next < end; this.#next++) {
       const record = batch[this.#next];
       if (record === undefined) continue;
-      this.cluster.fold(record);
+      this.#present?.fold(record);
+      if (outsideKinds.has(record.kind)) this.outsideChangeCount++;
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
       // Drain the reorder buffer after each record, not after each batch. This makes the resulting order independent of
@@ -288,6 +307,11 @@ export class ReorderBuffer {
 
   get isEmpty(): boolean {
     return this.#held.length === 0;
+  }
+
+  /** The time of the earliest record that waits; infinite if none does. */
+  get heldFromMs(): number {
+    return this.#held.reduce((earliest, { atMs }) => Math.min(earliest, atMs), Number.POSITIVE_INFINITY);
   }
 
   add(record: TraceRecord): void {

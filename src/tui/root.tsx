@@ -34,7 +34,7 @@ import { withTimeLine } from './panes/time-line.js';
 import type { OverlaidRows } from './parts/overlay.js';
 import { stylePattern } from './terminal/width.js';
 import { NodeTable } from './panes/node-table.js';
-import { Header } from './panes/header.js';
+import { paintHeader } from './panes/header.js';
 import { formatTour, tourMarkOf } from './state/tour.js';
 
 type RootProps = Pick<Props, 'canvas' | 'glyphs' | 'player'> & { readonly store: Store };
@@ -116,7 +116,7 @@ function framedPage(state: State, facts: RunFacts, glyphs: Glyphs): OverlaidRows
 
 export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>) {
   // Before the first record, there is nothing to show of a run.
-  if (state.screen === 'opening' && facts.cluster.preset === null) {
+  if (facts.cluster.preset === null && facts.events.total === 0 && facts.endReason === null) {
     const name = state.openedTarget === null ? 'the run' : targetName(state.openedTarget);
     return (
       <Box height={state.rows - footerRowsFor(state)} paddingLeft={1}>
@@ -134,19 +134,24 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
     const statistics = protocolScreenOf(now).statisticsRows(now, columns - 2, layout.statisticsRows, glyphs);
     return closeFrame(nodePaneTitle(state, 'table', isAlone), statistics);
   };
+  const header = (now: RunFacts): readonly string[] => paintHeader(state, now, layout.headerRows, glyphs);
+  // Only Ink can redraw the table, so all else on its screen waits for Ink, too.
+  const hasTable = layout.nodeTable.rows > 0;
   return (
     <>
-      <Header state={state} facts={facts} rows={layout.headerRows} glyphs={glyphs} />
+      {hasTable && <Rows rows={header(facts)} />}
       <NodeTable state={state} facts={facts} layout={layout} glyphs={glyphs} />
       <PaintedRows
         canvas={canvas}
         overlay={framedPage(state, facts, glyphs)}
+        isStill={hasTable}
         paint={(now) => {
+          const above = hasTable ? [] : header(now.facts);
           const story = paintStory(now.state, now.facts, layout.storyRows, (arrangement?.ruleY ?? null) === null);
           const panes = paintLivePanes(now.panes, now.state, now.facts, layout, glyphs);
-          if (rows === 0) return [...panes, ...story];
+          if (rows === 0) return [...above, ...panes, ...story];
           const nodes = paintNodes(now.facts, now.momentMs ?? now.facts.elapsedMs);
-          return [...withTimeLine(nodes, state, now.facts), ...story, ...panes];
+          return [...above, ...withTimeLine(nodes, state, now.facts), ...story, ...panes];
         }}
       />
     </>

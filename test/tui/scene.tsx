@@ -25,7 +25,7 @@ import { paintHelp } from '../../src/tui/help.js';
 import { paintPage } from '../../src/tui/parts/page-view.js';
 import { currentListPage, type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state/state.js';
 import { Footer } from '../../src/tui/footer.js';
-import { Header } from '../../src/tui/panes/header.js';
+import { paintHeader } from '../../src/tui/panes/header.js';
 import { headlineText } from '../../src/tui/picture/headline.js';
 import { RunScreen } from '../../src/tui/root.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
@@ -189,7 +189,7 @@ const drawn = (component: ReactNode, columns: number): readonly string[] =>
   renderToString(<Box flexDirection="column">{component}</Box>, { columns }).split('\n');
 
 export const headerRows = (state: State, facts: RunFacts, rows: number): readonly string[] =>
-  drawn(<Header glyphs={unicodeGlyphs} state={state} facts={facts} rows={rows} />, state.columns);
+  paintHeader(state, facts, rows, unicodeGlyphs);
 
 /** The second row as plain text, with room for all of it. */
 export const headline = (facts: RunFacts, width = 1_000): string => headlineText(facts, width).trim();

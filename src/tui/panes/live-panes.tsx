@@ -210,13 +210,20 @@ type PaintedRowsProps = {
   readonly canvas: ScreenCanvas;
   readonly paint: PaintRows;
   readonly overlay?: OverlaidRows | null;
+  /** Whether the rows stay as they are until the next render. */
+  readonly isStill?: boolean;
 };
 
 /**
  * Shows the rows that `paint` returns. `paint` must return the same number of rows each time, because it is also called
  * between React renders, and only a render can change the layout.
  */
-export function PaintedRows({ canvas, paint, overlay = null }: PaintedRowsProps) {
-  canvas.setPainter(paint, overlay);
+export function PaintedRows({ canvas, paint, overlay = null, isStill = false }: PaintedRowsProps) {
+  let rows: readonly string[] | undefined;
+  const paintOnce: PaintRows = (input) => {
+    rows ??= paint(input);
+    return rows;
+  };
+  canvas.setPainter(isStill ? paintOnce : paint, overlay);
   return <Row text={paintedRowsPlaceholder} />;
 }

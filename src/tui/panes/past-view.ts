@@ -68,7 +68,7 @@ export class PastView {
       const viewedEvent = newest === null ? null : describeMoment({ ...newest, messages, turns }, cluster, false);
       return {
         cluster,
-        verdict: judge.verdict(),
+        verdict: this.#feed.verdict(),
         viewedEvent,
         decisionReasons,
         slots,

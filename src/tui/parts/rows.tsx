@@ -5,8 +5,8 @@
 import { Box, Text } from 'ink';
 import { memo } from 'react';
 import { printable } from '../../views/words/printable.js';
-import { type Glyphs, type Look, looks } from '../terminal/look.js';
-import { shorten, widthOf, wrapText } from '../terminal/width.js';
+import { type Glyphs, type Look, looks, paintWith } from '../terminal/look.js';
+import { shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 export function Rows({ rows }: { readonly rows: readonly string[] }) {
   return (
@@ -58,30 +58,13 @@ export type Segment = {
   readonly look: Look;
 };
 
-type Props = {
-  readonly segments: readonly Segment[];
-  readonly columns: number;
-  readonly glyphs: Glyphs;
-  /** A style that overrides the styles of all segments. */
-  readonly look?: Look | null;
-};
-
-/** A row of short texts, the most important one first. Segments that do not fit are left out. */
-export function SegmentRow({ segments, columns, glyphs, look = null }: Props) {
-  const shown = fittingSegments(segments, columns - 1);
-  return (
-    <Box height={1} paddingLeft={1}>
-      {shown.map((segment, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: segments have no id; the position identifies a segment.
-        <Box key={index} flexShrink={index === shown.length - 1 ? 1 : 0}>
-          <Text wrap="truncate">
-            {index > 0 && <Text {...(look ?? looks.dim)}>{` ${glyphs.dot} `}</Text>}
-            <Text {...(look ?? segment.look)}>{segment.text}</Text>
-          </Text>
-        </Box>
-      ))}
-    </Box>
-  );
+/**
+ * A row of short texts behind a space, the most important one first. Segments that do not fit are left out. `look`
+ * overrides the styles of all segments.
+ */
+export function paintSegments(segments: readonly Segment[], columns: number, { dot }: Glyphs, look?: Look): string {
+  const texts = fittingSegments(segments, columns - 1).map((each) => paintWith(look ?? each.look, each.text));
+  return paintWith(look ?? looks.plain, ' ') + texts.join(paintWith(look ?? looks.dim, ` ${dot} `));
 }
 
 /** The width of the dot between two segments, with its spaces. */
@@ -99,7 +82,7 @@ function fittingSegments(segments: readonly Segment[], columns: number): readonl
     if (width === 0) continue;
     const shown = shorten(safeText, room, truncatedTextWidthMin);
     if (fitting.length > 0 && shown === '') break;
-    fitting.push({ text: shown || safeText, look });
+    fitting.push({ text: shown || truncate(safeText, room), look });
     room -= width + segmentGapWidth;
   }
   return fitting;

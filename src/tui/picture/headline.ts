@@ -53,7 +53,11 @@ export function headlineOf(facts: HeadlineFacts): Headline {
   const violated = violationHeadline(facts, state, step);
   if (violated !== null) return violated;
   const sentence =
-    endSentence(facts) ?? obstacleSentence(facts, step) ?? doubtSentence(facts) ?? stepSentence(facts, step, slot);
+    endSentence(facts) ??
+    obstacleSentence(facts, step) ??
+    doubtSentence(facts) ??
+    startSentence(facts, step) ??
+    stepSentence(facts, step, slot);
   const unwatched: Outcome = { text: verdict.isOnlyUnwatched ? 'earlier events are unknown (i)' : '', tone: 'dim' };
   return { state, place, ...sentence, notes: [...notes, unwatched] };
 }
@@ -142,6 +146,12 @@ function doubtSentence({ verdict, elapsedMs }: HeadlineFacts): Sentence | null {
   if (unknown !== undefined) return troubleSentence(`unknown: ${unknown}`);
   if (verdict.state !== 'holds' || !isVerdictLate(verdict, elapsedMs)) return null;
   return troubleSentence(`${verdict.pending} events are not checked yet: some nodes have not reported what they did`);
+}
+
+function startSentence({ cluster }: HeadlineFacts, step: readonly NewsItem[]): Sentence | null {
+  const count = [...cluster.nodes.values()].filter(({ processState }) => processState === 'starting').length;
+  if (count === 0 || step.some(({ change }) => change.type !== 'starts')) return null;
+  return { sentence: [span(`starting ${count} ${count === 1 ? 'process' : 'processes'}`)], trouble: null };
 }
 
 /** What became of a typed request stays until the next fault. Under load, single commands pass too fast to be read. */

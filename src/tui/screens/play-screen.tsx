@@ -5,7 +5,7 @@ import { paintDiagram } from '../panes/diagram-pane.js';
 import { paintHeadline } from '../panes/header.js';
 import { type LivePanes, PaintedRows, type ScreenCanvas } from '../panes/live-panes.js';
 import { closeFrame } from '../parts/frame.js';
-import { Rows, type Segment, SegmentRow } from '../parts/rows.js';
+import { paintSegments, Row, Rows, type Segment } from '../parts/rows.js';
 import { headlineOf, outcomeOf, stateChip } from '../picture/headline.js';
 import type { Span } from '../picture/model.js';
 import type { RunFacts } from '../state/facts.js';
@@ -41,13 +41,10 @@ export function PlayScreen({ state, facts, panes, canvas, glyphs }: Props) {
   const lower = Array.from({ length: lowerRows }, (_, row) => `${story[row] ?? ''}${timers[row] ?? ''}`);
   const next = nextStepRows === 0 ? [] : nextStepLines(at, columns - 2).slice(-nextStepRows);
   const hasSecondRow = playHeaderRowsOf(state) > 1;
+  const segments = headerSegments(playState, hasSecondRow ? null : stateChip(outcomeOf(facts).state, columns));
   return (
     <>
-      <SegmentRow
-        segments={headerSegments(playState, hasSecondRow ? null : stateChip(outcomeOf(facts).state, columns))}
-        columns={columns}
-        glyphs={glyphs}
-      />
+      <Row text={paintSegments(segments, columns, glyphs)} />
       {hasSecondRow && <Rows rows={paintHeadline(headlineOf(facts), columns, 1, glyphs)} />}
       <PaintedRows
         canvas={canvas}

@@ -48,7 +48,7 @@ function looksOn(background: Background) {
 export const looks = looksOn(assumedBackground(process.env));
 export type LookName = keyof typeof looks;
 
-const styles = new Map<LookName, ChalkInstance>();
+const styles = new Map<Look, ChalkInstance>();
 
 /** Changes all looks in place. The terminal names its background only after the first frame may have been drawn. */
 export function setBackground(background: Background): void {
@@ -60,8 +60,10 @@ export function setBackground(background: Background): void {
 
 export type Paint = (text: string) => string;
 
-export const paintAs = (name: LookName, text: string): string =>
-  getOrAdd(styles, name, () => styleOf(looks[name]))(text);
+export const paintAs = (name: LookName, text: string): string => paintWith(looks[name], text);
+
+/** `look` is one of `looks`. */
+export const paintWith = (look: Look, text: string): string => getOrAdd(styles, look, () => styleOf(look))(text);
 
 function styleOf({ color, bold, dimColor, inverse }: Look): ChalkInstance {
   let style: ChalkInstance = chalk;

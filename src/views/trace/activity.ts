@@ -29,19 +29,12 @@ const noProgress = new NodeProgress();
 
 export class Activity {
   readonly decrees = new DecreeHistory();
-  readonly news: News;
-  private readonly foldsNews: boolean;
+  readonly news = new News();
   private readonly wire = new FlightsFold();
   private readonly progress = new Map<NodeId, NodeProgress>();
   /** The counters of all nodes at the two latest sampling times. */
   private older: Sample | null = null;
   private newer: Sample | null = null;
-
-  /** Steps are found in the order of time. So a view that gets records as they arrive borrows its news. */
-  constructor(borrowedNews: News | null = null) {
-    this.news = borrowedNews ?? new News();
-    this.foldsNews = borrowedNews === null;
-  }
 
   fork(): Activity {
     return forkInto(new Activity(), this);
@@ -50,7 +43,7 @@ export class Activity {
   /** Takes a record with its running time, and the cluster before the record. */
   fold(record: TraceRecord, cluster: Cluster): void {
     const { pace, nodes, protocol, faultSettings, preset } = cluster;
-    if (this.foldsNews) this.news.fold(record, cluster);
+    this.news.fold(record, cluster);
     this.wire.fold(record, paces[pace], faultSettings?.groups ?? []);
     if (record.kind === 'step' && protocol === 'decrees' && preset !== null)
       this.decrees.fold(record, preset.configuration);

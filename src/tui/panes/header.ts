@@ -1,13 +1,12 @@
 /** The header. One row has the verdict, the name of the run and its clock. The next is picture/headline.ts. */
 import { lacksQuorum } from '../../checker/verdict/obstacle.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
-import { Box } from 'ink';
 import { loadingRecordsMin, type RunFacts } from '../state/facts.js';
 import { guidePlace } from '../state/guide.js';
 import { isOnSteps, type State } from '../state/state.js';
-import { type Glyphs, type Look, looks, paintAs } from '../terminal/look.js';
-import { Backdrop, Rows, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
-import { type Headline, headlineOf, headlineRows, isVerdictLate, stateChip } from '../picture/headline.js';
+import { type Glyphs, type Look, looks, paintAs, paintWith } from '../terminal/look.js';
+import { paintSegments, type Segment, segmentGapWidth } from '../parts/rows.js';
+import { type Headline, headlineOf, headlineRows, isVerdictLate, outcomeOf, stateChip } from '../picture/headline.js';
 import type { Span } from '../picture/model.js';
 import { formatClock, formatExactClock, formatQuantity } from '../../views/words/words.js';
 import { clockText } from '../state/clock.js';
@@ -19,30 +18,21 @@ import { widthOf } from '../terminal/width.js';
 import { paces } from '../../faults/pace.js';
 import { countWaitingMessages } from '../../views/trace/flights.js';
 
-type Props = {
-  readonly state: State;
-  readonly facts: RunFacts;
-  /** Number of rows, from one to three. It depends only on the size of the screen. */
-  readonly rows: number;
-  readonly glyphs: Glyphs;
-};
-
-export function Header({ state, facts, rows, glyphs }: Props) {
+/** Returns exactly `rows` rows, from one to three. */
+export function paintHeader(state: State, facts: RunFacts, rows: number, glyphs: Glyphs): readonly string[] {
   const { columns } = state;
-  const alarm = facts.verdict.state === 'violated' ? looks.alarm : null;
-  const row = { columns, glyphs, look: alarm };
-  return (
-    <Box flexDirection="column" height={rows}>
-      {alarm !== null && <Backdrop columns={columns} {...alarm} />}
-      {rows === 1 ? (
-        <SegmentRow segments={oneRowHeaderSegments(state, facts)} {...row} />
-      ) : (
-        <TitleRow state={state} facts={facts} {...row} />
-      )}
-      {rows > 1 && <Rows rows={paintHeadline(shownHeadline(state, facts), columns, rows - 1, glyphs)} />}
-    </Box>
-  );
+  const alarm = facts.verdict.state === 'violated' ? looks.alarm : undefined;
+  const paint: PaintPart = (segments, width) => {
+    const text = width <= 0 ? '' : paintSegments(segments, width, glyphs, alarm);
+    return text + paintWith(alarm ?? looks.plain, ' '.repeat(Math.max(0, width - widthOf(text))));
+  };
+  if (rows === 1) return [paint(oneRowHeaderSegments(state, facts), columns).trimEnd()];
+  const [first = '', second = ''] = paintHeadline(shownHeadline(state, facts), columns, rows - 1, glyphs);
+  return [titleRow(state, facts, paint).trimEnd(), first, second].slice(0, rows);
 }
+
+/** Paints a part of the first row in exactly `width` columns. */
+type PaintPart = (segments: readonly Segment[], width: number) => string;
 
 /** On the steps of `--steps`, the frame under the picture tells each step. The trace groups them otherwise. */
 function shownHeadline(state: State, facts: RunFacts): Headline {
@@ -57,13 +47,9 @@ export function paintHeadline(headline: Headline, columns: number, rows: number,
   return headlineRows(headline, columns - 1, rows).map(paint);
 }
 
-type TitleRowProps = Omit<Props, 'rows'> & {
-  readonly columns: number;
-  readonly look: Look | null;
-};
-
 /** The verdict and the run on the left; nodes, pace and clock on the right, as far as there is room for them. */
-function TitleRow({ state, facts, columns, glyphs, look }: TitleRowProps) {
+function titleRow(state: State, facts: RunFacts, paint: PaintPart): string {
+  const { columns } = state;
   const verdict = verdictSegment(facts);
   const verdictWidth = Math.min(columns - 1, widthOf(verdict.text));
   const room = columns - 3 - verdictWidth;
@@ -72,7 +58,9 @@ function TitleRow({ state, facts, columns, glyphs, look }: TitleRowProps) {
   const run = [...progress, ...runSegments(state, facts, runRoom), ...faultSegments(facts)];
   const [up, pace, time] = clockSegments(facts);
   const right =
-    [[up, pace, time], [up, time], [up]].find((each) => segmentsWidth(run) + segmentsWidth(each) + 4 <= room) ?? [];
+    [[up, pace, time], [up, isFastForwarding(facts) ? pace : time], [up]].find(
+      (each) => segmentsWidth(run) + segmentsWidth(each) + 4 <= room,
+    ) ?? [];
   const rightWidth = right.length === 0 ? 0 : segmentsWidth(right) + 2;
   // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
   const { title = '' } = facts.cluster.preset ?? {};
@@ -81,19 +69,9 @@ function TitleRow({ state, facts, columns, glyphs, look }: TitleRowProps) {
   // The title is whole or absent, and stands apart from what follows.
   const left = segmentsWidth(titled) + (right.length === 0 ? 0 : rightWidth + 2) <= room ? titled : run;
   return (
-    <Box height={1}>
-      <Box width={verdictWidth + 2} flexShrink={0}>
-        <SegmentRow segments={[verdict]} columns={columns} glyphs={glyphs} look={look} />
-      </Box>
-      <Box flexGrow={1} flexBasis={0} overflow="hidden">
-        <SegmentRow segments={left} columns={room + 1 - rightWidth} glyphs={glyphs} look={look} />
-      </Box>
-      {right.length > 0 && (
-        <Box width={rightWidth} flexShrink={0}>
-          <SegmentRow segments={right} columns={rightWidth} glyphs={glyphs} look={look} />
-        </Box>
-      )}
-    </Box>
+    paint([verdict], Math.min(columns, verdictWidth + 2)) +
+    paint(left, room + 1 - rightWidth) +
+    paint(right, rightWidth)
   );
 }
 
@@ -108,7 +86,9 @@ function clockSegments(facts: RunFacts): readonly [Segment, Segment, Segment] {
   const { timeScale } = paces[pace];
   return [
     segment(true, runningNodesText(facts), cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn),
-    segment(hasPace, timeScale === 1 ? 'full speed' : `${timeScale}x slow motion`, looks.dim),
+    isFastForwarding(facts)
+      ? fastForwardSegment
+      : segment(hasPace, timeScale === 1 ? 'full speed' : `${timeScale}x slow motion`, looks.dim),
     segment(viewedEvent === null, timeText(facts), looks.dim),
   ];
 }
@@ -131,13 +111,12 @@ function runSegments(state: State, facts: RunFacts, room: number): readonly Segm
   ];
   const [badge, waiting] = [pause.slice(0, 1), pause.slice(1)];
   const standing = state.hasLeftSteps ? [...badge, ...kind, ...waiting] : [...pause, ...kind];
-  const all = [...standing, ...fastForwardSegments(facts, 'only timers: clock ')];
   // The viewed event holds the row's only clock, so what stands before it yields.
   const leavesRoom = (before: readonly Segment[]): boolean =>
     viewed.length === 0 || segmentsWidth([named, ...before, ...viewed]) <= room;
   return [
     named,
-    ...([all, [...badge, ...kind], kind, badge].find(leavesRoom) ?? []),
+    ...([standing, [...badge, ...kind], kind, badge].find(leavesRoom) ?? []),
     ...viewed,
     ...(facts.branchComparison === null
       ? []
@@ -183,14 +162,14 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...(isNarrow ? [] : [name]),
     ...pauseSegments(facts),
     ...leftStepsSegments(state),
-    ...fastForwardSegments(facts, ''),
+    ...(isFastForwarding(facts) ? [fastForwardSegment] : []),
     ...(isViolated || headline.trouble === null ? [] : stuckSegments(facts)),
     ...faultSegments(facts),
     ...(isNarrow ? [name, place] : []),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...headline.notes.map(({ text, tightText = text, tone }) => ({ text: tightText, look: looks[tone] })),
     { text: runningNodesText(facts), look: looks.plain },
-    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null && !isFastForwarding(facts)
       ? [{ text: facts.pace, look: looks.plain }]
       : []),
     { text: timeText(facts), look: looks.plain },
@@ -214,8 +193,10 @@ function pauseSegments({ cluster, endReason }: RunFacts): readonly Segment[] {
   return [badge, { text, look: looks.warn }];
 }
 
-const fastForwardSegments = ({ clockSpeed, endReason }: RunFacts, reason: string): readonly Segment[] =>
-  clockSpeed > 1 && endReason === null ? [{ text: `>> ${reason}${clockSpeed}x`, look: looks.warnChip }] : [];
+const isFastForwarding = ({ clockSpeed, endReason }: RunFacts): boolean => clockSpeed > 1 && endReason === null;
+
+/** Takes the place of the pace, so that the row names one speed. */
+const fastForwardSegment: Segment = { text: '>> fast-forward', look: looks.warnChip };
 
 const leftStepsSegments = ({ hasLeftSteps }: State): readonly Segment[] =>
   hasLeftSteps ? [{ text: 'off the steps', look: looks.accent }] : [];
@@ -286,6 +267,9 @@ function verdictSegment(facts: RunFacts): Segment {
   }
   if (verdict.isOnlyUnwatched) return { text: ' no violation seen ', look: looks.warnChip };
   if (verdict.state === 'unknown') return { text: ' unknown ', look: looks.warnChip };
+  // The checker gets a record after the reorder window, so the second row may show two values first.
+  if (verdict.checked.includes('agreement') && outcomeOf(facts).state.kind === 'wrong')
+    return { text: ' checking ', look: looks.warnChip };
   return isVerdictLate(verdict, facts.elapsedMs)
     ? { text: ' safe so far ', look: looks.warnChip }
     : { text: ' SAFE ', look: looks.goodChip };
