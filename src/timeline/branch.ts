@@ -17,7 +17,7 @@ export function branchMilestones(
   const { preset } = cluster;
   const diagramNames = preset === null ? null : diagramNamesOf(preset.configuration);
   const told = eventLog.lines
-    .filter(({ event, level }) => matter.has(event) && level !== 'debug')
+    .filter(({ event, level, isFault }) => (matter.has(event) && level !== 'debug') || (isFault && event > since))
     .map(({ event, atMs, label, text }) => ({
       event,
       text: `${formatExactClock(atMs)} ${`${label} ${text}`.trimStart()}`,

@@ -22,9 +22,9 @@ const lectures = readdirSync(installation.lecturesFolder).map((file) => path.bas
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {
-    3: /a3<.*?class="state"[^>]*>no promise<.*restarts\. Its disk holds nothing/s,
+    3: /a3<.*?class="state"[^>]*>no promise<.*finds nothing on its disk/s,
     5: /VIOLATED agreement/,
-    7: /restarts\. Its disk holds its promise for ballot 1.p1/,
+    7: /finds on its disk its promise for ballot 1.p1/,
     8: />accept 1.p0.*>rejected 1.p0/s,
   },
   leader: {

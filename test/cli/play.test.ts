@@ -45,7 +45,7 @@ describe('the walk through a scenario is printed', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/^A log\.\n\n {2}1\. cluster replicas=3 clients=1\n {5}r0, r1, r2 and c3 start\. /);
     expect(stdout).toContain(' start. The cluster consists of r0, r1 and r2.\n');
-    expect(stdout).toContain('\n  2. lead r0\n     r0 prepares ballot 1.r0 (phase 1)');
+    expect(stdout).toContain('\n  2. lead r0\n     r0 prepares ballot 1.r0 for slots from 0 on');
     expect(stdout).toContain('\n     r1 promises ballot 1.r0, and reports no votes.\n');
     expect(stdout).not.toContain('----');
   });

@@ -52,7 +52,12 @@ export type Visit = {
 };
 
 /** Recordings are saved in `folder`, and removed. `overrides` are settings of the preset, as with `--set`. */
-export async function visit(seed: number, folder: string, overrides: readonly string[] = []): Promise<Visit> {
+export async function visit(
+  seed: number,
+  folder: string,
+  overrides: readonly string[] = [],
+  watch: (record: TraceRecord) => void = () => {},
+): Promise<Visit> {
   const random = seededRandom(seed);
   const target = targets[seed % targets.length] ?? '';
   const pace = pick(random, ['full', 'full', 'normal']);
@@ -61,7 +66,7 @@ export async function visit(seed: number, folder: string, overrides: readonly st
     ? await openExample(target, settings, seed)
     : await loadRun(target, { overrides: settings, isNamed: false, seed }, installation);
   if (!loaded.ok) throw new Error(loaded.reason);
-  const user = new User(loaded.preset, loaded.userProtocol?.createUserCode, random, folder);
+  const user = new User(loaded.preset, loaded.userProtocol?.createUserCode, random, folder, watch);
   const problem = await user.visit();
   return { target, problem, deeds: [`--set pace=${pace}`, ...user.deeds], kinds: user.kinds };
 }
@@ -108,6 +113,7 @@ class User {
     private readonly createUserCode: CreateUserCode | undefined,
     private readonly random: Random,
     private readonly folder: string,
+    private readonly watch: (record: TraceRecord) => void,
   ) {
     const { proposers, acceptors, learners, clients, guests, log, multicast } = preset.configuration;
     this.#leftWork = new LeftWork(preset.configuration);
@@ -366,6 +372,7 @@ class User {
   }
 
   #fold(record: TraceRecord): void {
+    this.watch(record);
     this.#recordCount++;
     this.#judge.fold(record);
     this.#expectation.fold(record);

@@ -102,7 +102,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('s');
     await terminal.until(/branched at event 6\d[\s\S]*DECIDED \d+/);
     terminal.press('V');
-    await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
+    await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 is killed \(SIGKILL\)/);
     terminal.press('V');
     await terminal.until(/event (\d{3,}) of \1 at \S+ \(s: resume\)[\s\S]*Switched to the other branch/);
   });

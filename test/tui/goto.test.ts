@@ -65,8 +65,8 @@ test('a long run is searched in the background, and a miss is reported', async (
 });
 
 test.for([
-  { moment: 'is decided', shown: 2_500 },
-  { moment: 'is decided', shown: 3_000 },
+  { moment: 'decides', shown: 2_500 },
+  { moment: 'decides', shown: 3_000 },
   { moment: 'slot 3', shown: 2_500 },
 ])('"$moment" is found after event $shown, or else from the start', async ({ moment, shown }) => {
   const { store, enter, done } = open(3_000);
@@ -80,7 +80,7 @@ test.for([
 test('Esc ends a search, also if the next one starts at once', async () => {
   const { store, press, enter, done } = open(3_000);
   enter('event 2500');
-  enter('goto is decided');
+  enter('goto decides');
   press('esc');
   enter('goto qwertz');
   await done();
@@ -91,7 +91,7 @@ test('Esc ends a search, also if the next one starts at once', async () => {
 test('words are found although the start of the run is no longer in memory', async () => {
   const { store, timeline, enter, done } = open(3_000, { recordsMax: 1_000, checkpointSpacing: 500 });
   expect(timeline.discarded).toBeGreaterThan(0);
-  enter('goto is decided');
+  enter('goto decides');
   await done();
-  expect(store.state.atEvent).toBe(findMoment(records, 'is decided', timeline.discarded) ?? 'no match');
+  expect(store.state.atEvent).toBe(findMoment(records, 'decides', timeline.discarded) ?? 'no match');
 });

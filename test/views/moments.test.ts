@@ -26,10 +26,10 @@ test('a slot is found where its value is chosen, although a later one was decide
 
 test('a ballot and words are found at their first event, or at the next one', () => {
   expect(effectsAt('1.r0')).toContain('scout');
-  const first = findMoment(records, 'is decided') ?? 0;
-  expect(findMoment(records, 'is decided', first)).toBeGreaterThan(first);
+  const first = findMoment(records, 'decides') ?? 0;
+  expect(findMoment(records, 'decides', first)).toBeGreaterThan(first);
   expect(findMoment(records, '1.r')).toBeNull();
-  expect(findMoment(records, 'is decided', records.length)).toBeNull();
+  expect(findMoment(records, 'decides', records.length)).toBeNull();
 });
 
 test('a time finds the last event at or before it', () => {

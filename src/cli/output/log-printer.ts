@@ -14,11 +14,6 @@ export type LogPrinter = {
 
 const levelRanks: { readonly [level in SentenceLevel]: number } = { debug: 0, info: 1, warning: 2, error: 3 };
 const warningStyle = '31';
-/**
- * We add records to the event log in batches of this size, and print the new lines after each batch. A batch must stay
- * far below `linesMax`, or the event log would drop lines before we print them.
- */
-const recordsPerBatch = 500;
 const linesMax = 10_000;
 
 export function createLogPrinter(options: {
@@ -43,11 +38,12 @@ export function createLogPrinter(options: {
     if (lines.length > 0) options.write(lines.map((line) => formatLogLine(line, options.isColoured)).join(''));
   };
   const fold = (everything: boolean): void => {
-    const records = reorder.takeReady(everything);
-    for (let from = 0; from < records.length; from += recordsPerBatch) {
-      for (const record of records.slice(from, from + recordsPerBatch)) log.fold(record);
-      printNew();
+    for (const record of reorder.takeReady(everything)) {
+      log.fold(record);
+      // Lines must be printed before the event log drops them.
+      if (log.dropped + log.lines.length - nextId > linesMax / 4) printNew();
     }
+    printNew();
   };
   const flush = (): void => {
     if (timer !== null) clearTimeout(timer);

@@ -11,7 +11,9 @@ import type { StepEvent } from '../../views/trace/step-events.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { courseChecksOutcome } from '../../views/cluster/course-checks.js';
 import { emptyHostedNode } from '../../views/cluster/plain-tracker.js';
-import { formatFirstValues, formatQuantity, formatThousands } from '../../views/words/words.js';
+import { staged, summaryOf } from '../../views/sentences/value-phrases.js';
+import { phrase } from '../../views/words/phrase.js';
+import { formatThousands } from '../../views/words/words.js';
 import {
   printedLinesSentence,
   receivedMessageSentence,
@@ -39,22 +41,14 @@ export const courseView: ProtocolView = {
  * that it received or sent.
  */
 function studentProgramSentences(record: StepRecord, naming: Naming): readonly Sentence[] {
-  const values = record.effects.flatMap((effect) =>
-    effect.type === 'invoke' ? [storedAsBytes(effect.operation)] : [],
-  );
+  const values = record.effects.flatMap((effect) => (effect.type === 'invoke' ? [effect.operation] : []));
   const given =
-    values.length === 0
-      ? null
-      : info(`is given ${formatQuantity(values.length, 'value')}: ${formatFirstValues(values)}`);
+    values.length === 0 ? null : info(phrase`is given ${staged(summaryOf({ values, isBytes: true }), 'requested')}`);
   const printed = record.effects.flatMap((effect) => (effect.type === 'print' ? [info(`| ${effect.text}`)] : []));
   const sent = record.effects.map((effect) => (effect.type === 'send' ? sentMessageSentence(effect, naming) : null));
-  return [
-    receivedMessageSentence(record, naming),
-    given,
-    ...printed,
-    printedLinesSentence(record, storedAsBytes),
-    ...sent,
-  ].filter((each) => each !== null);
+  return [receivedMessageSentence(record, naming), given, ...printed, printedLinesSentence(record), ...sent].filter(
+    (each) => each !== null,
+  );
 }
 
 const courseTracker = (learnedValues: LearnedValuesFold): NodeTracker => ({

@@ -14,7 +14,8 @@ const hasKilledNode = ({ nodes, endReason }: ClusterView): boolean =>
 
 export const hostedView: ProtocolView = {
   ...plainView,
-  createNarrator: () => forgetfulNarrator(hostedSentences),
+  createNarrator: ({ configuration }) =>
+    forgetfulNarrator((record, naming) => hostedSentences(record, naming, configuration.clients)),
   outcome: (run) => ({
     state: answeredState(run),
     place: run.cluster.preset?.configuration.guests?.workload ?? '',

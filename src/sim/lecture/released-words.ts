@@ -4,8 +4,12 @@
  * facts.
  */
 import type { TraceRecord } from '../../schema/trace.js';
+import { isSlotMessage } from '../../schema/wire/messages.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { type FactPattern, parseFactPattern } from './facts.js';
+
+/** Single decrees still have these words, and are searched for them. */
+const slotIsDecided = '(?:is|are) decided';
 
 /** The words may begin with a node. In a fact, $1 stands for that node, and $2 for the pattern's own group. */
 const factsByWords: readonly (readonly [words: string, ...facts: string[]])[] = [
@@ -17,9 +21,14 @@ const factsByWords: readonly (readonly [words: string, ...facts: string[]])[] = 
   ['rejects', '$1 rejects'],
   ['(\\d+\\.\\S+) is pre-empted', '$1 preempted $2'],
   ['(slot \\d+|"[^"]*"|\\S+) is chosen', 'chosen $2', 'learns $2'],
+  ['(?:learns that )?(slot \\d+) is decided', '$1 learns $2'],
+  [slotIsDecided, '$1 learns'],
+  ['requests(?: ("[^"]*"))?', '$1 submits $2'],
+  ['rejects (?:the \\w+ message for )?ballot (\\S+)', '$1 rejects $2'],
+  ['sees that the promises report earlier votes', '$1 adopts'],
   ['learns', '$1 learns'],
   ['leads(?: with ballot(?: (\\S+))?)?', '$1 leads $2'],
-  ['gets the answer', '$1 gets-answer'],
+  ['gets the answer(?: ("[^"]*"))?', '$1 gets-answer $2'],
   ['answers a read', '$1 answers-read'],
   ['(?:gets an )?already executed command', '$1 answers-again'],
   ['has not heard from a leader(?: for a while)?', '$1 sends pre-vote'],
@@ -34,10 +43,16 @@ export function factsOfReleasedWords(text: string): readonly FactPattern[] {
     if (!pattern.test(text)) continue;
     return facts
       .flatMap((fact) => parseFactPattern(text.replace(pattern, fact).replace('$2', '').trim()) ?? [])
-      .map((fact) => ({ ...fact, isMeant: (record) => !hadOtherWords(fact, record) }));
+      .map((fact) => ({
+        ...fact,
+        isMeant: (record) => !hadOtherWords(fact, record) && (words !== slotIsDecided || handlesSlots(record)),
+      }));
   }
   return [];
 }
+
+const handlesSlots = (record: TraceRecord): boolean =>
+  record.kind === 'step' && record.input.type === 'message' && isSlotMessage(record.input.message);
 
 /** Whether the event log of those releases described this case of a fact in other words than those of the table. */
 function hadOtherWords({ verb, detail }: FactPattern, record: TraceRecord): boolean {

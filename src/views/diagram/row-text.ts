@@ -25,13 +25,11 @@ type Action = {
    * action after a semicolon. A 'sentence' stands alone, too, and follows after a full stop.
    */
   readonly form: 'predicate' | 'clause' | 'sentence';
-  readonly answer?: string | undefined;
 };
 
-const actionOfLine = ({ text, standsAlone, answer }: Sentence): Action => ({
+const actionOfLine = ({ text, standsAlone }: Sentence): Action => ({
   text,
   form: standsAlone ? 'clause' : 'predicate',
-  answer,
 });
 
 export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
@@ -117,7 +115,6 @@ function shortenActions(actions: readonly Action[]): readonly Action[] {
     if (first === undefined || group.length === 1) return group;
     const saying = (text: string): readonly Action[] => [{ text, form: first.form }];
     if (group.every(({ text }) => text === first.text)) {
-      if (first.answer !== undefined) return saying(`gets ${group.length} answers, each ${first.answer}`);
       return saying(`${first.text}, ${group.length === 2 ? 'twice' : `${group.length} times`}`);
     }
     if (group.length <= similarActionsMax) return group;
@@ -131,8 +128,7 @@ function shortenActions(actions: readonly Action[]): readonly Action[] {
 }
 
 /** The first one or two words, whichever they are. A list of similar actions says them only once. */
-const openingOf = ({ text, answer }: Action): string =>
-  answer === undefined ? (/^(?:[a-z]+ [a-z]+:? |[a-z]+s )/.exec(text)?.[0] ?? text) : text.slice(0, -answer.length);
+const openingOf = ({ text }: Action): string => /^(?:[a-z]+ [a-z]+:? |[a-z]+s )/.exec(text)?.[0] ?? text;
 
 function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly Action[] {
   const { turningPoint, lines, messages } = row;

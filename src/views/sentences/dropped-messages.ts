@@ -1,57 +1,92 @@
-/**
- * Finds the lost messages that deserve a line in the ordinary log: those that the user could see waiting, in a pause or
- * held by a rule. All other losses are too many, and appear only at the level `debug`.
- */
+/** Finds out which message was lost. The record of a loss has only its key. */
 import { keepNewest } from '../../collections/update.js';
 import { heldMessagesMax } from '../../faults/held-messages.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
-import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { DeliveryFaultRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { hasEffect, messageKeyText, sentCopiesOf } from '../trace/step.js';
 import { isRoutineMessage } from '../words/message-words.js';
 
-/** `message` is null if it was sent too long ago. */
-type DroppedMessage = { readonly key: MessageKey; readonly message: Message | null };
+type Sent = { readonly message: Message; readonly sending: StepRecord };
 
-/** The record of a loss lacks the message, so it is looked up in this many steps. */
+type DroppedMessage = {
+  readonly key: MessageKey;
+  /** Null if it was sent too long ago. */
+  readonly sent: Sent | null;
+  /** Whether the user could see it waiting, in a pause or held by a rule. Other losses are too many to be shown unasked. */
+  readonly wasInSight: boolean;
+};
+
+/** A lost message is looked up in this many steps. */
 const sendingStepsMax = 200;
+/** A paused node loses its messages only when it resumes, so theirs are kept longer. */
+const backlogStepsMax = 1_000;
+
+const sendsNewsTo = (node: NodeId, { effects }: StepRecord): boolean =>
+  effects.some((effect) => effect.type === 'send' && effect.to.includes(node) && !isRoutineMessage(effect.message));
 
 export class DroppedMessages {
   #isPaused = false;
   #sendingSteps: StepRecord[] = [];
-  #held = new Map<string, Message | null>();
+  /** For each node, the steps that sent it more than routine messages during its latest pause. */
+  #backlogs = new Map<NodeId, StepRecord[]>();
+  #pausedNodes = new Set<NodeId>();
+  #held = new Map<string, Sent | null>();
 
   fork(): DroppedMessages {
     const fork = new DroppedMessages();
     fork.#isPaused = this.#isPaused;
     fork.#sendingSteps = [...this.#sendingSteps];
     fork.#held = new Map(this.#held);
+    fork.#backlogs = new Map([...this.#backlogs].map(([node, steps]) => [node, [...steps]]));
+    fork.#pausedNodes = new Set(this.#pausedNodes);
     return fork;
   }
 
-  /** Takes the next record. Returns the message if the record reports such a loss. */
+  /** Takes the next record. Returns the message if the record reports a loss. */
   fold(record: TraceRecord): DroppedMessage | null {
     if (record.kind === 'pause') this.#isPaused = record.change !== 'resumed';
-    if (record.kind === 'step' && hasEffect(record, 'send') && this.#sendingSteps.push(record) > 1.25 * sendingStepsMax)
-      this.#sendingSteps = this.#sendingSteps.slice(-sendingStepsMax);
+    if (record.kind === 'process') this.#foldProcess(record);
+    if (record.kind === 'step' && hasEffect(record, 'send')) this.#remember(record);
     if (record.kind !== 'fate') return null;
     const key = record.message;
     if (record.fate === 'held') {
-      this.#held.set(messageKeyText(key), this.#held.get(messageKeyText(key)) ?? this.#sentMessage(key));
+      this.#held.set(messageKeyText(key), this.#held.get(messageKeyText(key)) ?? this.#sentMessage(record));
       keepNewest(this.#held, heldMessagesMax);
     }
     if (record.fate !== 'lost') return null;
     const held = this.#held.get(messageKeyText(key));
-    if (held !== undefined) return { key, message: held };
-    if (!this.#isPaused) return null;
-    const message = this.#sentMessage(key);
-    return message !== null && isRoutineMessage(message) ? null : { key, message };
+    if (held !== undefined) return { key, sent: held, wasInSight: true };
+    const sent = this.#sentMessage(record);
+    return { key, sent, wasInSight: this.#isPaused && (sent === null || !isRoutineMessage(sent.message)) };
   }
 
-  #sentMessage({ from, incarnation, step, part }: MessageKey): Message | null {
-    const sending = this.#sendingSteps.findLast(
-      (each) => each.node === from && each.incarnation === incarnation && each.sequence === step,
+  #foldProcess({ subject, event: { type } }: ProcessRecord): void {
+    if (type === 'resumed' || type === 'exited') this.#pausedNodes.delete(subject);
+    if (type === 'exited') this.#backlogs.delete(subject);
+    if (type !== 'paused' || this.#pausedNodes.has(subject)) return;
+    this.#pausedNodes.add(subject);
+    this.#backlogs.set(
+      subject,
+      this.#sendingSteps.filter((step) => sendsNewsTo(subject, step)),
     );
-    return sending === undefined ? null : (sentCopiesOf(sending)[part]?.message ?? null);
+  }
+
+  #remember(step: StepRecord): void {
+    if (this.#sendingSteps.push(step) > 1.25 * sendingStepsMax)
+      this.#sendingSteps = this.#sendingSteps.slice(-sendingStepsMax);
+    for (const node of this.#pausedNodes) {
+      const backlog = this.#backlogs.get(node) ?? [];
+      if (backlog.length < backlogStepsMax && sendsNewsTo(node, step)) backlog.push(step);
+    }
+  }
+
+  #sentMessage({ node, message: { from, incarnation, step, part } }: DeliveryFaultRecord): Sent | null {
+    const isSender = (each: StepRecord): boolean =>
+      each.node === from && each.incarnation === incarnation && each.sequence === step;
+    const sending = this.#sendingSteps.findLast(isSender) ?? this.#backlogs.get(node)?.find(isSender);
+    const message = sending && sentCopiesOf(sending)[part]?.message;
+    return sending && message ? { message, sending } : null;
   }
 }

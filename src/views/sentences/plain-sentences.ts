@@ -1,11 +1,25 @@
 /** Sentences that fit the steps of any protocol: what a node received, sent, printed and decided. */
 import type { Effect, SendEffect } from '../../paxos/effect.js';
-import { type Naming, type Sentence, debug, info, warning, plumbing, standingAlone } from './sentence.js';
+import {
+  type LogPhrase,
+  type ValueStage,
+  type Naming,
+  type Sentence,
+  debug,
+  info,
+  ownWork,
+  warning,
+  plumbing,
+  standingAlone,
+} from './sentence.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { decisionWords, formatFirstValues, formatNodes } from '../words/words.js';
-import { hostedMessageWords } from '../words/json-words.js';
+import { formatNodes } from '../words/words.js';
+import { fieldsLengthMax, hostedMessageWords } from '../words/json-words.js';
 import { messageWords } from '../words/message-words.js';
-import type { TextOf } from '../../paxos/encoding/value-bytes.js';
+import type { Message } from '../../paxos/message.js';
+import { phrase } from '../words/phrase.js';
+import type { Contents } from './contents.js';
+import { named, staged, summaryOf } from './value-phrases.js';
 
 type EffectSentence = (effect: Effect, naming: Naming) => Sentence | null;
 
@@ -25,16 +39,29 @@ export function plainEffectSentence(effect: Effect, naming: Naming): Sentence | 
       return info(`| ${effect.text}`);
     case 'send':
       return sentMessageSentence(effect, naming);
-    case 'decide':
-      return info(decisionWords(effect));
+    case 'decide': {
+      const slot = effect.decree === 0 ? '' : ` in slot ${effect.decree}`;
+      return info(phrase`decides ${named(effect.proposal.value, 'decided')}${slot}`);
+    }
     case 'warning':
       return standingAlone(warning(effect.text));
+    case 'invoke':
+      return ownWork(phrase`asks ${bodyPhrase(effect.operation, 'requested')}`);
     case 'respond':
-      return debug(`gets ${hostedMessageWords(effect.result)}`);
+      return ownWork(phrase`gets ${bodyPhrase(effect.result, 'decided')}`);
     default:
       return null; // The other effects need no sentence of their own.
   }
 }
+
+/** The body of a `json` message as a value. */
+export const bodyPhrase = (body: string, stage: ValueStage): LogPhrase => [
+  { value: hostedMessageWords(body), stage, contents: contentsOfLongMessage({ type: 'json', body }) ?? undefined },
+];
+
+/** The body of a `json` message that is too long for its words to have all of it. */
+export const contentsOfLongMessage = (message: Message): Contents | null =>
+  message.type === 'json' && message.body.length > fieldsLengthMax ? { values: [message.body], isBytes: false } : null;
 
 export const receivedMessageSentence = ({ input }: StepRecord, naming: Naming): Sentence | null =>
   input.type === 'message'
@@ -47,15 +74,15 @@ export function sentMessageSentence({ message, group, to }: SendEffect, naming: 
 }
 
 /**
- * Describes a learner's output, as in "prints lines 11 to 20: 5, 8, 13 and 7 more". The learner may be a built-in one
+ * Describes a learner's output, as in "prints lines 11 to 20: 10 values". The learner may be a built-in one
  * or a student's program.
  */
-export function printedLinesSentence({ effects }: StepRecord, operationText: TextOf): Sentence | null {
+export function printedLinesSentence({ effects }: StepRecord): Sentence | null {
   const printed = effects.flatMap((effect) => (effect.type === 'chat-log' ? [effect] : []));
   const [first] = printed;
-  const lines = printed.flatMap((effect) => effect.lines.map(operationText));
+  const lines = printed.flatMap((effect) => effect.lines);
   if (first === undefined || lines.length === 0) return null;
   const from = first.from + 1;
   const which = lines.length === 1 ? `line ${from}` : `lines ${from} to ${first.from + lines.length}`;
-  return info(`prints ${which}: ${formatFirstValues(lines)}`);
+  return info(phrase`prints ${which}: ${staged(summaryOf({ values: lines, isBytes: true }), 'decided')}`);
 }

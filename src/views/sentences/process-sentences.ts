@@ -8,14 +8,24 @@ import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord, ActivityCountsRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { breaksPaxos, crashedText, nodeFaultText } from '../../faults/grammar/node-fault-kinds.js';
-import { debug, info, type Sentence, warning, standingAlone } from './sentence.js';
+import { debug, fault, info, type Sentence, warning, standingAlone } from './sentence.js';
 import { formatGroups, formatList, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
 import type { ProcessState } from '../trace/node-view.js';
 
-export function processSentence({ event, subjectIncarnation }: ProcessRecord): Sentence {
+export type ProcessContext = {
+  /** Whether nodes report their starts themselves. Their narrator then tells of a restart. */
+  hasBootRecords(): boolean;
+  /** Whether the log has said that the node is killed or stopped. */
+  isEnding(node: NodeId): boolean;
+};
+
+export function processSentence(
+  { event, subject, subjectIncarnation }: ProcessRecord,
+  context: ProcessContext,
+): Sentence {
   if (isNodeFaultEvent(event)) {
     const text = nodeFaultText(faultOfEvent(event));
-    return breaksPaxos(event) ? warning(text) : info(text);
+    return fault(breaksPaxos(event) ? warning(text) : info(text));
   }
   switch (event.type) {
     case 'spawned':
@@ -23,34 +33,48 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
     case 'ready': {
       // Port 0 means that the node is a hosted program (a user's own implementation), which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
-      if (event.port === 0) return info(restartText(subjectIncarnation));
+      if (subjectIncarnation > 1 && (event.port === 0 || !context.hasBootRecords()))
+        return restartSentence(subjectIncarnation);
       const disk = event.canVote
         ? `its disk has the id ${event.disk}`
         : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }
     case 'paused':
-      return warning('is paused: its incoming messages wait until it resumes');
+      return fault(warning('is paused: its incoming messages wait until it resumes'));
     case 'resumed':
-      return info('resumes and handles the messages that were waiting');
-    case 'ending':
-      return info(event.how === 'kill' ? 'is killed (SIGKILL)' : 'is asked to stop');
+      return fault(info('resumes and handles the messages that were waiting'));
+    case 'ending': {
+      const sentence = info(event.how === 'kill' ? 'is killed (SIGKILL)' : 'is asked to stop');
+      return event.isShutdown === true ? sentence : fault(sentence);
+    }
     case 'exited': {
-      if (event.crashPoint !== null) return standingAlone(warning(formatExit(event)));
-      if (event.expected) return info(`has ended (${formatExit(event)})`);
-      if (event.signal !== null) return warning(`was killed by an unexpected signal: ${formatExit(event)}`);
+      if (event.crashPoint !== null) return fault(standingAlone(warning(formatExit(event))));
+      if (event.expected) {
+        const text = `has ended (${formatExit(event)})`;
+        if (!context.isEnding(subject)) return fault(info(text));
+        return (event.code ?? 0) === 0 ? debug(text) : info(text);
+      }
+      if (event.signal !== null) return fault(warning(`was killed by an unexpected signal: ${formatExit(event)}`));
       const words = event.stderrTail === '' ? '' : `: ${event.stderrTail}`;
-      return standingAlone(warning(`exited with code ${event.code ?? 'unknown'}${words}`));
+      return fault(standingAlone(warning(`exited with code ${event.code ?? 'unknown'}${words}`)));
     }
     case 'reporting':
       return info(`is now connected to the dashboard (port ${event.port}, disk id ${event.disk})`);
     case 'not-reporting':
       if (event.how === 'not yet')
         return info('is not connected to the dashboard yet (a running node tries to connect every second)');
-      if (event.how === 'left') return info('was stopped in its own terminal');
-      return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
+      if (event.how === 'left') return fault(info('was stopped in its own terminal'));
+      return fault(warning('is no longer connected to the dashboard: it has exited, or the connection broke'));
   }
 }
+
+/** Every node's log shows this line. So what the node finds on its disk gets another one. */
+export const restartSentence = (incarnation: number, hasDisk = true): Sentence =>
+  fault(info(`${restartText(incarnation)}${hasDisk ? '' : ' without its disk'}`));
+
+export const recoveredSentence = (held: string): Sentence =>
+  info(held === '' ? 'finds nothing on its disk' : `finds on its disk ${held}`);
 
 /**
  * Describes a lost, delayed, held or duplicated message. The record does not contain the message, so the sentence names
@@ -59,7 +83,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
 export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node: NodeId) => string): Sentence {
   const { fate, delayMs, message } = record;
   const from = label(message.from);
-  if (fate === 'lost') return debug(`does not get a message from ${from}, because the network lost it`);
+  if (fate === 'lost') return debug(`does not get a message from ${from}: lost`);
   if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
   if (fate === 'held')
     return debug(`does not get a message from ${from} yet: the message is held back until you release it`);

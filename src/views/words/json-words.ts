@@ -17,7 +17,7 @@ type HostedMessageParts = {
 /** Longer than any name that a person would give, so that two types stay apart. */
 const typeLengthMax = 160;
 /** A message's fields are cut to this length. No screen needs more. */
-const fieldsLengthMax = 300;
+export const fieldsLengthMax = 300;
 /**
  * Maximum length of a message's label in a diagram, about two lines. The user can press Enter to see the full message.
  */

@@ -1,12 +1,21 @@
 /** Words with values among them. A value stays apart, so that it can have its own colour, and be cut before the words. */
-export type Phrase = readonly (string | { readonly value: string })[];
+import { pushAll } from '../../collections/long-lists.js';
+
+export type Phrase<Value = { readonly value: string }> = readonly (string | Value)[];
 
 /** Joins words and phrases: phrase`${node} votes for ${[{ value }]}`. */
-export function phrase(words: TemplateStringsArray, ...parts: readonly (string | number | Phrase)[]): Phrase {
-  return words.flatMap((word, index) => {
+export function phrase<Value extends { readonly value: string }>(
+  words: TemplateStringsArray,
+  ...parts: readonly (string | number | Phrase<Value>)[]
+): Phrase<Value> {
+  const joined: (string | Value)[] = [];
+  for (const [index, word] of words.entries()) {
     const part = parts[index] ?? [];
-    return [word, ...(typeof part === 'object' ? part : [String(part)])];
-  });
+    joined.push(word);
+    if (typeof part === 'object') pushAll(joined, part);
+    else joined.push(String(part));
+  }
+  return joined;
 }
 
 /** As in "55, 56 and 57". */

@@ -85,10 +85,10 @@ test.skipIf(hasNoBridge).each(counts)(
     expect(await asked(1, `put a 1\\nput long ${long}\\nget a\\n`)).toBe('ok\nok\n1\n');
 
     // The client is on another host, and is not in the config file.
-    await watcher.waitFor(/slot 0 is decided.*put a 1/);
+    await watcher.waitFor(/decides "put a 1" for slot 0/);
 
     const second = at(1, '', 'attach', '--config', config, '--key', key, '--app', 'kv', '--headless');
-    await second.waitFor(/slot 0 is decided.*put a 1/);
+    await second.waitFor(/decides "put a 1" for slot 0/);
 
     // Host 0 is disconnected, whether or not it leads. The others continue, and it catches up afterwards.
     bridge.plug(0, false);

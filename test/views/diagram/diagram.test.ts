@@ -175,13 +175,13 @@ describe('the diagram at level info', () => {
         ...(typeof each === 'string' ? info(each) : each),
       })),
     });
-    const ok: Sentence = { ...info('gets the answer "ok"'), answer: '"ok"' };
+    const ok = info('gets the answer "ok"');
     const busy = telling(...Array<Sentence>(5).fill(ok), ...[1, 2, 3, 4, 5].map((k) => `requests "get k${k}"`));
     expect(shortRowSentence(busy, diagramNames)).toBe(
-      'gets 5 answers, each "ok"; requests "get k1", "get k2", "get k3" and 2 more',
+      'gets the answer "ok", 5 times; requests "get k1", "get k2", "get k3" and 2 more',
     );
     expect(rowSentence(busy, diagramNames)).toContain('requests "get k5"');
-    expect(shortRowSentence(telling(ok, ok), diagramNames)).toBe('gets 2 answers, each "ok"');
+    expect(shortRowSentence(telling(ok, ok), diagramNames)).toBe('gets the answer "ok", twice');
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
     expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; 3 similar events are not shown');
     const calm = telling(ok, 'requests "get k1"', 'requests "get k2"');

@@ -75,7 +75,7 @@ test('a duel is logged in the terms of the Paxos paper', () => {
     'c6 submits y to p1',
     'p1 prepares ballot 2.p1: it asks a2, a3 and a4 for promises',
     'a3 promises ballot 2.p1, and reports its vote for x in ballot 1.p0',
-    'a3 rejects the prepare message for ballot 1.p0, because it has promised the higher ballot 2.p1',
+    'a3 rejects ballot 1.p0: it has promised 2.p1',
     'p0 sees that its ballot 1.p0 is pre-empted by the higher ballot 2.p1. It will wait, and then try a new ballot',
     'a4 promises ballot 2.p1, and reports no earlier vote',
     'p1 has a quorum of promises for ballot 2.p1 (from a3 and a4). ' +
@@ -185,14 +185,14 @@ describe('restarts and exits', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts. Its disk holds its last round number (3), ' +
+      'a2 finds on its disk its last round number (3), ' +
         'its promise for ballot 1.p0 and its vote for x in ballot 1.p0',
     );
     script.restarts(a3, []);
-    expect(lastOf(script)).toBe('a3 restarts. Its disk holds nothing');
+    expect(lastOf(script)).toBe('a3 finds nothing on its disk');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts without its disk. It has forgotten its promises and ballots, ' + 'so it no longer votes or proposes',
+      'a4 has forgotten its promises and ballots, so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
     expect(lastOf(script, 'info')).toBe('c6 restarts without its disk');

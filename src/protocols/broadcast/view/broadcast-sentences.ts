@@ -1,20 +1,30 @@
 /** Sentences about the nodes of an atomic broadcast. Those shared with the replicated log are in log-sentences.ts. */
-import { type Stored, storedAsBytes, type Text } from '../../../paxos/encoding/value-bytes.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { shortOperation } from '../../../views/words/log-words.js';
-import { formatFirstValues, formatNodes, formatQuantity, restartText, valueWords } from '../../../views/words/words.js';
+import { formatNodes } from '../../../views/words/words.js';
+import { recoveredSentence, restartSentence } from '../../../views/sentences/process-sentences.js';
+import { staged, summaryOf } from '../../../views/sentences/value-phrases.js';
+import { phrase } from '../../../views/words/phrase.js';
+import { contentsOfAnswers, decidedValuesOf } from '../../slots/view/message-values.js';
+import { decisionSentences, proposalSentences, voteSentences } from '../../slots/view/slot-sentences.js';
 import {
-  decisionSentences,
   infoOnce,
   leadershipSentence,
   type LogSentenceContext,
-  proposalSentences,
   recoveredLogWords,
   sendSentence,
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
-import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
+import {
+  debug,
+  info,
+  type LogPhrase,
+  ownWork,
+  type ValueStage,
+  type Sentence,
+  warning,
+  type Naming,
+} from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
 import { printedLinesSentence } from '../../../views/sentences/plain-sentences.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
@@ -22,51 +32,47 @@ import { groupOf } from '../../../paxos/settings/groups.js';
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(record: StepRecord, naming: Naming, logTracker: LogTracker): readonly Sentence[] {
   const { label, ballotText, textOf } = naming;
-  const logContext: LogSentenceContext = {
-    label,
-    ballotText,
-    textOf,
-    record,
-    logTracker,
-    operationText: shortOperation,
-  };
+  const logContext: LogSentenceContext = { label, ballotText, textOf, record, logTracker };
+  const { input, effects } = record;
   // The leader and the learners all count votes, so several nodes report the same decision. Only the first report is
   // logged at level info.
   const isNews = ({ decree }: { readonly decree: number }): boolean => logTracker.isFirstMention(`decided ${decree}`);
+  const decided = effects.filter((effect) => effect.type === 'decide');
   return [
-    inputSentence(record.input, logContext),
-    ...record.effects.map((effect) => effectSentence(effect, logContext)),
-    submittedValuesSentence(logContext),
+    ...(input.type === 'boot' ? bootSentences(input, logContext) : []),
+    ...effects.flatMap((effect) =>
+      effect.type === 'persist' ? voteSentences(effect, logContext) : effectSentence(effect, logContext),
+    ),
+    acknowledgedValuesSentence(logContext),
+    submittedValuesSentence(record),
+    ...decisionSentences(decided, logContext, isNews),
+    ...(decided.length === 0 ? [] : effects.map((effect) => acknowledgementSentence(effect, logContext))),
     ...proposalSentences(logContext),
-    ...decisionSentences(logContext, isNews),
-    printedLinesSentence(record, shortValue),
-    acknowledgedValuesSentence(record),
+    printedLinesSentence(record),
   ].filter((sentence) => sentence !== null);
 }
 
-const shortValue = (value: Stored): Text => shortOperation(storedAsBytes(value));
+const valuesPhrase = (values: readonly string[], stage: ValueStage): LogPhrase =>
+  staged(summaryOf({ values, isBytes: true }), stage);
 
-function inputSentence(input: Input, { record, label, ballotText }: LogSentenceContext): Sentence | null {
-  if (input.type === 'propose') return info(`is asked to submit ${valueWords(shortValue(input.value))}`);
-  if (input.type !== 'boot') return null;
-  const { incarnation, recovered, canVote } = input;
-  if (incarnation === 1 && recovered.length === 0) return debug('starts');
-  const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
+function bootSentences(
+  { incarnation, recovered, canVote }: Extract<Input, { type: 'boot' }>,
+  { record, ballotText }: LogSentenceContext,
+): readonly Sentence[] {
+  if (incarnation === 1 && recovered.length === 0) return [debug('starts')];
   const group = groupOf(record.node);
+  const needsDisk = group === 'acceptors' || group === 'proposers';
+  const starts = incarnation === 1 ? info('starts') : restartSentence(incarnation, canVote || !needsDisk);
   if (group === 'clients')
-    return info(
-      `${starts} and forgets what it has submitted. If it submits a value again, learners may print that value twice`,
-    );
-  if (group === 'learners') return info(`${starts} and prints all values again from the beginning`);
-  if (group === 'acceptors' && !canVote) {
-    return warning(
-      `${starts} without its original disk. If ${label(record.node)} was a member, it may have forgotten promises, ` +
-        'so it must not vote any more',
-    );
-  }
-  if (!canVote) return info(`${starts} without its original disk`);
+    return [
+      starts,
+      info('forgets what it has submitted. If it submits a value again, learners may print that value twice'),
+    ];
+  if (group === 'learners') return [starts, info('prints all values again from the beginning')];
+  if (group === 'acceptors' && !canVote)
+    return [starts, warning('may have forgotten promises if it was a member, so it must not vote any more')];
   const held = recoveredLogWords(readDisk(recovered), ballotText);
-  return info(held === '' ? starts : `${starts}. Its disk holds ${held}`);
+  return held === '' ? [starts] : [starts, recoveredSentence(held)];
 }
 
 function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentence | null {
@@ -93,14 +99,30 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
   }
 }
 
-function submittedValuesSentence({ record }: LogSentenceContext): Sentence | null {
-  const values = record.effects.flatMap((effect) => (effect.type === 'invoke' ? [shortValue(effect.operation)] : []));
-  if (values.length === 0 || record.input.type === 'propose') return null;
-  return info(`submits ${formatQuantity(values.length, 'value')}: ${formatFirstValues(values)}`);
+/** A client collects values for a moment before it submits them. Only a longer wait is worth a line. */
+function submittedValuesSentence({ input, effects }: StepRecord): Sentence | null {
+  const values = effects.filter((effect) => effect.type === 'invoke').map(({ operation }) => operation);
+  if (values.length > 0) return info(phrase`submits ${valuesPhrase(values, 'requested')}`);
+  if (input.type !== 'propose') return null;
+  const isDue = effects.some((effect) => effect.type === 'set-timer' && effect.timer.type === 'submit-due');
+  return (isDue ? debug : info)(phrase`is asked to submit ${valuesPhrase([input.value], 'requested')}`);
 }
 
-function acknowledgedValuesSentence({ effects }: StepRecord): Sentence | null {
-  const { length } = effects.filter(({ type }) => type === 'respond');
-  if (length === 0) return null;
-  return debug(`learns that ${length} of its values ${length === 1 ? 'is' : 'are'} decided`);
+/** Later acknowledgements repeat the one that the leader sends when it decides. */
+function acknowledgementSentence(effect: Effect, { record, label, logTracker }: LogSentenceContext): Sentence | null {
+  if (effect.type !== 'send' || effect.message.type !== 'submit-ack' || effect.group !== 'clients') return null;
+  const { session } = effect.message;
+  const [client, values] = [logTracker.clientOf(session), decidedValuesOf(session, record)];
+  if (values.length === 0) return null;
+  return ownWork(
+    phrase`acknowledges ${valuesPhrase(values, 'decided')} to ${client === null ? 'a client' : label(client)}`,
+  );
+}
+
+function acknowledgedValuesSentence({ record, logTracker }: LogSentenceContext): Sentence | null {
+  const answers = record.effects.filter((effect) => effect.type === 'respond');
+  const [first] = answers;
+  if (first === undefined) return null;
+  const values = staged(summaryOf(contentsOfAnswers(first.session, answers, logTracker)), 'decided');
+  return ownWork(phrase`learns that ${values} ${answers.length === 1 ? 'is' : 'are'} decided`);
 }

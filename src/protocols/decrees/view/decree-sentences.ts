@@ -14,24 +14,23 @@ import type { StepRecord } from '../../../schema/trace.js';
 import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
 import {
   type Sentence,
+  carrying,
   debug,
   info,
   warning,
   ownWork,
   quotedSend,
+  type LogPhrase,
+  type ValueStage,
   type Naming,
   plumbing,
   standingAlone,
 } from '../../../views/sentences/sentence.js';
+import { recoveredSentence, restartSentence } from '../../../views/sentences/process-sentences.js';
+import { named } from '../../../views/sentences/value-phrases.js';
+import { phrase } from '../../../views/words/phrase.js';
 import { ignoredReasonWords, messageWords } from '../../../views/words/message-words.js';
-import {
-  formatList,
-  formatNodes,
-  plannedValueText,
-  proposalWords,
-  restartText,
-  valueWords,
-} from '../../../views/words/words.js';
+import { formatList, formatNodes, plannedValueText, proposalWords, valueWords } from '../../../views/words/words.js';
 import { type DiskEvent, hasEvent, readDisk } from '../../../views/trace/step-events.js';
 import type { PendingSubmissions, VoteTracker } from './decree-tracker.js';
 import { storedAsText } from '../../../paxos/encoding/value-bytes.js';
@@ -46,6 +45,10 @@ type DecreeSentenceContext = Naming & {
   readonly pendingSubmissions?: PendingSubmissions;
   /** Whether the node is an acceptor or proposer, the only roles for which a lost disk matters. Defaults to true. */
   readonly canVoteOrPropose?: (node: NodeId) => boolean;
+  /** Whether the log has not yet told this request, refusal or answer of the node. */
+  readonly isFirstMention?: (key: string) => boolean;
+  /** Defaults to none. */
+  readonly clients?: readonly NodeId[];
   /** The newest decree. Defaults to the first one. */
   readonly currentDecree?: number;
 };
@@ -58,23 +61,32 @@ const namedNodesMax = 4;
 const manyNodes = (nodes: readonly NodeId[], label: NodeLabel): string =>
   nodes.length > namedNodesMax ? `${nodes.length} nodes` : formatNodes(nodes, label);
 
+const valuePhrase = (value: string, stage: ValueStage): LogPhrase => named(valueWords(value), stage);
+
+const votePhrase = ({ ballot, value }: Proposal, ballotText: BallotFormatter): LogPhrase =>
+  phrase`${valuePhrase(value, 'voted')} in ballot ${ballotText(ballot)}`;
+
 export function stepSentences(record: StepRecord, context: DecreeSentenceContext): readonly Sentence[] {
   const { input, effects } = record;
-  const sentences: Sentence[] = [];
+  const sentences =
+    input.type === 'boot' ? bootSentences(input, context.canVoteOrPropose?.(record.node) ?? true, context) : [];
   const opening = inputSentence(record, context);
   if (opening !== null) sentences.push(opening);
   for (const effect of effects) {
     const sentence = effectSentence(effect, record, context);
     if (sentence !== null) sentences.push(sentence);
   }
-  if (input.type === 'message' && effects.every(isSilentEffect)) {
+  if (input.type === 'message' && opening?.isOwnWork !== true && effects.every(isSilentEffect)) {
     const sentence = unansweredMessageSentence(record.node, input.from, input.message, context);
     if (sentence !== null) sentences.unshift(sentence);
   }
   const note = decreeNote(record, context.currentDecree ?? 0);
-  return note === ''
-    ? sentences
-    : sentences.map((sentence) => standingAlone({ ...sentence, text: `${note}${sentence.text}` }));
+  return note === '' ? sentences : sentences.map((sentence) => withNote(note, sentence));
+}
+
+function withNote(note: string, sentence: Sentence): Sentence {
+  const values = (sentence.values ?? []).map((value) => ({ ...value, at: value.at + note.length }));
+  return standingAlone({ ...sentence, text: `${note}${sentence.text}`, values });
 }
 
 /**
@@ -99,7 +111,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: DecreeSent
   const { label } = context;
   switch (input.type) {
     case 'boot':
-      return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
+      return null;
     case 'timer':
       // Usually the 'election-silence' timer just sets itself again. A visible effect, such as a sent message, means
       // that the node has restarted the election.
@@ -107,10 +119,12 @@ function inputSentence({ node, input, effects }: StepRecord, context: DecreeSent
         ? info('has received no election message for a while, so it restarts the election')
         : null;
     case 'propose': {
-      // Do not name the proposer twice: the sentence for a 'submit' effect already names it.
-      const proposer = hasEffect({ effects }, 'submit') ? null : input.proposer;
-      const where = proposer === null ? '' : `, and picks ${label(proposer)} as its proposer`;
-      return info(`wants ${valueWords(input.value)} to be chosen${where}`);
+      const wants = phrase`wants ${valuePhrase(input.value, 'requested')} to be chosen`;
+      // The sentence for a 'submit' effect says the same, and names the proposer.
+      if (hasEffect({ effects }, 'submit')) return debug(wants);
+      return info(
+        input.proposer === null ? wants : phrase`${wants}, and picks ${label(input.proposer)} as its proposer`,
+      );
     }
     case 'act':
       // 'act' occurs only in runs of users' own programs. See hosted-sentences.ts.
@@ -124,24 +138,32 @@ function inputSentence({ node, input, effects }: StepRecord, context: DecreeSent
         input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests',
       );
     case 'message':
+      if (input.message.type === 'request') {
+        const { decree, session, sequence, value } = input.message;
+        return context.isFirstMention?.(`request ${decree} ${session} ${sequence}`) === true
+          ? ownWork(phrase`is asked for ${valuePhrase(value, 'requested')} by ${label(input.from)}`)
+          : null;
+      }
       if (input.message.type === 'decision') return lateAnswerSentence(node, input.message, effects, context);
       return input.message.type === 'role' ? roleSentence(input.message, label) : null;
   }
 }
 
-function bootSentence(
+function bootSentences(
   input: Extract<Input, { type: 'boot' }>,
   mayVote: boolean,
   { ballotText, currentDecree }: DecreeSentenceContext,
-): Sentence {
-  if (!input.canVote) {
-    const restarts = `${restartText(input.incarnation)} without its disk`;
-    if (!mayVote) return info(restarts);
-    return warning(`${restarts}. It has forgotten its promises and ballots, so it no longer votes or proposes`);
-  }
-  if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
-  const held = recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree ?? 0) > 0);
-  return info(`${restartText(input.incarnation)}. Its disk holds ${held === '' ? 'nothing' : held}`);
+): Sentence[] {
+  const restarts = restartSentence(input.incarnation, input.canVote);
+  if (!input.canVote)
+    return mayVote
+      ? [restarts, warning('has forgotten its promises and ballots, so it no longer votes or proposes')]
+      : [restarts];
+  if (input.incarnation === 1 && input.recovered.length === 0) return [debug('starts')];
+  return [
+    restarts,
+    recoveredSentence(recoveredStateText(readDisk(input.recovered), ballotText, (currentDecree ?? 0) > 0)),
+  ];
 }
 
 /**
@@ -198,18 +220,22 @@ function effectSentence(effect: Effect, record: StepRecord, context: DecreeSente
       );
     case 'propose':
       return info(proposeText(effect, record.node, context));
-    case 'chosen':
-      return info(
-        `sees that ${valueWords(effect.proposal.value)} is chosen${quorumText(effect, record.node, context)}`,
-      );
-    case 'decide':
-      return effect.counted
-        ? info(`learns that ${valueWords(effect.proposal.value)} is decided${quorumText(effect, record.node, context)}`)
-        : info(receivedDecisionText(record.node, effect, context));
+    case 'chosen': {
+      const value = valuePhrase(effect.proposal.value, 'voted');
+      return info(phrase`sees that ${value} is chosen${quorumText(effect, record.node, context)}`);
+    }
+    case 'decide': {
+      if (!effect.counted) return info(receivedDecisionText(record.node, effect, context));
+      const value = valuePhrase(effect.proposal.value, 'decided');
+      return info(phrase`learns that ${value} is decided${quorumText(effect, record.node, context)}`);
+    }
     case 'submit':
-      return info(`submits ${valueWords(effect.value)} to ${label(effect.proposer)}`);
-    case 'failover':
-      return info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
+      return info(phrase`submits ${valuePhrase(effect.value, 'requested')} to ${label(effect.proposer)}`);
+    case 'failover': {
+      const request = findSentMessage(record, 'request');
+      const sentence = info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
+      return carrying(sentence, request && { values: [request.value], isBytes: false });
+    }
     case 'ignored':
       return warning(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`);
     default:
@@ -223,11 +249,11 @@ function receivedDecisionText(
   node: NodeId,
   { decree, proposal }: DecidedProposal,
   { pendingSubmissions }: DecreeSentenceContext,
-): string {
+): LogPhrase {
   const own = pendingSubmissions?.pendingValues(node, decree) ?? [];
   const asked = own.map((value) => valueWords(value)).join(' and ');
   const lost = own.length === 0 || own.includes(proposal.value) ? '' : ` (it had asked for ${asked})`;
-  return `learns the decision: ${valueWords(proposal.value)}${lost}`;
+  return phrase`learns the decision: ${valuePhrase(proposal.value, 'decided')}${lost}`;
 }
 
 /**
@@ -242,9 +268,10 @@ function lateAnswerSentence(
 ): Sentence | null {
   const own = pendingSubmissions?.pendingValues(node, decree).at(-1) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
-  const known = `${valueWords(proposal.value)} was already decided in ballot ${ballotText(proposal.ballot)}`;
+  const value = valuePhrase(proposal.value, 'decided');
+  const known = phrase`${value} was already decided in ballot ${ballotText(proposal.ballot)}`;
   if (own === proposal.value) return standingAlone(info(known));
-  return info(`learns that its value ${valueWords(own)} was not chosen: ${known}`);
+  return info(phrase`learns that its value ${valuePhrase(own, 'requested')} was not chosen: ${known}`);
 }
 
 function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
@@ -275,14 +302,15 @@ function proposeText(
   effect: Extract<Effect, { type: 'propose' }>,
   node: NodeId,
   context: DecreeSentenceContext,
-): string {
-  const { ballot, value } = effect.proposal;
+): LogPhrase {
+  const { ballot } = effect.proposal;
+  const value = valuePhrase(effect.proposal.value, 'voted');
   const { ballotText } = context;
   const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
   // Do not mention a quorum if the trace shows too few promises. The proposer may be broken, or the promises may be
   // older than the recording.
   if (promises !== undefined && promises.size < (context.phase1Quorum ?? 0))
-    return `proposes ${valueWords(value)} in ballot ${ballotText(ballot)}`;
+    return phrase`proposes ${value} in ballot ${ballotText(ballot)}`;
   const names =
     promises === undefined || promises.size === 0 ? '' : ` (from ${formatNodes(promises.keys(), context.label)})`;
   const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
@@ -291,16 +319,16 @@ function proposeText(
     // The proposer uses its own value. Check whether a promise reported a vote. A deliberately broken proposer may
     // ignore the vote, and then the sentence must point out the mistake.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
-    const own = `proposes its own value, ${valueWords(value)}`;
+    const own = phrase`proposes its own value, ${value}`;
     if (reporter === undefined || !report)
-      return `${quorum}. No promise reports a vote, so ${context.label(node)} ${own}`;
-    const ignored = `${context.label(reporter)} reports a vote for ${valueWords(report.value)}`;
-    return `${quorum}. ${ignored}, but ${context.label(node)} wrongly ${own}`;
+      return phrase`${quorum}. No promise reports a vote, so ${context.label(node)} ${own}`;
+    const ignored = phrase`${context.label(reporter)} reports a vote for ${valuePhrase(report.value, 'voted')}`;
+    return phrase`${quorum}. ${ignored}, but ${context.label(node)} wrongly ${own}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'An acceptor' : context.label(reporter);
-  const why = `${who} reports a vote for ${valueWords(value)} in ballot ${ballotText(adoptedFrom)}`;
-  return `${quorum}. ${why}, so ${context.label(node)} must propose ${valueWords(value)}`;
+  const why = phrase`${who} reports a vote for ${value} in ballot ${ballotText(adoptedFrom)}`;
+  return phrase`${quorum}. ${why}, so ${context.label(node)} must propose ${value}`;
 }
 
 function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
@@ -392,11 +420,25 @@ function sendSentence(
       return hasEffect(record, 'propose') ? null : repeatedMessageSentence(to, message, context);
     case 'accepted':
       if (isRepeatedVote('accepted', message, record, context)) return repeatedMessageSentence(to, message, context);
-      return info(`accepts ${proposalWords(message.proposal, ballotText)}`);
-    case 'rejected':
-      return info(rejectionText(message.ballot, message.promised, record, context));
-    case 'decision':
-      return debug(`tells ${formatNodes(to, label)} that ${valueWords(message.proposal.value)} is decided`);
+      return info(phrase`accepts ${votePhrase(message.proposal, ballotText)}`);
+    case 'rejected': {
+      const refused = [
+        input.type === 'message' && input.message.type,
+        message.decree,
+        ballotText(message.ballot),
+      ].join();
+      return context.isFirstMention?.(`rejects ${refused} ${ballotText(message.promised)}`) === false
+        ? repeatedMessageSentence(to, message, context)
+        : info(rejectionText(message.ballot, message.promised, record, context));
+    }
+    case 'decision': {
+      const tells = (nodes: readonly NodeId[]): LogPhrase =>
+        phrase`tells ${formatNodes(nodes, label)} that ${valuePhrase(message.proposal.value, 'decided')} is decided`;
+      const answered = to.filter(
+        (each) => context.clients?.includes(each) && context.isFirstMention?.(`answers ${message.decree} ${each}`),
+      );
+      return answered.length === 0 ? debug(tells(to)) : ownWork(tells(answered));
+    }
     case 'token-ack':
     case 'role-ack':
     case 'start-ack':
@@ -445,8 +487,8 @@ function promiseSentence(
   if (isRepeatedVote('promised', message, record, context)) return repeatedMessageSentence(to, message, context);
   const { ballot, accepted } = message;
   const { ballotText } = context;
-  const report = accepted === null ? 'no earlier vote' : `its vote for ${proposalWords(accepted, ballotText)}`;
-  return info(`promises ballot ${ballotText(ballot)}, and reports ${report}`);
+  const report = accepted === null ? 'no earlier vote' : phrase`its vote for ${votePhrase(accepted, ballotText)}`;
+  return info(phrase`promises ballot ${ballotText(ballot)}, and reports ${report}`);
 }
 
 /**
@@ -465,16 +507,17 @@ function rejectionText(
   promised: Ballot,
   { input }: StepRecord,
   context: DecreeSentenceContext,
-): string {
+): LogPhrase {
   const { label, ballotText } = context;
-  const message = input.type === 'message' ? `the ${input.message.type} message for ` : '';
-  const what = `${message}ballot ${ballotText(ballot)}`;
+  const what =
+    input.type === 'message' && input.message.type === 'accept'
+      ? votePhrase(input.message.proposal, ballotText)
+      : `ballot ${ballotText(ballot)}`;
   const order =
     promised.round === ballot.round
       ? ` (same round, but ${label(promised.node)} ranks above ${label(ballot.node)})`
       : '';
-  const why = `because it has promised the higher ballot ${ballotText(promised)}${order}`;
-  return `rejects ${what}, ${why}`;
+  return phrase`rejects ${what}: it has promised ${ballotText(promised)}${order}`;
 }
 
 const repeatedMessageSentence = (

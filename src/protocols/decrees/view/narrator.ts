@@ -1,4 +1,5 @@
 /** Writes the event log of single decrees, and remembers the votes and submissions that its sentences name. */
+import { keepNewest } from '../../../collections/update.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
 import { type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
@@ -6,16 +7,26 @@ import { PendingSubmissions, VoteTracker } from './decree-tracker.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import { stepSentences } from './decree-sentences.js';
 
+/** Enough for the requests, refusals and answers of several decrees in a large cluster. */
+const mentionsMax = 2_000;
+
 export class DecreeNarrator implements Narrator {
   constructor(
     private readonly layout: ClusterLayout,
     private readonly votes = new VoteTracker(),
     private readonly submissions = new PendingSubmissions(),
     private decree = 0,
+    private readonly mentions = new Set<string>(),
   ) {}
 
   fork(): Narrator {
-    return new DecreeNarrator(this.layout, this.votes.fork(), this.submissions.fork(), this.decree);
+    return new DecreeNarrator(
+      this.layout,
+      this.votes.fork(),
+      this.submissions.fork(),
+      this.decree,
+      new Set(this.mentions),
+    );
   }
 
   describe(record: TraceRecord, { label, ballotText, textOf }: Naming): readonly Sentence[] | null {
@@ -34,11 +45,19 @@ export class DecreeNarrator implements Narrator {
       pendingSubmissions: submissions,
       phase1Quorum: singleDecreeQuorums(layout).phase1,
       canVoteOrPropose: (node) => layout.acceptors.includes(node) || layout.proposers.includes(node),
+      clients: layout.clients,
+      isFirstMention: (key) => this.#isFirstMention(`${record.node} ${record.incarnation} ${key}`),
       currentDecree: this.decree,
     });
     // These come after the sentences. Otherwise a node's first vote would be on record, and be described as a resend.
     submissions.fold(record);
     votes.recordSentVotes(record);
     return sentences;
+  }
+
+  #isFirstMention(key: string): boolean {
+    if (this.mentions.has(key)) return false;
+    keepNewest(this.mentions.add(key), mentionsMax);
+    return true;
   }
 }

@@ -2,71 +2,60 @@
  * Sentences about replicas of a log and their clients. Sentences that an atomic broadcast also needs are in
  * log-sentences.ts.
  */
+import { pushAll } from '../../../collections/long-lists.js';
 import type { NodeId, Slot } from '../../../paxos/ballot.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { isChatPoll } from './app-usage.js';
-import { formatSlots, shortOperation, workloadWords } from '../../../views/words/log-words.js';
-import { failureReason, plainResult, withMemberNames } from '../../../views/words/recorded-words.js';
-import { formatNodes, restartText } from '../../../views/words/words.js';
+import { formatSlots, workloadWords } from '../../../views/words/log-words.js';
+import { formatNodes } from '../../../views/words/words.js';
 import {
-  appliedSlotsSentence,
   blockedSentence,
-  decisionSentences,
   infoOnce,
   leadershipSentence,
   type LogSentenceContext,
   membersSentence,
-  proposalSentences,
   recoveredLogWords,
-  sendSentence,
   snapshotSentence,
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../views/trace/step.js';
-import { debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
+import { carrying, debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
-import { results } from '../../../paxos/recorded/results.js';
+import { recoveredSentence, restartSentence } from '../../../views/sentences/process-sentences.js';
+import { staged, summaryOf } from '../../../views/sentences/value-phrases.js';
+import { phrase } from '../../../views/words/phrase.js';
+import { contentsOfMessage } from '../../slots/view/message-values.js';
+import { executionSentences, proposalSentences, voteSentences } from '../../slots/view/slot-sentences.js';
+import { receivedAnswerSentences, replicaSendSentence, submitSentence } from './request-sentences.js';
 import { plainEffectSentence } from '../../../views/sentences/plain-sentences.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(record: StepRecord, naming: Naming, logTracker: LogTracker): readonly Sentence[] {
   const { label, ballotText, textOf } = naming;
-  const logContext: LogSentenceContext = { label, ballotText, textOf, record, logTracker, operationText };
-  const applied = record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : []));
-  // Decisions are described before their consequences, such as a snapshot or the answer to a read.
-  const firstDecision = record.effects.find(({ type }) => type === 'decide');
-  return [
-    inputSentence(logContext),
-    ...record.effects.flatMap((effect): readonly (Sentence | null)[] =>
-      effect === firstDecision
-        ? decisionSentences(logContext, ({ counted }) => counted)
-        : [effectSentence(effect, logContext)],
-    ),
-    ...proposalSentences(logContext),
-    waitingSlotSentence(logContext),
-    applied.length === 0 ? null : appliedSlotsSentence(applied),
-  ].filter((sentence) => sentence !== null);
+  const logContext: LogSentenceContext = { label, ballotText, textOf, record, logTracker };
+  const { input, effects } = record;
+  const sentences = [
+    ...(input.type === 'boot' ? bootSentences(input, logContext) : [inputSentence(logContext)]),
+    ...receivedAnswerSentences(logContext),
+    submitSentence(logContext),
+  ];
+  // Decisions are described before their consequences, such as a snapshot or an answer.
+  const firstDecision = effects.find(({ type }) => type === 'decide' || type === 'applied');
+  for (const effect of effects) {
+    if (effect === firstDecision) pushAll(sentences, executionSentences(logContext));
+    else if (effect.type === 'persist') pushAll(sentences, voteSentences(effect, logContext));
+    else sentences.push(effectSentence(effect, logContext));
+  }
+  return [...sentences, ...proposalSentences(logContext), waitingSlotSentence(logContext)].filter(
+    (sentence) => sentence !== null,
+  );
 }
-
-/** Shortens an operation. In a membership change, names the replicas ("r2") and leaves out their disk ids. */
-function operationText(operation: string): string {
-  if (!operation.startsWith('members ')) return shortOperation(operation);
-  return shortOperation(operation.replace(/\b(add|remove) (\d+)(?::\w+)?/g, '$1 r$2'));
-}
-
-/** Returns a sentence at level info, or at level debug if a chat client is just polling for new messages. */
-const infoUnlessPoll = (operation: string, text: string): Sentence =>
-  isChatPoll(operation) ? debug(text) : info(text);
 
 function inputSentence(logContext: LogSentenceContext): Sentence | null {
   const { record } = logContext;
   const { input } = record;
   switch (input.type) {
-    case 'boot':
-      return bootSentence(input, logContext);
-    case 'propose':
-      return infoUnlessPoll(input.value, `submits "${operationText(input.value)}"`);
     case 'load':
       return info(
         input.workload === null
@@ -90,26 +79,27 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
  */
 const isStateDump = ({ input, sequence }: StepRecord): boolean => input.type === 'boot' && sequence > 0;
 
-function bootSentence(
+function bootSentences(
   { incarnation, recovered, canVote }: Extract<Input, { type: 'boot' }>,
   { record, label, logTracker, ballotText }: LogSentenceContext,
-): Sentence {
-  const restarts = restartText(incarnation);
+): readonly Sentence[] {
   const wasRunning = 'was already running when this dashboard connected';
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
-    if (isStateDump(record)) return info(wasRunning);
-    return info(incarnation === 1 ? 'starts' : `${restarts} as a new client`);
+    if (isStateDump(record)) return [info(wasRunning)];
+    return incarnation === 1 ? [info('starts')] : [restartSentence(incarnation), info('goes on as a new client')];
   }
   if (!canVote) {
-    return warning(
-      `${restarts} without its original disk. It may have forgotten promises, so it must not vote. If ` +
-        `${label(record.node)} is a member, remove it and add it back, so that it can vote again`,
-    );
+    const advice = `If ${label(record.node)} is a member, remove it and add it back, so that it can vote again`;
+    return [
+      restartSentence(incarnation, false),
+      warning(`may have forgotten promises, so it must not vote. ${advice}`),
+    ];
   }
-  if (incarnation === 1 && recovered.length === 0) return info('starts');
-  const held = recoveredLogWords(readDisk(recovered), ballotText) || 'nothing';
-  return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}. Its disk holds ${held}`);
+  if (incarnation === 1 && recovered.length === 0) return [info('starts')];
+  const held = recoveredLogWords(readDisk(recovered), ballotText);
+  if (isStateDump(record)) return [info(`${wasRunning}; it holds ${held || 'nothing'}`)];
+  return [restartSentence(incarnation), recoveredSentence(held)];
 }
 
 /**
@@ -123,11 +113,12 @@ function waitingReadSentence(
 ): Sentence | null {
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
-  const read = `the read "${shortOperation(operation)}" from ${label(logTracker.clientOf(session) ?? from)}`;
+  const value = staged(summaryOf({ values: [operation], isBytes: false }), 'requested');
+  const read = phrase`the read ${value} from ${label(logTracker.clientOf(session) ?? from)}`;
   const leads = `that ${label(record.node)} still leads`;
   const text = logTracker.bugs.includes('reads-unconfirmed')
-    ? `wrongly handles ${read} without waiting for a quorum to confirm ${leads}. The answer may be out of date`
-    : `delays ${read} until a quorum confirms ${leads}`;
+    ? phrase`wrongly handles ${read} without waiting for a quorum to confirm ${leads}. The answer may be out of date`
+    : phrase`delays ${read} until a quorum confirms ${leads}`;
   return infoOnce(logTracker, text, `${record.node} read waits`);
 }
 
@@ -136,7 +127,7 @@ function waitingReadSentence(
  * earlier answer.
  */
 function repeatedCommandSentence(
-  { session }: { readonly session: number },
+  { session, commands }: { readonly session: number; readonly commands: string },
   from: NodeId,
   { record, label, logTracker }: LogSentenceContext,
 ): Sentence | null {
@@ -146,7 +137,10 @@ function repeatedCommandSentence(
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
   const client = label(logTracker.clientOf(session) ?? from);
   const text = `gets an already executed command from ${client}, so it just sends the saved answer`;
-  return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
+  return carrying(infoOnce(logTracker, text, `${record.node} repeats`, answers.join()), {
+    values: commands,
+    isBytes: false,
+  });
 }
 
 /** Explains why a decided slot cannot be executed yet: the decision of an earlier slot is missing. */
@@ -165,9 +159,7 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   const asked = receiversOf(record, 'pre-vote');
   // In a one-member cluster there is nobody to ask. The node goes straight to phase 1, which is logged separately.
   if (asked.length === 0) return null;
-  const text =
-    `has not heard from a leader for a while. It asks ${formatNodes(asked, label)} whether the leader is gone (a ` +
-    'pre-vote)';
+  const text = `has not heard from a leader; asks ${formatNodes(asked, label)} whether they have (a pre-vote)`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 
@@ -175,7 +167,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
   const { record, label, logTracker } = logContext;
   switch (effect.type) {
     case 'send':
-      return sendSentence(effect, logContext);
+      return replicaSendSentence(effect, logContext);
     case 'scout':
     case 'adopted':
     case 'leader-changed':
@@ -190,12 +182,10 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
       const asksAll = record.effects.some((each) => each.type === 'send' && each.to.length > 1);
       const asked = asksAll ? 'all replicas' : `${label(effect.to)} instead`;
       const text = `gets no answer from ${label(effect.from)}, so it asks ${asked}`;
-      return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
+      const request = findSentMessage(record, 'client-request') ?? findSentMessage(record, 'read');
+      const sentence = infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
+      return carrying(sentence, request && contentsOfMessage(request, record, logTracker));
     }
-    case 'invoke':
-      return record.input.type === 'propose' ? null : debug(`requests "${shortOperation(effect.operation)}"`);
-    case 'respond':
-      return clientReplySentence(effect, logContext);
     case 'read-served':
       return readServedSentence(effect.index, logContext);
     case 'snapshot':
@@ -216,40 +206,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
   }
 }
 
-function clientReplySentence(
-  { sequence, result }: Extract<Effect, { type: 'respond' }>,
-  { record, logTracker }: LogSentenceContext,
-): Sentence {
-  const userOperation = logTracker.userOperation(record.node, sequence);
-  if (userOperation === null) {
-    const answer = `"${shortOperation(plainResult(result))}"`;
-    return { level: 'debug', text: `gets the answer ${answer}`, answer };
-  }
-  const { operation, atMs } = userOperation;
-  const quote = operation.includes('"') ? "'" : '"';
-  const quoted = `${quote}${operationText(operation)}${quote}`;
-  const after = `after ${(record.atMs - atMs).toFixed(1)} ms`;
-  // Do not look for error messages in a chat history, or in the answers of a custom app. These can contain any text.
-  const { app } = logTracker.settings;
-  const isFreeText =
-    app === 'custom' ? !operation.startsWith('members ') : app === 'chat' && operation.startsWith('history');
-  if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: "${result}"`);
-  const reason = failureReason(result);
-  if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
-  const answer = withMemberNames(plainResult(result));
-  const entry = operation.startsWith('append ') ? results.read(result) : null;
-  const mark = answer.includes('"') ? "'" : '"';
-  const shown =
-    entry?.kind === 'value-appended' ? `"ok" (the value now has length ${entry.length})` : `${mark}${answer}${mark}`;
-  return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${shown}`);
-}
-
-/** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
-function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'before it has executed any command' : `after executing slot ${index - 1}`;
-  if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
-  const why = logTracker.lacksRule
-    ? ''
-    : `. The answer is up to date, because a quorum has confirmed that ${label(record.node)} still leads`;
-  return info(`answers a read ${state}${why}`);
+/** Says once for each leader why answering a read is safe. The answer has a line of its own. */
+function readServedSentence(index: Slot, { record, logTracker }: LogSentenceContext): Sentence | null {
+  if (!logTracker.isFirstMention(`${record.node} read served`)) return null;
+  const state = index === 0 ? 'its empty state' : `its state after slot ${index - 1}`;
+  return info(`reads ${state}${logTracker.lacksRule ? '' : ': a quorum has confirmed that it still leads'}`);
 }

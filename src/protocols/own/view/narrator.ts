@@ -3,19 +3,44 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { brokenInvariantPrefix, type Effect } from '../../../paxos/effect.js';
 import type { FindingRecord, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { plainEffectSentence } from '../../../views/sentences/plain-sentences.js';
-import { debug, info, type Naming, type Narrator, type Sentence, warning } from '../../../views/sentences/sentence.js';
+import { keepNewest } from '../../../collections/update.js';
+import { restartSentence } from '../../../views/sentences/process-sentences.js';
+import { named } from '../../../views/sentences/value-phrases.js';
+import { phrase } from '../../../views/words/phrase.js';
+import { formatNodes } from '../../../views/words/words.js';
+import { readClientMessage } from '../core/protocol-client.js';
+import {
+  type LogPhrase,
+  ownWork,
+  debug,
+  info,
+  type Naming,
+  type Narrator,
+  type Sentence,
+  warning,
+} from '../../../views/sentences/sentence.js';
+import type { Message } from '../../../paxos/message.js';
+import { findSentMessage } from '../../../views/trace/step.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { hostedMessageParts, hostedMessageWords } from '../../../views/words/json-words.js';
 import { findingText } from './own-protocol-words.js';
 import { changedFields, fieldsText, stateFields } from './state-fields.js';
 
+/** A client waits for one answer at a time, so only its newest requests are still answered. */
+const requestsMax = 200;
+
 export class OwnNarrator implements Narrator {
   /** Each node's state as JSON, and the names of its timers that have not fired, by their numbers. */
   private readonly states = new Map<NodeId, string>();
   private readonly timerNames = new Map<NodeId, Map<number, string>>();
+  /** The newest requests by their ids, and the answers that the log has told. */
+  private readonly requests = new Map<number, string>();
+  private readonly answers = new Set<string>();
+
+  constructor(private readonly clients: readonly NodeId[]) {}
 
   fork(): OwnNarrator {
-    return forkInto(new OwnNarrator(), this);
+    return forkInto(new OwnNarrator(this.clients), this);
   }
 
   describe(record: TraceRecord, naming: Naming): readonly Sentence[] | null {
@@ -23,8 +48,46 @@ export class OwnNarrator implements Narrator {
     if (record.kind === 'process' && record.event.type === 'ready' && !record.event.canVote)
       return [warning('is ready, with an empty disk: it has forgotten all that it had saved')];
     if (record.kind !== 'step') return null;
-    const sentences = record.effects.flatMap((effect) => effectSentence(effect, naming) ?? []);
-    return [...this.#causeSentences(record, naming), ...sentences];
+    const { input, effects } = record;
+    const sentences = effects.flatMap(
+      (effect) => this.#requestSentence(effect, record, naming) ?? effectSentence(effect, naming) ?? [],
+    );
+    const restart = input.type === 'boot' && input.incarnation > 1 ? [restartSentence(input.incarnation)] : [];
+    return [...restart, ...this.#causeSentences(record, naming), ...sentences];
+  }
+
+  messagePhrase(message: Message): LogPhrase | null {
+    const answer = clientMessageIn(message);
+    return answer?.type === 'answer' ? phrase`the answer to ${this.#request(answer.id)}` : null;
+  }
+
+  /** Returns null for an effect that is no request and no answer, and for an answer that is sent again. */
+  #requestSentence(effect: Effect, { node, input, effects }: StepRecord, { label }: Naming): Sentence | null {
+    if (effect.type === 'invoke') {
+      const sent = findSentMessage({ effects }, 'json');
+      const id = sent === null ? undefined : clientMessageIn(sent)?.id;
+      if (id !== undefined) this.requests.set(id, effect.operation);
+      keepNewest(this.requests, requestsMax);
+      return info(phrase`asks ${named(`"${effect.operation}"`, 'requested')}`);
+    }
+    if (effect.type === 'respond') {
+      const id = input.type === 'message' ? clientMessageIn(input.message)?.id : undefined;
+      const to = id === undefined ? '' : phrase` to ${this.#request(id)}`;
+      return info(phrase`gets the answer ${named(`"${effect.result}"`, 'decided')}${to}`);
+    }
+    if (effect.type !== 'send' || !effect.to.some((each) => this.clients.includes(each))) return null;
+    const answer = clientMessageIn(effect.message);
+    if (answer?.type !== 'answer') return null;
+    const key = `${node} ${answer.id} ${answer.json}`;
+    if (this.answers.has(key)) return null;
+    keepNewest(this.answers.add(key), requestsMax);
+    const client = formatNodes(effect.to, label);
+    return ownWork(phrase`answers ${this.#request(answer.id)} from ${client}: ${named(answer.json, 'decided')}`);
+  }
+
+  #request(id: number): LogPhrase {
+    const request = this.requests.get(id);
+    return request === undefined ? [`request ${id}`] : named(`"${request}"`, 'requested');
   }
 
   #causeSentences(record: StepRecord, naming: Naming): readonly Sentence[] {
@@ -67,6 +130,9 @@ export class OwnNarrator implements Narrator {
   }
 }
 
+const clientMessageIn = (message: Message): ReturnType<typeof readClientMessage> =>
+  message.type === 'json' ? readClientMessage(message.body) : null;
+
 function findingSentences({ finding, atMs }: FindingRecord): readonly Sentence[] {
   const text = findingText(finding, atMs);
   if (text === null) return [];
@@ -76,7 +142,5 @@ function findingSentences({ finding, atMs }: FindingRecord): readonly Sentence[]
 function effectSentence(effect: Effect, naming: Naming): Sentence | null {
   if (effect.type === 'print' && effect.isStray)
     return warning(`breaks a rule: ${effect.text.slice(brokenInvariantPrefix.length)}`);
-  if (effect.type === 'invoke') return info(`asks "${effect.operation}"`);
-  if (effect.type === 'respond') return info(`gets the answer "${effect.result}"`);
   return plainEffectSentence(effect, naming);
 }

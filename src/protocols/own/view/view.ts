@@ -32,7 +32,7 @@ export const decidedCell: NodeCell = ['decided', decidedText];
 
 export const ownView: ProtocolView = {
   ...plainView,
-  createNarrator: () => new OwnNarrator(),
+  createNarrator: ({ configuration }) => new OwnNarrator(configuration.clients),
   createTracker: () => new OwnTracker(),
   nodeTable: { cells: [stateCell, decidedCell], clientCells: [stateCell], shortText },
   outcome,

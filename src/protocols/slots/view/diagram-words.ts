@@ -13,13 +13,13 @@ export function slotMessageAction(message: Message, from: NodeId, names: Diagram
   const { label, ballotText, textOf, isClient } = names;
   switch (message.type) {
     case 'client-request':
-      return `${isClient(from) ? 'requests' : 'forwards'} "${batchWords(message.commands, textOf)}"`;
+      return `${isClient(from) ? 'submits' : 'forwards'} "${batchWords(message.commands, textOf)}"`;
     case 'read':
-      return `${isClient(from) ? 'requests' : 'forwards'} "${shortOperation(message.operation)}"`;
+      return `${isClient(from) ? 'submits' : 'forwards'} "${shortOperation(message.operation)}"`;
     case 'submit':
       return `${isClient(from) ? 'submits' : 'forwards'} ${batchWords(message.commands, textOf)}`;
     case 'client-reply':
-      return `replies "${slotMessageParts(message, names).value}"`;
+      return `answers "${slotMessageParts(message, names).value}"`;
     case 'redirect':
       return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
     case 'slot-prepare':

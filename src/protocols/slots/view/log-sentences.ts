@@ -1,11 +1,10 @@
-/** Sentences about leaders, proposals, decisions and members, shared by replicated logs and atomic broadcasts. */
-import { type BallotFormatter, isSameBallot, type NodeId } from '../../../paxos/ballot.js';
-import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
+/** Sentences about leaders, messages and members, shared by replicated logs and atomic broadcasts. */
+import type { BallotFormatter, NodeId } from '../../../paxos/ballot.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId, nodesOfMemberIds } from '../../../paxos/members.js';
 import type { Pvalue } from '../../../paxos/message.js';
 import type { ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
-import { formatBatch, formatDigest, formatSlots, slotWords } from '../../../views/words/log-words.js';
+import { formatDigest, formatSlots } from '../../../views/words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../../../views/words/message-words.js';
 import {
   memberChangeBlockedText,
@@ -13,12 +12,13 @@ import {
   formatList,
   formatNodes,
   quorumSizesText,
-  quotedUnlessNumber,
 } from '../../../views/words/words.js';
 import type { LogTracker } from './log-tracker.js';
-import { findSentMessage } from '../../../views/trace/step.js';
+import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
 import {
+  carrying,
   debug,
+  type LogPhrase,
   info,
   type Sentence,
   warning,
@@ -29,14 +29,15 @@ import {
 } from '../../../views/sentences/sentence.js';
 import { type DiskEvent, hasEvent } from '../../../views/trace/step-events.js';
 import { groupOf } from '../../../paxos/settings/groups.js';
-import type { Text } from '../../../paxos/encoding/value-bytes.js';
+import { restartSentence } from '../../../views/sentences/process-sentences.js';
+import { commandText, staged, summaryOf } from '../../../views/sentences/value-phrases.js';
+import { phrase } from '../../../views/words/phrase.js';
+import { contentsOfMessage } from './message-values.js';
 
 export type LogSentenceContext = Naming & {
   readonly record: StepRecord;
   /** What the event log remembers about the replicated log. The tracker has already processed `record`. */
   readonly logTracker: LogTracker;
-  /** Shortens an operation for display. */
-  readonly operationText: (operation: Text) => string;
 };
 
 /**
@@ -50,7 +51,7 @@ export const isPrepareInput = (input: Input): boolean =>
  * Returns `text` at level info, or at level debug for a repeat. A call is a repeat if `detail` has not changed since
  * the last call with this `key`. An example key is "node 3 waits", with the detail "for node 4".
  */
-export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
+export const infoOnce = (logTracker: LogTracker, text: string | LogPhrase, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
 
 const decidedValuesText = (lastSlot: number): string =>
@@ -85,10 +86,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
   switch (effect.type) {
     case 'scout':
       logTracker.forgetMention(`${node} read waits`);
-      return info(
-        `prepares ballot ${ballotText(effect.ballot)} (phase 1): it asks for promises that cover slot ` +
-          `${effect.from} and all later slots`,
-      );
+      return info(`prepares ballot ${ballotText(effect.ballot)} for slots from ${effect.from} on`);
     case 'adopted': {
       logTracker.forgetMention(`${node} pre-vote`);
       logTracker.isFirstMention(`${node} leads`);
@@ -98,8 +96,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       return info(
         timer === 'election-timeout' || timer === 'pre-vote-timeout'
           ? `leads again with its old ballot ${ballot}, without a new phase 1. The old promises came from ${names}`
-          : `leads with ballot ${ballot}, now that it has promises from ${names}. These promises cover slot ` +
-              `${effect.from} and all later slots, so each new command needs only phase 2`,
+          : `leads with ballot ${ballot}; promises: ${names}`,
       );
     }
     case 'leader-changed': {
@@ -118,16 +115,13 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
       return info(
         isPrepareInput(input)
-          ? `supports ${label(leader)}'s attempt to become leader (ballot ${ballot})`
+          ? `supports ${label(leader)}'s attempt to lead (ballot ${ballot})`
           : `follows the leader ${label(leader)} (ballot ${ballot})`,
       );
     }
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
-      return info(
-        `gives up its ballot ${ballotText(effect.ballot)}, which is pre-empted by the higher ballot ` +
-          `${ballotText(effect.by)}`,
-      );
+      return info(`gives up its ballot ${ballotText(effect.ballot)}: ${ballotText(effect.by)} is higher`);
     case 'ignored':
       return warning(
         effect.from === node
@@ -154,9 +148,14 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   const { record, label, logTracker, ballotText } = context;
   const { node, input } = record;
   const receivers = group === undefined ? formatNodes(to, label) : `the ${group}`;
-  const resent = quotedSend(`sends ${messageWords(message, context)} to ${receivers}`);
-  const once = (key: string, detail: string, text: string): Sentence =>
-    logTracker.isFirstMention(`${node} ${key}`, detail) ? info(text) : resent;
+  // A request or an answer that is new has a line of its own, with its values.
+  const contents =
+    hasEffect(record, 'invoke') || message.type === 'submit-ack'
+      ? null
+      : contentsOfMessage(message, record, logTracker);
+  const resent = carrying(quotedSend(`sends ${messageWords(message, context)} to ${receivers}`), contents);
+  const once = (key: string, detail: string, words: string | LogPhrase): Sentence =>
+    logTracker.isFirstMention(`${node} ${key}`, detail) ? carrying(info(words), contents) : resent;
   switch (message.type) {
     case 'slot-promise': {
       const { pvalues, part, parts, from, compactedBelow } = message;
@@ -164,7 +163,10 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const again = plumbing(
         `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votesText(pvalues)}`,
       );
-      if (part > 0 || !logTracker.isFirstMention(`${node} promises`, ballot)) return again;
+      // Unlike the keys that begin with the node, this one outlasts a restart, as the promise does.
+      const isNew =
+        part === 0 && (logTracker.isFirstMention(`promise of ${node}`, ballot) || hasEvent(record, 'promised'));
+      if (!isNew) return carrying(again, contents);
       const sent = record.effects.flatMap((effect) =>
         effect.type === 'send' && effect.message.type === 'slot-promise' ? [effect.message.pvalues] : [],
       );
@@ -176,12 +178,20 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
         compactedBelow > from
           ? `. ${label(node)} also reports that it has deleted the slots below ${compactedBelow}, which are decided`
           : '';
-      return info(`promises ${what}, and reports ${votesText(sent.flat())}${range}${deleted}${split}`);
+      const values = sent.flatMap((votes) => votes.map(({ proposal }) => proposal.value)).join('');
+      const voted =
+        values === '' ? '' : phrase` for ${staged(summaryOf({ values, isBytes: logTracker.isBytes }), 'voted')}`;
+      return info(phrase`promises ${what}, and reports ${votesText(sent.flat())}${voted}${range}${deleted}${split}`);
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
-      const text = `rejects ballot ${lower}, because it has promised the higher ballot ${higher}`;
-      return once('rejects', `${lower} ${higher}`, text);
+      const why = `ballot ${lower}: it has promised ${higher}`;
+      const key = `rejects ${lower} ${higher}`;
+      if (input.type !== 'message' || input.message.type !== 'slot-accept') return once(key, '', `rejects ${why}`);
+      const { first, values } = input.message;
+      const value = staged(summaryOf({ values: values.join(''), isBytes: logTracker.isBytes }), 'voted');
+      const fresh = values.filter((_, index) => logTracker.isFirstMention(`${node} ${key} ${first + index}`));
+      return fresh.length === 0 ? resent : info(phrase`rejects ${value} in ${why}`);
     }
     case 'client-request':
     case 'read':
@@ -189,10 +199,11 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       if (input.type !== 'message') return resent;
       const sender = label(input.from);
       if (input.message.type === 'redirect') {
+        const request = contents === null ? 'its request' : staged(summaryOf(contents), 'requested');
         return once(
           'asks',
           `${receivers} ${sender}`,
-          `sends its request to ${receivers}, because ${sender} says that ${receivers} is the leader`,
+          phrase`sends ${request} to ${receivers}: ${sender} says that ${receivers} leads`,
         );
       }
       if (input.message.type !== message.type) return resent;
@@ -246,143 +257,9 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const text = isActive ? `announces that the acceptors are ${names}` : asks;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
-    case 'slot-accepted':
-    case 'broadcast-accepted': {
-      // A vote that writes nothing to disk repeats an earlier one.
-      if (!hasEvent(record, 'accepted')) return resent;
-      const slots = slotWords(message.first, 'count' in message ? message.count : message.digests.length);
-      return ownWork(`accepts ${slots} in ballot ${ballotText(message.ballot)}, and tells ${receivers}`);
-    }
     default:
       return resent;
   }
-}
-
-// Sentences about proposals. Ordinary proposals are logged at level debug, since their decision gets its own line.
-
-type ProposeEffect = Extract<Effect, { type: 'propose' }>;
-
-const noOps = ({ length }: readonly unknown[]): string => (length === 1 ? 'a no-op' : 'no-ops');
-
-export function proposalSentences(context: LogSentenceContext): readonly Sentence[] {
-  const { record, logTracker, ballotText } = context;
-  const proposals = record.effects.filter((effect) => effect.type === 'propose');
-  const [first] = proposals;
-  if (first === undefined) return [];
-  const ballot = ballotText(first.proposal.ballot);
-  const adopted = proposals.filter(({ adoptedFrom }) => adoptedFrom !== null);
-  const fresh = proposals.filter(({ adoptedFrom }) => adoptedFrom === null);
-  const empty = fresh.filter(({ proposal }) => proposal.value === noOp);
-  const holes = empty.filter(({ decree }) => !logTracker.isBeforeChange(record.node, decree));
-  const fillers = empty.filter((proposal) => !holes.includes(proposal));
-  const own = fresh.filter((proposal) => !empty.includes(proposal));
-  const slots = (list: readonly ProposeEffect[]): string => formatSlots(list.map(({ decree }) => decree));
-  const sentences: Sentence[] = [];
-  if (adopted.length > 0) {
-    const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
-    const [values, them] = adopted.length === 1 ? ['value', 'it'] : ['values', 'them'];
-    const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
-    sentences.push(
-      info(
-        `sees that the promises report earlier votes in ${slots(adopted)} (${earlier}). ` +
-          `The reported ${values} may already be chosen, so ${context.label(record.node)} must propose ${them} again`,
-      ),
-    );
-  }
-  if (holes.length > 0) {
-    const where = holes.length === 1 ? 'that slot' : 'those slots';
-    const whySafe = logTracker.lacksRule ? '' : `. This is safe, because phase 1 found no vote in ${where}`;
-    const fills = `fills ${slots(holes)} with ${noOps(holes)}`;
-    sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
-  }
-  if (fillers.length > 0) {
-    const why = logTracker.lacksRule
-      ? ''
-      : '. The new members start at a later slot, and the log must reach that slot first';
-    sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
-  }
-  for (const { decree, proposal } of own) {
-    sentences.push(debug(`proposes ${slotValueText(proposal.value, context)} for slot ${decree} in ballot ${ballot}`));
-  }
-  return sentences;
-}
-
-// Sentences about decisions. They name the decided values and the acceptors that voted for them.
-
-type DecideEffect = Extract<Effect, { type: 'decide' }>;
-
-/** Maximum number of decided values shown in one line of the event log. */
-const shownValuesMax = 2;
-
-export function decisionSentences(
-  context: LogSentenceContext,
-  isNews: (effect: DecideEffect) => boolean,
-): readonly Sentence[] {
-  const decided = context.record.effects.filter((effect) => effect.type === 'decide');
-  const news = decided.filter(isNews);
-  const known = decided.filter((effect) => !news.includes(effect));
-  const sentences = groupByBallot(news).map((group) => info(decidedSlotsText(group, context)));
-  if (known.length === 0) return sentences;
-  const slots = formatSlots(known.map(({ decree }) => decree));
-  return [...sentences, ownWork(`learns that ${slots} ${known.length === 1 ? 'is' : 'are'} decided`)];
-}
-
-function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly DecideEffect[])[] {
-  const groups: DecideEffect[][] = [];
-  for (const each of decided) {
-    const group = groups.find(
-      ([first]) => first !== undefined && isSameBallot(first.proposal.ballot, each.proposal.ballot),
-    );
-    if (group === undefined) groups.push([each]);
-    else group.push(each);
-  }
-  return groups;
-}
-
-/** Example: 'learns that slot 7 is decided: "get x" (from c3). The votes in ballot 3.r1 came from r0 and r1'. */
-function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
-  const [first] = group;
-  if (first === undefined) return '';
-  const { record, label, logTracker } = context;
-  const { ballot } = first.proposal;
-  const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
-  const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
-  const [where, values] = [`ballot ${context.ballotText(ballot)}`, valuesText(group, context)];
-  if (voters.size === 0) return `learns that ${slots} in ${where}: ${values}`;
-  return `learns that ${slots}: ${values}. The votes in ${where} came from ${formatNodes(voters, label)}`;
-}
-
-function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
-  const commands = group.filter(({ proposal }) => proposal.value !== noOp);
-  const empty = group.filter(({ proposal }) => proposal.value === noOp).map(({ decree }) => decree);
-  if (commands.length === 0) return noOps(empty);
-  const shown = commands
-    .slice(0, shownValuesMax)
-    .map(({ proposal, decree }) => slotValueText(proposal.value, context, decree));
-  const hidden = commands.length - shown.length;
-  const rest = empty.length === 0 ? '' : `, with ${noOps(empty)} in ${formatSlots(empty)}`;
-  return `${shown.join(' | ')}${hidden > 0 ? ` | and ${hidden} more` : ''}${rest}`;
-}
-
-/**
- * Describes a slot's operations, as in '"get x" (from c3)'. For a decided slot, pass its number as `decidedSlot`:
- * duplicates are then marked, as in '"get x" (already decided in slot 4)'.
- */
-function slotValueText(
-  value: string,
-  { label, logTracker, textOf, operationText }: LogSentenceContext,
-  decidedSlot: number | null = null,
-): string {
-  const count = value === noOp ? 0 : (commandsOf(value)?.length ?? 0);
-  const batch = formatBatch(value, textOf, ({ session, sequence, operation }) => {
-    const client = logTracker.clientOf(session);
-    const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
-    const text = quotedUnlessNumber(operationText(operation));
-    if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
-    const once = logTracker.lacksRule ? '' : ', not executed again';
-    return `${text} (already decided in slot ${earlier}${once})`;
-  });
-  return count > 1 ? `a batch with ${batch}` : batch;
 }
 
 // Sentences about members and snapshots.
@@ -409,7 +286,7 @@ export function blockedSentence(
   const { record, label, logTracker } = context;
   const labels = nodes.map(label);
   if (change !== undefined) {
-    const operation = context.operationText(change);
+    const operation = commandText(change);
     return info(
       labels.length === 0
         ? `retries "${operation}", because it can now reach a quorum of the new members`
@@ -468,6 +345,7 @@ export function protocolEventSentences(
   const sentences: Sentence[] = [];
   const applied: number[] = [];
   for (const event of record.facts) {
+    if (event.type === 'booted' && record.incarnation > 1) sentences.push(restartSentence(record.incarnation));
     if (event.type === 'applied') applied.push(event.slot);
     else sentences.push(protocolEventSentence(event, context, logTracker));
   }

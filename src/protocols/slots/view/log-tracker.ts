@@ -2,12 +2,23 @@
  * Tracks the votes in a replicated log, so that the event log can say why something happened, such as which votes
  * decided a slot. Also remembers what the event log has already said, to avoid repetition.
  */
-import { type Ballot, compareBallots, type NodeId, type Slot } from '../../../paxos/ballot.js';
+import {
+  type Ballot,
+  compareBallots,
+  isSameBallot,
+  type NodeId,
+  type Proposal,
+  type Slot,
+  slotPlus,
+} from '../../../paxos/ballot.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { ClientSessions } from '../../../views/trace/slots.js';
-import { keepNewest } from '../../../collections/update.js';
+import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.js';
+import { type DiskEvent, readDisk } from '../../../views/trace/step-events.js';
+import { ClientRequests } from './client-requests.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { forkInto } from '../../../views/trace/fork.js';
 
 /** The votes that a leader has counted for its ballot. */
@@ -18,9 +29,6 @@ type LeaderVotes = {
   readonly decidedSlots: Set<Slot>;
 };
 
-/** An operation that the user typed and that has no answer yet. */
-type UserOperation = { readonly operation: string; readonly atMs: number };
-
 /**
  * Maximum number of slots whose votes are tracked. Beyond this limit, the oldest slots are dropped. A leader limits its
  * slots in flight, so only a trace with missing records can reach this maximum.
@@ -28,12 +36,18 @@ type UserOperation = { readonly operation: string; readonly atMs: number };
 const slotsWithVotesMax = 20_000;
 const decidedSlotsMax = 1_000;
 const loggedSentencesMax = 5_000;
-const userOperationsMax = 1_000;
+/** The nodes handle a slot at about the same time, so a few are enough. */
+const summariesMax = 32;
 
 export class LogTracker {
   private sessions = new ClientSessions();
   private readonly votes = new Map<NodeId, LeaderVotes>();
-  private readonly userOperations = new Map<string, UserOperation>();
+  readonly requests = new ClientRequests();
+  private readonly summaries = new Map<Slot, { readonly batch: string; readonly summary: Summary }>();
+  /** The ballot in which each acceptor has last voted, and its newest slots in that ballot. */
+  private readonly votedBallots = new Map<NodeId, Ballot>();
+  private readonly votedSlots = new Map<NodeId, Set<Slot>>();
+  private readonly unexecutedSlots = new Map<NodeId, Map<Slot, Proposal>>();
   private readonly mentions = new Map<string, string>();
   /** For each command, the first slot in which the event log reported it as decided. */
   private readonly slotsOfCommands = new Map<string, number>();
@@ -43,6 +57,8 @@ export class LogTracker {
   constructor(
     readonly settings: LogSettings,
     readonly bugs: readonly BugName[],
+    /** Whether values are bytes, as in a broadcast. */
+    readonly isBytes: boolean,
   ) {}
 
   /**
@@ -54,7 +70,7 @@ export class LogTracker {
   }
 
   fork(): LogTracker {
-    const fork = forkInto(new LogTracker(this.settings, this.bugs), this);
+    const fork = forkInto(new LogTracker(this.settings, this.bugs, this.isBytes), this);
     for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
       fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
     return fork;
@@ -62,9 +78,10 @@ export class LogTracker {
 
   /** Processes a step. Call it before the sentences about the step are made. */
   fold(record: StepRecord): void {
-    const { node, input, effects, atMs } = record;
+    const { node, input, effects } = record;
     this.sessions.fold(record);
-    if (input.type === 'boot') this.#forget(node);
+    this.requests.fold(record);
+    if (input.type === 'boot') this.#restart(node, readDisk(input.recovered));
     if (input.type === 'message' && input.message.type === 'slot-accepted') {
       const { ballot, first, count } = input.message;
       for (let slot = first; slot < first + count; slot++) this.#vote(node, ballot, slot as Slot, input.from);
@@ -75,9 +92,6 @@ export class LogTracker {
     }
     for (const effect of effects) {
       if (effect.type === 'configured') this.changeSlots.set(node, effect.configuration.from);
-      if (effect.type !== 'invoke' || input.type !== 'propose') continue;
-      this.userOperations.set(`${node} ${effect.sequence}`, { operation: effect.operation, atMs });
-      keepNewest(this.userOperations, userOperationsMax);
     }
   }
 
@@ -88,7 +102,9 @@ export class LogTracker {
   forgetCompletedWork({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
-      if (effect.type === 'respond') this.userOperations.delete(`${node} ${effect.sequence}`);
+      if (effect.type !== 'snapshot') continue;
+      const waiting = this.unexecutedSlotsOf(node);
+      for (const slot of waiting.keys()) if (slot < effect.decree) waiting.delete(slot);
     }
   }
 
@@ -103,8 +119,30 @@ export class LogTracker {
     return votes.votersBySlot.get(slot) ?? [];
   }
 
-  userOperation(node: NodeId, sequence: number): UserOperation | null {
-    return this.userOperations.get(`${node} ${sequence}`) ?? null;
+  /** All lines about a slot's batch share one summary, and with it one copy of the batch. */
+  summaryAt(slot: Slot, batch: string): Summary {
+    const known = this.summaries.get(slot);
+    if (known?.batch === batch) return known.summary;
+    const summary = summaryOf({ values: batch, isBytes: this.isBytes });
+    keepNewest(this.summaries.set(slot, { batch, summary }), summariesMax);
+    return summary;
+  }
+
+  /** The decisions that a replica has yet to execute. The caller keeps them up to date. */
+  unexecutedSlotsOf(node: NodeId): Map<Slot, Proposal> {
+    const slots = getOrAdd(this.unexecutedSlots, node, () => new Map());
+    keepNewest(slots, slotsWithVotesMax);
+    return slots;
+  }
+
+  /** Notes a vote of `node`, and returns whether it is new. */
+  isFirstVote(node: NodeId, ballot: Ballot, slot: Slot): boolean {
+    const slots = getOrAdd(this.votedSlots, node, () => new Set());
+    if (!isSameBallot(this.votedBallots.get(node) ?? null, ballot)) slots.clear();
+    this.votedBallots.set(node, ballot);
+    if (slots.has(slot)) return false;
+    keepNewest(slots.add(slot), decidedSlotsMax);
+    return true;
   }
 
   /** Detects duplicate commands. Returns an earlier slot in which this command was already decided, or null. */
@@ -135,9 +173,13 @@ export class LogTracker {
     return this.mentions.delete(key);
   }
 
-  #forget(node: NodeId): void {
+  #restart(node: NodeId, recovered: readonly DiskEvent[]): void {
     this.votes.delete(node);
-    for (const key of this.userOperations.keys()) if (key.startsWith(`${node} `)) this.userOperations.delete(key);
+    this.unexecutedSlots.delete(node);
+    this.votedBallots.delete(node);
+    const votes = recovered.filter((event) => event.type === 'accepted');
+    for (const { ballot, first, values } of votes.sort((one, other) => compareBallots(one.ballot, other.ballot)))
+      for (const index of values.keys()) this.isFirstVote(node, ballot, slotPlus(first, index));
     for (const key of this.mentions.keys()) if (key.startsWith(`${node} `)) this.mentions.delete(key);
   }
 

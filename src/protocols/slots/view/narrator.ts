@@ -4,13 +4,17 @@ import type { Naming, Narrator, Sentence } from '../../../views/sentences/senten
 import type { Preset } from '../../../schema/preset.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
+import { messagePhrase } from './message-values.js';
 import { protocolEventSentences } from './log-sentences.js';
 
 /** Describes a step that `logTracker` has already seen. */
 type StepSentences = (record: StepRecord, naming: Naming, logTracker: LogTracker) => readonly Sentence[];
 
 export const createSlotNarrator = ({ configuration, quirks = [] }: Preset, stepSentences: StepSentences): Narrator =>
-  narratorWith(new LogTracker(logSettingsOf(configuration), quirks), stepSentences);
+  narratorWith(
+    new LogTracker(logSettingsOf(configuration), quirks, configuration.multicast !== undefined),
+    stepSentences,
+  );
 
 const narratorWith = (logTracker: LogTracker, stepSentences: StepSentences): Narrator => ({
   describe(record, naming) {
@@ -21,5 +25,6 @@ const narratorWith = (logTracker: LogTracker, stepSentences: StepSentences): Nar
     logTracker.forgetCompletedWork(record);
     return sentences;
   },
+  messagePhrase: (message, sending) => messagePhrase(message, sending, logTracker),
   fork: () => narratorWith(logTracker.fork(), stepSentences),
 });

@@ -5,6 +5,8 @@ import { clockText } from '../../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
 import { deliveryDelayText, messageStateText } from '../../panes/diagram-pane.js';
 import { wordingIn } from '../../../views/cluster/node-cells.js';
+import { entriesOf } from '../../../views/sentences/contents.js';
+import { printable } from '../../../views/words/printable.js';
 import { messageWords } from '../../../views/words/message-words.js';
 import { releasedMessageType } from '../../../schema/released-names.js';
 
@@ -28,12 +30,15 @@ export function expandedLinePage(facts: RunFacts): Page {
 type ShownLine = NonNullable<RunFacts['expandedLine']>;
 
 const logLineRows = (
-  { label, atMs, text }: Extract<ShownLine, { type: 'eventLog' }>['line'],
+  { label, atMs, text, contents, isLate }: Extract<ShownLine, { type: 'eventLog' }>['line'],
   facts: RunFacts,
 ): readonly PageRow[] => [
-  pageRow('when', clockText(facts, atMs)),
+  pageRow('when', `${clockText(facts, atMs)}${isLate ? '; reported late, so it stands below newer lines' : ''}`),
   ...(label === '' ? [] : [pageRow('who', label)]),
   pageRow('what', text),
+  ...(contents === undefined ? [] : entriesOf(contents)).map((entry, index, { length }) =>
+    pageRow(length === 1 ? 'value' : `${index + 1} of ${length}`, printable(entry)),
+  ),
 ];
 
 function messageRows(message: Extract<ShownLine, { type: 'message' }>['message'], facts: RunFacts): readonly PageRow[] {

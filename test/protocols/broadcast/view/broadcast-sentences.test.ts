@@ -32,12 +32,9 @@ test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether there is already a leader$/,
     /^p\d starts a new cluster, and asks a1, a2 and a3 to save the list of members$/,
-    /^p\d prepares ballot \d+\.p\d \(phase 1\): it asks for promises that cover slot 0 and all later slots$/,
+    /^p\d prepares ballot \d+\.p\d for slots from 0 on$/,
     /^a\d promises ballot \d+\.p\d, and reports no votes$/,
-    new RegExp(
-      String.raw`^p\d leads with ballot \d+\.p\d, now that it has promises from a\d(, a\d)? and a\d\. ` +
-        'These promises cover slot 0 and all later slots, so each new command needs only phase 2$',
-    ),
+    /^p\d leads with ballot \d+\.p\d; promises: a\d(, a\d)? and a\d$/,
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
   expect(places).not.toContain(-1);
@@ -45,13 +42,11 @@ test('the log shows the steps of the leader election in order', () => {
 });
 
 test('each slot is logged as decided once, with the voters', () => {
-  const decided = told.filter((line) => / decided(?: in|:) /.test(line));
-  const slots = decided.flatMap((line) =>
-    [...line.matchAll(/slots? ([\d, -]+) (?:is|are) decided/g)].map(([, s]) => s),
-  );
+  const decided = told.filter((line) => / (?:decides|learns) .* for slot/.test(line));
+  const slots = decided.map((line) => /for slots? (\d+)/.exec(line)?.[1]);
   expect(slots.length).toBeGreaterThan(5);
   expect(new Set(slots).size).toBe(slots.length);
-  expect(decided.some((line) => / The votes in .* came from a\d(, a\d)? and a\d/.test(line))).toBe(true);
+  expect(decided.some((line) => /; votes: a\d, a\d/.test(line))).toBe(true);
 });
 
 describe('learners', () => {
@@ -66,7 +61,7 @@ describe('learners', () => {
   });
 
   test('that restart are logged as printing all values again', () => {
-    expect(told).toContain('l1 restarts and prints all values again from the beginning');
+    expect(told).toContain('l1 prints all values again from the beginning');
   });
 });
 

@@ -32,7 +32,7 @@ test('the log of a run with a crashed leader and a hole matches the golden file'
 test('at info a slot has one line at most', () => {
   const lines = linesOf(LogScript.whole().records);
   for (let slot = 0; slot < 6; slot++) {
-    expect(lines.filter((line) => line.includes(` slot ${slot} is decided`)).length).toBe(1);
+    expect(lines.filter((line) => line.includes(` for slot ${slot}; votes`)).length).toBe(1);
   }
 });
 
@@ -57,7 +57,7 @@ describe('routine messages', () => {
   });
 });
 
-test('slots that are decided in one step share a line, with the voters of all', () => {
+test('slots that are decided in one step have a line each', () => {
   const lines = added((script) => {
     script.leads('1.0', 0);
     const values = [0, 1, 2].map((slot) => batch(slot + 1, `put k${slot} v`));
@@ -69,8 +69,8 @@ test('slots that are decided in one step share a line, with the voters of all', 
     );
     script.hears(r0, sent, ...decides);
   });
-  expect(lines).toContain(
-    'r0 learns that slots 0-2 are decided: "put k0 v" | "put k1 v" | and 1 more. The votes in ballot 1.r0 came from r2',
+  expect(lines.slice(-4, -1)).toEqual(
+    [0, 1, 2].map((slot) => `r0 decides "put k${slot} v" for slot ${slot}; votes: r2`),
   );
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
@@ -86,8 +86,7 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       'r0 delays the read "get x" from c4 until a quorum confirms that r0 still leads',
-      'r0 answers a read after executing slot 2. The answer is up to date, ' +
-        'because a quorum has confirmed that r0 still leads',
+      'r0 reads its state after slot 2: a quorum has confirmed that it still leads',
     ]);
   });
 
@@ -116,7 +115,7 @@ test('a redirected client is logged as asking the leader, not as forwarding', ()
     const told = script.hears(r1, asked, send([c4], { type: 'redirect', session: 77, leader: r0 }));
     script.hears(c4, told, send([r0], read));
   });
-  expect(lines).toEqual(['c4 sends its request to r0, because r1 says that r0 is the leader']);
+  expect(lines).toEqual(['c4 sends "get x" to r0: r1 says that r0 leads']);
 });
 
 describe('a replica that restarts', () => {
@@ -129,7 +128,8 @@ describe('a replica that restarts', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts. Its disk holds its promise for ballot 1.r0, ' +
+      'r1 restarts',
+      'r1 finds on its disk its promise for ballot 1.r0, ' +
         'its votes up to slot 5 and the decided values up to slot 4',
     ]);
   });
@@ -137,7 +137,7 @@ describe('a replica that restarts', () => {
   test('with a different disk is logged as unable to vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts without its original disk. It may have forgotten promises, ' +
+      'r1 may have forgotten promises, ' +
         'so it must not vote. If r1 is a member, remove it and add it back, so that it can vote again',
     ]);
   });

@@ -6,17 +6,17 @@ import { runHere } from '../../../cli/run-here.js';
 const rows: readonly (readonly [string, string, string?])[] = [
   [
     'a-leader-asks-who-is-running-before-a-change',
-    'fills slots 2-4 with no-ops. The new members start',
+    'fills slots 2-4 with no-ops, to reach the slot at which the new members start',
     'found no vote',
   ],
   [
     'old-members-decide-the-slots-before-a-change',
-    'fills slots 1-3 with no-ops. The new members start',
+    'fills slots 1-3 with no-ops, to reach the slot at which the new members start',
     'found no vote',
   ],
   ['a-new-leader-fills-holes-with-no-ops', 'so that later slots can be executed', 'The new members start'],
-  ['a-new-leader-fills-holes-with-no-ops', '"put c 3" (from c3), with no-ops in slots 0-1', 'and 1 more'],
-  ['a-promise-in-parts-counts-when-it-is-complete', 'slots 0-2. The promise is sent in 2 parts'],
+  ['a-new-leader-fills-holes-with-no-ops', 'decides no-ops for slots 0-1', 'and 1 more'],
+  ['a-promise-in-parts-counts-when-it-is-complete', 'slots 0-2 for 3 commands. The promise is sent in 2 parts'],
   ['a-leader-proposes-nothing-in-compacted-slots', 'reports that it has deleted the slots below 2', 'below 0, which'],
   ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader'],
   ['a-leader-without-a-quorum-steps-down', 'p1 steps down as leader', 'a2 steps down'],
@@ -43,8 +43,8 @@ const rows: readonly (readonly [string, string, string?])[] = [
   ['a-resent-command-is-executed-once', 'so it asks all replicas', 'asks r1 instead'],
   ['a-late-acceptor-becomes-a-member', 'to save a new list of acceptors', 'new cluster, and asks a1, a2 and a3'],
   ['a-vote-counts-even-if-its-disk-is-lost', 'must not vote any more', 'no longer count'],
-  ['a-proposer-never-uses-a-reported-round', 'p1 restarts without its original disk', 'p1 restarts.'],
-  ['a-read-waits-for-adopted-proposals', 'came from r1 and r2. r1 answers a read', 'still leads. r1 learns'],
+  ['a-proposer-never-uses-a-reported-round', 'p1 restarts without its disk', 'p1 restarts.'],
+  ['a-read-waits-for-adopted-proposals', 'votes: r1, r2. r1 reads its state', 'still leads. r1 learns'],
 ];
 
 test.for(rows)('%s says: %s', async ([scenario, wanted, unwanted]) => {

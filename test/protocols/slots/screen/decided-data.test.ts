@@ -40,8 +40,8 @@ test('o on a follower shows its vote and its execution of each slot, which the w
   const follower = nodesOf(facts).find(({ replica }) => replica?.state === 'following')?.node ?? null;
   const state = stateAt(80, 24, { selected: follower });
   const shown = feed.eventLog.lines.filter(eventLogMatcher(press(state, facts, 'o').state)).map(({ text }) => text);
-  expect(shown.filter((text) => text.startsWith('accepts slot'))).toHaveLength(last + 1);
-  expect(shown).toContain(`executes slot ${last}`);
+  expect(shown.filter((text) => text.startsWith('accepts '))).toHaveLength(last + 1);
+  expect(shown).toContainEqual(expect.stringMatching(`executes ".*" \\(slot ${last}\\)`));
   expect(feed.eventLog.lines.filter(eventLogMatcher(state)).filter(({ isOwnWork }) => isOwnWork)).toEqual([]);
 });
 
@@ -55,7 +55,7 @@ test('once a run has two decrees, lines about an older one name it', async () =>
     { atMs: 0, request: { type: 'restart', node: a1, wipe: false } },
   ]);
   const texts = eventLog.lines.map(({ text }) => text);
-  expect(texts.find((text) => text.includes('Its disk holds'))).toContain('its vote for 210 in ballot 1.p0 (decree 0)');
+  expect(texts.find((text) => text.includes('on its disk'))).toContain('its vote for 210 in ballot 1.p0 (decree 0)');
   const prepares = texts.filter((text) => text.includes('prepares ballot')).map((text) => text.split('prepares')[0]);
   expect(prepares.toSorted()).toEqual(['', '', '(decree 1) ']);
   const chosen = turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? [change.isOneOfSeveral] : []));

@@ -1,0 +1,137 @@
+/** The way of a value through its slot: it is proposed, accepted, decided and executed. Each slot gets its own line. */
+import { isSameBallot, type Proposal, type Slot, slotPlus } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
+import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
+import { info, type LogPhrase, ownWork, type Sentence, type ValueStage } from '../../../views/sentences/sentence.js';
+import { commandText, named, staged } from '../../../views/sentences/value-phrases.js';
+import { readEffect } from '../../../views/trace/step-events.js';
+import { formatSlots, slotWords } from '../../../views/words/log-words.js';
+import { phrase } from '../../../views/words/phrase.js';
+import { quotedUnlessNumber } from '../../../views/words/words.js';
+import { appliedSlotsSentence, type LogSentenceContext } from './log-sentences.js';
+
+type SlotValue = { readonly decree: Slot; readonly proposal: Proposal };
+type DecideEffect = Extract<Effect, { type: 'decide' }>;
+
+/** Makes a sentence of each slot. Consecutive no-ops share one, since a leader may fill hundreds of slots. */
+function sentencesOfSlots<Item extends SlotValue>(
+  items: readonly Item[],
+  stage: ValueStage,
+  { logTracker }: LogSentenceContext,
+  say: (value: LogPhrase, slots: string, first: Item) => Sentence,
+): readonly Sentence[] {
+  const runs: { readonly first: Item; count: number }[] = [];
+  for (const item of items) {
+    const run = runs.at(-1);
+    const goesOn =
+      item.proposal.value === noOp &&
+      run?.first.proposal.value === noOp &&
+      item.decree === run.first.decree + run.count &&
+      isSameBallot(item.proposal.ballot, run.first.proposal.ballot);
+    if (goesOn) run.count++;
+    else runs.push({ first: item, count: 1 });
+  }
+  return runs.map(({ first, count }) => {
+    const { decree, proposal } = first;
+    const value = count > 1 ? named('no-ops', stage) : staged(logTracker.summaryAt(decree, proposal.value), stage);
+    return say(value, slotWords(decree, count), first);
+  });
+}
+
+export function proposalSentences(context: LogSentenceContext): readonly Sentence[] {
+  const { record, logTracker, ballotText } = context;
+  const proposals = record.effects.filter((effect) => effect.type === 'propose');
+  if (proposals.length === 0) return [];
+  const empty = proposals.filter(({ adoptedFrom, proposal }) => adoptedFrom === null && proposal.value === noOp);
+  const fills = (isBeforeChange: boolean, why: string): readonly Sentence[] => {
+    const slots = empty
+      .map(({ decree }) => decree)
+      .filter((slot) => logTracker.isBeforeChange(record.node, slot) === isBeforeChange);
+    if (slots.length === 0) return [];
+    const noOps = slots.length === 1 ? 'a no-op' : 'no-ops';
+    return [info(`fills ${formatSlots(slots)} with ${noOps}${logTracker.lacksRule ? '' : why}`)];
+  };
+  const others = proposals.filter((proposal) => !empty.includes(proposal));
+  return [
+    ...sentencesOfSlots(others, 'voted', context, (value, slots, { adoptedFrom, proposal }) =>
+      adoptedFrom === null
+        ? ownWork(phrase`proposes ${value} for ${slots} in ${ballotText(proposal.ballot)}`)
+        : info(phrase`must propose ${value} again for ${slots}: it has a vote from ballot ${ballotText(adoptedFrom)}`),
+    ),
+    ...fills(false, ': phase 1 found no vote there'),
+    ...fills(true, ', to reach the slot at which the new members start'),
+  ];
+}
+
+/** A resent accept may cover old votes and new ones. The acceptor then writes them all to its disk again. */
+export function voteSentences(effect: Effect, context: LogSentenceContext): readonly Sentence[] {
+  const event = readEffect(effect);
+  if (event.type !== 'accepted') return [];
+  const { record, logTracker, ballotText } = context;
+  const { ballot, first, values } = event;
+  const votes = values
+    .map((value, index) => ({ decree: slotPlus(first, index), proposal: { ballot, value } }))
+    .filter(({ decree }) => logTracker.isFirstVote(record.node, ballot, decree));
+  return sentencesOfSlots(votes, 'voted', context, (value, slots) =>
+    ownWork(phrase`accepts ${value} for ${slots} in ${ballotText(ballot)}`),
+  );
+}
+
+/** The log of all nodes shows the decisions for which `isNews` holds. */
+export function decisionSentences(
+  decided: readonly DecideEffect[],
+  context: LogSentenceContext,
+  isNews: (effect: DecideEffect) => boolean,
+): readonly Sentence[] {
+  const { record, label, logTracker } = context;
+  const news = new Set(decided.filter(isNews));
+  return sentencesOfSlots(decided, 'decided', context, (value, slots, effect) => {
+    const { counted, proposal, decree } = effect;
+    const voters = counted ? logTracker.votersFor(record.node, proposal.ballot, decree) : [];
+    const votes = voters.length === 0 ? '' : `; votes: ${voters.map(label).join(', ')}`;
+    const words = phrase`${counted ? 'decides' : 'learns'} ${value} for ${slots}${votes}`;
+    return news.has(effect) ? info(phrase`${words}${duplicateNote(effect, context)}`) : ownWork(words);
+  });
+}
+
+/** Remembering every command would cost too much under load, so only the beginning of a batch is compared. */
+const comparedCommandsMax = 3;
+
+function duplicateNote({ decree, proposal }: SlotValue, { logTracker, textOf }: LogSentenceContext): string {
+  const commands = commandsOf(proposal.value) ?? [];
+  const notes = commands.slice(0, comparedCommandsMax).flatMap(({ session, sequence, operation }) => {
+    const earlier = logTracker.earlierSlotOf(session, sequence, decree);
+    if (earlier === null) return [];
+    const which = commands.length === 1 ? '' : `${quotedUnlessNumber(commandText(textOf(operation)))} is `;
+    return ` (${which}already decided in slot ${earlier}${logTracker.lacksRule ? '' : ', not executed again'})`;
+  });
+  return notes[0] ?? '';
+}
+
+/** What a replica decides and executes in a step. A follower usually does both at once, which takes one line. */
+export function executionSentences(context: LogSentenceContext): readonly Sentence[] {
+  const { record, logTracker } = context;
+  const waiting = logTracker.unexecutedSlotsOf(record.node);
+  const decided = record.effects.filter((effect) => effect.type === 'decide');
+  for (const { decree, proposal } of decided) waiting.set(decree, proposal);
+  const told = new Set(decided.filter(({ counted }) => !counted).map(({ decree }) => decree));
+  const fromDisk: Slot[] = [];
+  const runs: { readonly isTold: boolean; readonly slots: SlotValue[] }[] = [];
+  for (const { decree } of record.effects.filter((effect) => effect.type === 'applied')) {
+    const [proposal, isTold, run] = [waiting.get(decree), told.has(decree), runs.at(-1)];
+    waiting.delete(decree);
+    if (proposal === undefined) fromDisk.push(decree);
+    else if (run?.isTold === isTold) run.slots.push({ decree, proposal });
+    else runs.push({ isTold, slots: [{ decree, proposal }] });
+  }
+  const apart = decided.filter(({ counted, decree }) => counted || waiting.has(decree));
+  return [
+    ...decisionSentences(apart, context, ({ counted }) => counted),
+    ...(fromDisk.length === 0 ? [] : [appliedSlotsSentence(fromDisk)]),
+    ...runs.flatMap((run) =>
+      sentencesOfSlots(run.slots, 'decided', context, (value, slots) =>
+        ownWork(phrase`${run.isTold ? 'learns and executes' : 'executes'} ${value} (${slots})`),
+      ),
+    ),
+  ];
+}
