@@ -81,6 +81,26 @@ const programs = {
     const client: Parameters<NonNullable<ProtocolNode['request']>>[2] = 1;
     interface Asked extends ProtocolNode { request(id: number, text: string): ProtocolEffect[] }
     const wrapped: ProtocolNode = { ...node, request: (...given) => node.request?.(...given) };`,
+  '0.3.0-overrides-methods': `
+    const silent = (Base: new () => ProtocolNode) => class extends Base {
+      start(): ProtocolEffect[] { return []; }
+      message(): ProtocolEffect[] { return []; }
+      timer(): ProtocolEffect[] { return []; }
+      request(id: number, request: unknown, client: number) { return super.request?.(id, request, client); }
+      describe() { return 'silent'; }
+    };`,
+  '0.3.0-reads-client': `
+    const node: ProtocolNode = { request(id, _, client) { client += 1; return [{ answer: client, to: id }]; } };`,
+  '0.4.0-overrides-property': `
+    const silent = (Base: new () => ProtocolNode) => class extends Base { request = (): ProtocolEffect[] => []; };
+    const node: ProtocolNode = { request: (id: number, _: unknown, via = ['n0']) => [{ answer: via, to: id }] };`,
+  '0.4.0-reads-progress': `
+    const stateOf = (verdict: import('paxos-tui').Verdict): string => verdict.progress.state;
+    const run = simulate({ protocol: { nodes: 1, create: () => ({}) }, steps: 'run.ndjson' });
+    const taken: number | undefined = run.steps?.taken;
+    stateOf(run.verdict);
+    stateOf({ holds: false, text: 'not run', violations: [], progress: { state: 'not judged', text: 'not run' } });`,
+  'wrong-client': 'const node: ProtocolNode = { request: (id, _, client) => [{ answer: client.length, to: id }] };',
   'wrong-goal': 'const p: Protocol = { nodes: 1, create: () => ({}), goal: (nodes, quorum: number) => quorum > 1 };',
   'wrong-model': 'const p: Protocol = { nodes: 1, create: () => ({}), model: { create: () => 0, apply: () => 0 } };',
   'wrong-effect': 'simulate({ protocol: { nodes: 1, create: () => ({ start: () => [{ send: 1 }] }) } });',
@@ -102,6 +122,7 @@ test('only the wrong programs are refused', () => {
   const words = [resolve('node_modules/typescript/bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', ...files];
   const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
   expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual([
+    'wrong-client.mts',
     'wrong-effect.mts',
     'wrong-goal.mts',
     'wrong-model.mts',
