@@ -295,3 +295,11 @@ export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readon
   };
   return [spanAt(1), pace === 'full' ? '' : ` (slowed down to ${spanAt(paces[pace].timeScale)})`];
 }
+
+export const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
+
+/** Converts a duration such as `300ms`, `1.5s` or `2m` to whole milliseconds. Any other text gives NaN. */
+export function durationMsOf(text: string): number {
+  const [, digits, unit = ''] = durationPattern.exec(text) ?? [];
+  return Math.round(Number(digits) * (msPerUnit[unit] ?? Number.NaN));
+}

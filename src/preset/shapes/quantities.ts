@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { paces } from '../../faults/pace.js';
 import { quote } from './problem.js';
 import { didYouMean, nearestName } from '../../views/words/nearest.js';
-import { msPerUnit, parseDelayRange } from '../../faults/grammar/fault-grammar.js';
+import { durationMsOf, durationPattern, parseDelayRange } from '../../faults/grammar/fault-grammar.js';
 
 /** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
 export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
@@ -17,17 +17,8 @@ export const expectedMessage = (what: string) => (issue: { readonly input: unkno
 /** Empty for a missing key, which has no value to quote. */
 const foundText = (input: unknown): string => (input === undefined ? '' : `, found ${quote(input)}`);
 
-const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
 export const durationMaxMs = 3_600_000;
 export const clientValueLengthMax = 1_000;
-
-/** Parses a duration of at most an hour into whole milliseconds. Returns null if the text is invalid. */
-function parseDuration(text: string): number | null {
-  const [, digits, unit] = durationPattern.exec(text) ?? [];
-  if (digits === undefined || unit === undefined) return null;
-  const ms = Math.round(Number(digits) * (msPerUnit[unit] ?? Number.NaN));
-  return ms <= durationMaxMs ? ms : null;
-}
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
 export const slowedDownNote =
@@ -41,8 +32,8 @@ export function durationShape(about: string) {
     v.string(message),
     v.description(about),
     v.regex(durationPattern, message),
-    v.check((text) => parseDuration(text) !== null, expectedMessage('a duration of at most an hour')),
-    v.transform((text) => parseDuration(text) ?? Number.NaN),
+    v.check((text) => durationMsOf(text) <= durationMaxMs, expectedMessage('a duration of at most an hour')),
+    v.transform(durationMsOf),
   );
 }
 

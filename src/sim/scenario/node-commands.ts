@@ -100,7 +100,7 @@ export function timerCommand(
  */
 export function waitCommand(scenario: ScenarioState, cluster: ScenarioCluster, seconds: number): CommandResult {
   const { world } = cluster;
-  const untilMs = world.clockMs + seconds * 1000;
+  const untilMs = world.clockMs + Math.round(seconds * 1000);
   const lines: string[] = [];
   scenario.showsOnlyMilestones = true;
   if (hasSlowLinks(world)) {

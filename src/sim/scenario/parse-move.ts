@@ -3,7 +3,7 @@
  * timers exist shows only when the move is applied.
  */
 import { requestRejected } from '../../schema/session.js';
-import { type ParseResult, parsedValue, partitionGroupsIn } from '../../faults/grammar/fault-grammar.js';
+import { durationMsOf, type ParseResult, parsedValue, partitionGroupsIn } from '../../faults/grammar/fault-grammar.js';
 import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
 import { parseProcessCommand, processVerbs } from '../../faults/grammar/process-command.js';
 import { didYouMean } from '../../views/words/nearest.js';
@@ -19,6 +19,8 @@ import {
 
 /** Parses the words after the command's name. */
 type MoveParser = (words: readonly string[]) => ParseResult<Move>;
+
+const waitSecondsMax = 1000;
 
 const parsersFor = <Name extends string>(names: readonly Name[], create: (name: Name) => MoveParser) =>
   Object.fromEntries(names.map((name) => [name, create(name)]));
@@ -46,10 +48,12 @@ const parsers: { readonly [name: string]: MoveParser } = {
     const { nth, rest } = parseNth(times === undefined ? words : words.slice(0, -1));
     return parsedValue({ type: 'timer', node, begin: rest.join(' '), nth, times: Number(times ?? 1) });
   },
-  wait: ([time = '', ...more]) => {
-    const seconds = Number(/^(\d{1,3}(?:\.\d)?)s$/.exec(time)?.[1]);
-    if (seconds > 0 && more.length === 0) return parsedValue({ type: 'wait', seconds });
-    return requestRejected('expected a number of seconds, as in "wait 10s"');
+  wait: (words) => {
+    const time = words.join(' ');
+    const seconds = durationMsOf(time) / 1000;
+    if (seconds > 0 && seconds <= waitSecondsMax) return parsedValue({ type: 'wait', seconds });
+    const found = time === '' ? '' : `, found "${time}"`;
+    return requestRejected(`expected a time from 1ms to ${waitSecondsMax}s, as in "wait 10s"${found}`);
   },
   ...parsersFor(nodeFaultVerbs, (verb) => (words) => {
     const read = verb === 'lie' || verb === 'honest' ? words.slice(0, 1) : words;

@@ -206,8 +206,11 @@ describe('wait', () => {
     );
   });
 
-  test('needs a number of seconds', () =>
-    expect(failure(cluster, 'wait long')).toBe('expected a number of seconds, as in "wait 10s"'));
+  test.each(['long', '300', '0ms', '17m', '1s 2s'])('refuses the time %s', (time) =>
+    expect(failure(cluster, `wait ${time}`)).toBe(
+      `expected a time from 1ms to 1000s, as in "wait 10s", found "${time}"`,
+    ),
+  );
 });
 
 test('the command "found" activates a configuration without electing a leader', () => {
