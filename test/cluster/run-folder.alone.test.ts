@@ -20,6 +20,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import {
   findControlFile,
   makeRunFolder,
+  inTemporaryFolder,
   planRunFolder,
   type RunFolder,
   runtimeFolderPath,
@@ -81,6 +82,13 @@ test('a temporary folder that cannot be written is refused, with advice', () => 
   expect(planRunFolder).toThrow(
     `cannot write to the temporary folder ${file}. Set the environment variable TMPDIR to a writable folder`,
   );
+});
+
+test('a full temporary folder is named', () => {
+  const write = (): never => {
+    throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  };
+  expect(() => inTemporaryFolder(write)).toThrow(`the temporary folder ${temporary} is full. Free some space`);
 });
 
 test('a runtime folder that is a link is refused', () => {

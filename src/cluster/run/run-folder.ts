@@ -65,18 +65,7 @@ export function runtimeFolderPath(): string {
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
-  try {
-    mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    // Replace the system's error message. On a read-only file system, it misleadingly says "no such file or directory".
-    throw new Error(
-      `cannot write to the temporary folder ${tmpdir()}. ` +
-        `Set the environment variable ${temporaryFolderVariable} to a writable folder`,
-      {
-        cause: error,
-      },
-    );
-  }
+  inTemporaryFolder(() => mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 }));
   assertOwnedByUser(runtimeFolder);
   const mark = randomBytes(3).toString('hex');
   const path = join(runtimeFolder, `run-${process.pid}-${kernelId()}-${mark}`);
@@ -88,12 +77,29 @@ export function planRunFolder(): RunFolder {
   };
 }
 
+/** Calls `write`. If the temporary folder is at fault, throws a sentence that names it and says what to do. */
+export function inTemporaryFolder<Result>(write: () => Result): Result {
+  try {
+    return write();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EMFILE' || code === 'ENFILE') throw error;
+    const variable = `the environment variable ${temporaryFolderVariable}`;
+    // The system's message is left out. On a read-only file system, it misleadingly says "no such file or directory".
+    const sentence =
+      code === 'ENOSPC'
+        ? `the temporary folder ${tmpdir()} is full. Free some space, or set ${variable} to another folder`
+        : `cannot write to the temporary folder ${tmpdir()}. Set ${variable} to a writable folder`;
+    throw new Error(sentence, { cause: error });
+  }
+}
+
 /**
  * Creates the run folder, and returns a function that removes it. A lock keeps other paxos-tui processes from removing
  * the folder while this process is alive.
  */
 export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
-  mkdirSync(path, { mode: 0o700 });
+  inTemporaryFolder(() => mkdirSync(path, { mode: 0o700 }));
   const lock = takeLock(join(path, lockFileName));
   return async () => {
     await rm(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
@@ -127,7 +133,8 @@ export function logFolderOf(runFolder: RunFolder, { configuration, logFolder }: 
 }
 
 export function writeControlFile(runFolder: RunFolder, control: ControlFile): void {
-  writeFileSync(runFolder.controlFilePath, `${JSON.stringify(control)}\n`, { mode: 0o600, flag: 'wx' });
+  const text = `${JSON.stringify(control)}\n`;
+  inTemporaryFolder(() => writeFileSync(runFolder.controlFilePath, text, { mode: 0o600, flag: 'wx' }));
 }
 
 /** Returns the control file of the run that listens on this port, or null if none is found or readable. */
