@@ -11,6 +11,9 @@ if (process.platform === 'darwin') process.env.TMPDIR = '/private/tmp';
 // React as in the built program: its development build takes twice as long to draw.
 process.env.NODE_ENV = 'production';
 
+// Suggested commands read as in an installation, wherever the clone lies.
+process.env.PAXOS_TUI_COMMAND = 'paxos-tui';
+
 // Every program that a test starts has a seed. `test:long` tries new ones.
 if (process.env.PAXOS_TUI_LONG === undefined) process.env.PAXOS_SEED ??= '1';
 

@@ -16,6 +16,7 @@ const sources = [
   'presets',
   'build.mjs',
   'scripts/licences.mjs',
+  'scripts/node-version.mjs',
   'package.json',
   'package-lock.json',
   'tsconfig.json',
@@ -49,12 +50,15 @@ export function isBuilt() {
   return existsSync(builtList) && readFileSync(builtList, 'utf8') === listFiles([...sources, ...products]);
 }
 
+/** @returns {string} A text that changes whenever a source does. */
+export const listSources = () => listFiles(sources);
+
 /**
  * Call this before a build, and its result afterwards. A source that is edited in between then counts as not built.
  * @returns {() => void}
  */
 export function beginBuild() {
-  const before = listFiles(sources);
+  const before = listSources();
   return () => {
     mkdirSync(path.dirname(builtList), { recursive: true });
     writeFileSync(builtList, before + listFiles(products));

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, realpathSync, unlinkSync, writeFileSync } from '
 import path from 'node:path';
 import { isBuilt, isInstalled } from './clone-state.mjs';
 import { install } from './make-ready.mjs';
+import { exitIfNodeIsUnsupported } from './node-version.mjs';
 
 const { npm_config_global: isGlobal, npm_config_global_prefix: prefix, _PACOTE_NO_PREPARE_: fromGit } = process.env;
 const { npm_command: command, npm_config_local_prefix: userFolder } = process.env;
@@ -13,6 +14,7 @@ const { npm_command: command, npm_config_local_prefix: userFolder } = process.en
 if (command === 'exec' && isThisFolder(userFolder)) {
   if (!(isInstalled({ tools: false }) && isBuilt())) leaveWorkToStart();
 } else {
+  exitIfNodeIsUnsupported();
   if (!existsSync('node_modules/esbuild')) await install({ tools: false });
   if (isGlobal === 'true' && fromGit !== undefined && prefix !== undefined) replaceGlobalLink(prefix);
   await import('../build.mjs');

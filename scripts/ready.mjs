@@ -1,4 +1,6 @@
 /** The first step of `npm test` and the other scripts of package.json: `ready.mjs [--no-tools] [--no-build]`. */
-import { makeReady } from './make-ready.mjs';
+import { exitIfNodeIsUnsupported } from './node-version.mjs';
 
-await makeReady({ tools: !process.argv.includes('--no-tools'), build: !process.argv.includes('--no-build') });
+exitIfNodeIsUnsupported();
+const needs = { tools: !process.argv.includes('--no-tools'), build: !process.argv.includes('--no-build') };
+void import('./make-ready.mjs').then(({ makeReady }) => makeReady(needs));

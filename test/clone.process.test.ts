@@ -1,13 +1,35 @@
 /** The scripts that make a clone ready, around a small project with a stand-in for npm. The gate tries the real ones. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  symlinkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { mainPath } from './cli/program.js';
+import { until } from './waiting.js';
 
 const lock = (version: string): string =>
-  JSON.stringify({ packages: { '': {}, 'node_modules/a': { version }, 'node_modules/b': { optional: true } } });
+  JSON.stringify({
+    packages: {
+      '': {},
+      'node_modules/a': { version },
+      'node_modules/b': { optional: true },
+      'node_modules/tool': { dev: true },
+    },
+  });
 const npm = `#!/bin/sh
+rm -rf node_modules/tool
+case "$*" in *--include=dev*) mkdir -p node_modules/tool && echo {} >node_modules/tool/package.json ;; esac
 mkdir -p node_modules/a && echo {} >node_modules/a/package.json
 test "$INTERRUPT" = install && kill -INT $$
 sed 's/,"node_modules.b":{"optional":true}//' package-lock.json >node_modules/.package-lock.json
@@ -86,4 +108,60 @@ test('under npx, the work waits until npm has filled its cache, and is done once
   expect(first).toEqual({ exitCode: 0, stdout: `${clone} run3`, steps: ['installing', 'building'] });
   await prepare();
   expect(readFileSync(path.join(clone, 'dist/main.js'), 'utf8')).not.toContain('start.mjs');
+});
+
+test('a start leaves the tools out, a test adds them, and no later start removes them', async () => {
+  const hasTool = (): boolean => existsSync(path.join(clone, 'node_modules/tool'));
+  await start();
+  expect(hasTool()).toBe(false);
+  await run('scripts/ready.mjs');
+  expect(hasTool()).toBe(true);
+  expect((await start()).steps).toEqual([]);
+  write('package-lock.json', lock('1.0.10'));
+  expect((await start()).steps).toContain('installing');
+  expect(hasTool()).toBe(true);
+});
+
+test('npx builds an edited clone, though it reuses its link and skips prepare', async () => {
+  write('build.mjs', build.replace('dist/main.js', 'dist/program.js'));
+  write('dist/main.js', readFileSync(mainPath, 'utf8'));
+  symlinkSync('../dist/main.js', path.join(clone, 'bin/paxos-tui'));
+  await start();
+  const npx = () => run('bin/paxos-tui', { npm_command: 'exec' });
+  expect((await npx()).steps).toEqual([]);
+  write('src/deep/a.ts', 'x');
+  expect(await npx()).toEqual({ exitCode: 0, stdout: `${clone} run3`, steps: ['building'] });
+});
+
+test.each([
+  ['18.20.4', 'scripts/start.mjs'],
+  ['20.18.3', 'scripts/ready.mjs'],
+  ['21.7.3', 'scripts/prepare.mjs'],
+  ['22.11.0', mainPath],
+])('Node %s gets one sentence, before any work', async (version, file) => {
+  write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+  const options = { cwd: clone, reject: false, lines: true, env: { npm_command: 'install' } } as const;
+  const { exitCode, stderr } = await execa(process.execPath, ['--require', './old.cjs', file], options);
+  expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: [expect.stringContaining(`found ${version};`)] });
+});
+
+test('dev builds after each change, and outlives a build that fails', async () => {
+  await start();
+  symlinkSync(path.join(import.meta.dirname, '../node_modules/execa'), path.join(clone, 'node_modules/execa'));
+  write('build.mjs', 'process.exit(1);');
+  const dev = execa(process.execPath, ['scripts/dev.mjs'], { cwd: clone, reject: false });
+  onTestFinished(() => void dev.kill());
+  let said = '';
+  dev.stderr.on('data', (text) => {
+    said += text;
+  });
+  const says = (wanted: string) => until(() => said.includes(wanted), { wanted, seen: () => said });
+  await says('the build failed');
+  // An editor's save: the watcher must not find the file half written.
+  write('next.mjs', build);
+  renameSync(path.join(clone, 'next.mjs'), path.join(clone, 'build.mjs'));
+  await says('built in');
+  expect((await start()).steps).toEqual([]);
+  dev.kill();
+  await dev;
 });

@@ -39,6 +39,7 @@ import { installAppModule } from '../system/user-app.js';
 import { importUserModule } from '../system/user-module.js';
 import { printable } from '../views/words/printable.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
+import { withOwnCommand } from './help/with-own-command.js';
 
 /** These commands start or write shell scripts, and signal whole groups of processes. */
 const posixCommands = ['host', 'hunt', 'grade', 'course', 'course-kit'];
@@ -235,7 +236,10 @@ function createProgram(version: string): Command {
     .helpOption('-h, --help', 'print this help')
     .helpCommand(false)
     .exitOverride()
-    .configureOutput({ outputError: () => {} }); // We print errors ourselves, as one sentence.
+    .configureOutput({
+      writeOut: (page) => void process.stdout.write(withOwnCommand(page)),
+      outputError: () => {}, // We print errors ourselves, as one sentence.
+    });
 }
 
 /** A file stays its path until `loadAppOption` has loaded it. */

@@ -3,6 +3,7 @@ import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetRe
 import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
 import type { Preset } from '../schema/preset.js';
+import { ownCommand } from '../system/own-command.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 
@@ -16,7 +17,8 @@ export function applyOverrides(source: UncheckedPreset, texts: readonly string[]
     return {
       ok: false,
       reason:
-        'this preset has no replicas, so it cannot run an app. Use a preset with replicas, as in "paxos-tui replicas"',
+        'this preset has no replicas, so it cannot run an app. ' +
+        `Use a preset with replicas, as in "${ownCommand} replicas"`,
     };
   const overrides: Override[] = [];
   let data: unknown = structuredClone(source.data);

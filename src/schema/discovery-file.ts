@@ -10,6 +10,7 @@ import * as v from 'valibot';
 import { machineClockMs, machineClockName } from '../system/machine-clock.js';
 import { isOpenToOthers } from '../system/platform.js';
 import { errorReason } from '../system/system-reason.js';
+import { ownCommand } from '../system/own-command.js';
 
 export type DiscoveryRecord = {
   /** The address of the hub (the dashboard's server), with the token for viewers. */
@@ -114,7 +115,7 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
     return isDiscoveryRecord(meeting)
       ? meeting
       : `${path} is invalid. paxos-tui creates this file so that nodes can find the dashboard. ` +
-          'Remove the file and run "paxos-tui attach" again';
+          `Remove the file and run "${ownCommand} attach" again`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : `${path} cannot be read: ${errorReason(error)}`;
@@ -131,7 +132,7 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   const mode = (stat.mode & 0o777).toString(8);
   return (
     `${path} is ignored, because other users have access to it (permissions ${mode}). Remove the ${kind} and run ` +
-    '"paxos-tui attach" again'
+    `"${ownCommand} attach" again`
   );
 }
 

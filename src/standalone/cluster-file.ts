@@ -13,6 +13,7 @@ import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
 import { formatMistakes } from '../preset/shapes/problem.js';
 import { readSmallFile } from '../preset/foreign/user-text.js';
 import { standalonePreset } from './started-by-people.js';
+import { ownCommand } from '../system/own-command.js';
 
 export type StandaloneCluster = {
   readonly logSettings: LogSettings;
@@ -58,7 +59,7 @@ export async function loadStandaloneCluster(
 }
 
 const keyRequiredText =
-  'replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" and add --key FILE. ' +
+  `replicas on other hosts need a shared secret key: create one with "${ownCommand} key FILE" and add --key FILE. ` +
   'Or run all replicas on this host: write localhost or 127.0.0.1 in the config file';
 
 /**

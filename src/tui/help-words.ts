@@ -1,4 +1,5 @@
 /** The help's entries for marks, columns, messages and commands. The terms of Paxos are in views/words/glossary.ts. */
+import { ownCommand } from '../system/own-command.js';
 
 /** A line of the help. A line without keys is a heading. */
 export type HelpLine = {
@@ -193,7 +194,10 @@ export const messageHelp: readonly HelpLine[] = [
 export const programWordHelp: readonly HelpLine[] = [
   { keys: 'run', text: 'everything that happens in a cluster from its start to its end' },
   { keys: 'event', text: 'one thing that happens in a run. For example, a node receives a message, or is killed' },
-  { keys: 'preset', text: 'a ready-made cluster with its clients and faults. To list them, run "paxos-tui presets"' },
+  {
+    keys: 'preset',
+    text: `a ready-made cluster with its clients and faults. To list them, run "${ownCommand} presets"`,
+  },
   {
     keys: 'simulation',
     text: 'a run without real processes. The nodes run the same code, but the clock, network and disks are simulated',
@@ -270,7 +274,7 @@ export const programWordHelp: readonly HelpLine[] = [
   { keys: 'single-decree Paxos', text: 'basic Paxos: the nodes agree on one value, and keep no log of commands' },
   {
     keys: 'broken version',
-    text: 'Paxos with one bug that was put in on purpose. To list them, run "paxos-tui gallery"',
+    text: `Paxos with one bug that was put in on purpose. To list them, run "${ownCommand} gallery"`,
   },
   {
     keys: 'edge case',

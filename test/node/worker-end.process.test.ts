@@ -77,7 +77,11 @@ describe('a worker', () => {
     for (let round = 1; round <= 30; round++) await stand.impostor.send(visit, prepare(round));
     for (let round = 1; round <= 30; round++) await stand.impostor.hears('promise');
     worker.process.kill('SIGUSR2');
-    expect(await worker.exit).toEqual({ code: 70, signal: null, lastWords: 'a quorum of 2 met 3 acceptors\n' });
+    expect(await worker.exit).toEqual({
+      code: 70,
+      signal: null,
+      lastWords: 'a quorum of 2 met 3 acceptors (set PAXOS_TUI_STACK=1 to see where)\n',
+    });
     await visit.closed;
     expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(30);
   });

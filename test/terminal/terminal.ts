@@ -133,7 +133,7 @@ function rowsOf(emulator: InstanceType<typeof xterm.Terminal>): readonly string[
 
 /** Returns the environment of a normal user shell, without the variables that test runners and CI set. */
 function plainEnv(): { [name: string]: string } {
-  const kept = ['PATH', 'HOME', 'TMPDIR', 'XDG_RUNTIME_DIR', 'USER', 'PAXOS_SEED'];
+  const kept = ['PATH', 'HOME', 'TMPDIR', 'XDG_RUNTIME_DIR', 'USER', 'PAXOS_SEED', 'PAXOS_TUI_COMMAND'];
   // Over ssh, the program leaves this machine's clipboard alone.
   const env: { [name: string]: string } = { LANG: 'C.UTF-8', SSH_CONNECTION: 'test' };
   for (const name of kept) {

@@ -4,6 +4,7 @@
 import { isatty } from 'node:tty';
 import { isUserCodeError } from '../../paxos/user-error.js';
 import { exitCodes } from './exit-codes.js';
+import { internalErrorText } from '../../system/internal-error.js';
 import { canSendSignals } from '../../system/platform.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { printNotice } from './say.js';
@@ -39,11 +40,9 @@ const isTerminalGone = (): boolean => terminalDescriptors.some((descriptor) => !
  */
 export function exitWithError(error: unknown): never {
   if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
-  const sentence = error instanceof Error ? error.message : String(error);
   const isTheirs = isUserCodeError(error);
   process.once('exit', () => {
-    printNotice(`${isTheirs ? '' : 'internal error: '}${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
-    if (process.env.PAXOS_TUI_STACK !== undefined && error instanceof Error) process.stderr.write(`${error.stack}\n`);
+    printNotice(isTheirs ? error.message.replaceAll(/\s*\n\s*/g, ' ') : `internal error: ${internalErrorText(error)}`);
   });
   exitProcess(isTheirs ? exitCodes.badInput : exitCodes.fatalError);
 }

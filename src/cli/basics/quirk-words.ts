@@ -3,6 +3,7 @@ import { type BugName, bugNames } from '../../paxos/bugs.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import type { Preset } from '../../schema/preset.js';
 import { printNotice } from './say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export const findBug = (text: string): BugName | undefined => bugNames.find((known) => known === text);
 
@@ -13,7 +14,8 @@ export function parseBugNames(names: readonly string[]): readonly BugName[] | st
 }
 
 export const unknownBugText = (name: string): string =>
-  `there is no broken version named "${name}"${didYouMean(name, bugNames) || '; run "paxos-tui gallery" for a list'}`;
+  `there is no broken version named "${name}"` +
+  `${didYouMean(name, bugNames) || `; run "${ownCommand} gallery" for a list`}`;
 
 /** Warns the user if the run has deliberate bugs switched on. */
 export function reportBugs({ quirks = [] }: Pick<Preset, 'quirks'>): void {

@@ -1,15 +1,16 @@
 /** Says why `--steps` does not fit the rest of the command line. */
 import { resolve } from 'node:path';
 import { isProtocolFile, type RunOptions, type SimOptions } from './run-options.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export function stepsProblem(name: string | null, options: RunOptions & SimOptions): string | null {
   const { steps, seeds, seed, swarm, strokes, shrink, set, record } = options;
   if (steps === undefined) return null;
-  if (name === null) return '--steps needs a protocol file, as in "paxos-tui ./mine.mjs --steps run.ndjson"';
+  if (name === null) return `--steps needs a protocol file, as in "${ownCommand} ./mine.mjs --steps run.ndjson"`;
   if (!isProtocolFile(name))
     return (
       `--steps needs a protocol file, such as ./mine.mjs, but ${name} is none. ` +
-      'To see a recording, use "paxos-tui replay"'
+      `To see a recording, use "${ownCommand} replay"`
     );
   const [other] =
     Object.entries({ seeds, seed, swarm, strokes, shrink, set: set[0] }).find(([, value]) => value !== undefined) ?? [];

@@ -24,6 +24,7 @@ import { isProtocolFile } from '../basics/run-options.js';
 import { applyOverrides } from '../../preset/overrides.js';
 import { isPlannable, timedFaultsOf } from '../../preset/write-faults.js';
 import { createPresetClock } from '../../views/trace/preset-clock.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const fileExtensions: { readonly [what in SaveRequest['what']]: string } = {
   recording: 'ndjson',
@@ -118,7 +119,7 @@ async function savePage(
       isSaved: false,
       text:
         `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). ` +
-        `Save it with :record. To export the part that fits, run "paxos-tui export" with ${page.fittingPart}.`,
+        `Save it with :record. To export the part that fits, run "${ownCommand} export" with ${page.fittingPart}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });

@@ -4,6 +4,8 @@ import { maxOf } from '../../collections/long-lists.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { mainPresets } from '../basics/main-presets.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
+import { withOwnCommand } from './with-own-command.js';
 
 const referenceText = `
 Examples:
@@ -43,14 +45,14 @@ export function addHelpCommand(program: Command, setExitCode: (code: number) => 
       if (name === undefined) program.outputHelp();
       else if (command !== undefined) command.outputHelp();
       else if (name === 'all' || mainPresets.some((preset) => preset.name === name)) {
-        process.stdout.write(`${referencePage()}${referenceText}`);
+        process.stdout.write(withOwnCommand(`${referencePage()}${referenceText}`));
         for (const each of name === 'all' ? visibleCommandsOf(program) : []) {
           process.stdout.write(`\n${'-'.repeat(80)}\n`);
           each.outputHelp();
         }
       } else {
         const guess = didYouMean(name, ['all', ...program.commands.map((each) => each.name())]);
-        setExitCode(exitWithUsageError(`there is no command ${name}${guess || '; "paxos-tui help" lists them'}`));
+        setExitCode(exitWithUsageError(`there is no command ${name}${guess || `; "${ownCommand} help" lists them`}`));
       }
     });
 }
@@ -59,8 +61,11 @@ const visibleCommandsOf = (program: Command): Command[] => program.createHelp().
 
 /** With the next prompt, this fills a terminal of 24 rows. */
 function firstScreen(program: Command): string {
+  const leftWidth = Math.max(24, `${ownCommand} PRESET|FILE `.length);
   const rows = (heading: string, pairs: readonly (readonly [string, string])[]): string =>
-    pairs.map(([left, right], at) => `${(at === 0 ? heading : '').padEnd(10)}${left.padEnd(24)}${right}`).join('\n');
+    pairs
+      .map(([left, right], at) => `${(at === 0 ? heading : '').padEnd(10)}${left.padEnd(leftWidth)}${right}`)
+      .join('\n');
   const commands = visibleCommandsOf(program);
   const groups = [...new Set(commands.map((command) => command.helpGroup()))];
   const groupWidth = maxOf(groups.map(({ length }) => length));
@@ -68,9 +73,9 @@ function firstScreen(program: Command): string {
   return `Run a real Paxos cluster, break it, and see why it stays safe.
 
 ${rows('Usage:', [
-  ['paxos-tui', 'open the home screen'],
-  ['paxos-tui tour', 'learn Paxos in ten minutes, with small tasks'],
-  ['paxos-tui PRESET|FILE', 'run a cluster'],
+  [ownCommand, 'open the home screen'],
+  [`${ownCommand} tour`, 'learn Paxos in ten minutes, with small tasks'],
+  [`${ownCommand} PRESET|FILE`, 'run a cluster'],
 ])}
 ${rows(
   'Presets:',

@@ -19,6 +19,7 @@ import { printable } from '../../views/words/printable.js';
 import { notCheckedReason, violatedText } from './verdict-lines.js';
 import type { Protocol } from '../../protocols/layouts.js';
 import type { TextOf } from '../../paxos/encoding/value-bytes.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
@@ -136,8 +137,8 @@ export function checkReportLines(report: CheckReport, textOf: TextOf): readonly 
 function seeItLines(file: string): readonly string[] {
   const page = `${basename(file).replace(/\.\w+$/, '')}.html`;
   return [
-    `see the violation in the dashboard: paxos-tui ${shellQuoted(['replay', file, '--evidence'])}`,
-    `see the violation in a browser: paxos-tui ${shellQuoted(['export', file, '--as', 'html', '--out', page])}`,
+    `see the violation in the dashboard: ${ownCommand} ${shellQuoted(['replay', file, '--evidence'])}`,
+    `see the violation in a browser: ${ownCommand} ${shellQuoted(['export', file, '--as', 'html', '--out', page])}`,
   ];
 }
 

@@ -4,6 +4,7 @@ import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const helpText = `
 Each question comes with an answer and an example run. The run shows one or more
@@ -40,7 +41,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
         setExitCode(
           exitWithUsageError(
             number === null
-              ? '--without-rule needs the number of a question, as in "paxos-tui ask 45 --without-rule"'
+              ? `--without-rule needs the number of a question, as in "${ownCommand} ask 45 --without-rule"`
               : `--without-rule ${withoutRule}: expected the number of a rule, such as 1`,
           ),
         );

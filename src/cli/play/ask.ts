@@ -10,6 +10,7 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { readQuestions } from '../scenarios/play-source.js';
 import { listShippedScenarios } from '../scenarios/shipped-scenarios.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** Maximum number of printed answers. The best ones are printed first. */
 const answersMax = 3;
@@ -21,7 +22,7 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => `"${topic}"`))]);
     return exitWithUsageError(
-      `no question matches "${typed}"; run "paxos-tui ask" to list all questions\n` +
+      `no question matches "${typed}"; run "${ownCommand} ask" to list all questions\n` +
         `try a word from one of these topics: ${topics}`,
     );
   }
@@ -51,7 +52,7 @@ type Answer = Pick<Question, 'topic' | 'question' | 'answer' | 'words'> & {
 const scenarioWeight = 0.4;
 
 async function otherAnswers({ scenariosFolder }: Installation): Promise<readonly Answer[]> {
-  const seeIt = (scenario: string): string => `To see it, run "paxos-tui play ${scenario}".`;
+  const seeIt = (scenario: string): string => `To see it, run "${ownCommand} play ${scenario}".`;
   const terms = glossary.map((term) => ({
     ...questionAbout(term),
     ...(term.scenario === undefined ? {} : { answer: `${term.text} ${seeIt(term.scenario)}` }),

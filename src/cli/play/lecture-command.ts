@@ -7,6 +7,7 @@ import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const helpText = `
 A lecture is a text file that lists steps. Each step plays a simulated run up to
@@ -66,7 +67,9 @@ export function addLectureCommand(
       const options = program.opts<RunOptions>();
       const isWriting = own.figures !== undefined || own.handout !== undefined;
       if (name === undefined && isWriting)
-        setExitCode(exitWithUsageError('name the lecture that you want to export; run "paxos-tui lecture" for a list'));
+        setExitCode(
+          exitWithUsageError(`name the lecture that you want to export; run "${ownCommand} lecture" for a list`),
+        );
       else if (name === undefined) setExitCode(await printLectures(installation, options.json === true));
       else if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
       else {
@@ -89,7 +92,7 @@ async function printLectures(installation: Installation, isJson: boolean): Promi
     : [
         ...lectures.map(({ name, title }) => `${name.padEnd(width)}  ${title}`),
         '',
-        'To show one, run "paxos-tui lecture NAME".',
+        `To show one, run "${ownCommand} lecture NAME".`,
       ];
   process.stdout.write(`${lines.join('\n')}\n`);
   return exitCodes.success;

@@ -28,6 +28,7 @@ import { getOrAdd } from '../../collections/update.js';
 import { explainCommand } from './step-sentences.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type PlayOptions = RunOptions &
   FreePlayOptions & { readonly print?: true; readonly as?: 'html'; readonly out?: string };
@@ -48,7 +49,7 @@ export async function playByHand(
   if (options.out !== undefined && options.as === undefined) return exitWithUsageError('--out needs --as html');
   if (name === null && prints && options.as === undefined) {
     const why = options.print === true ? '--print needs a scenario' : 'playing by hand needs a terminal';
-    return exitWithUsageError(`${why}; try "paxos-tui play case-1 --print"`);
+    return exitWithUsageError(`${why}; try "${ownCommand} play case-1 --print"`);
   }
   const source =
     name === null ? createFreePlayScript(options) : await loadScenarioScript(name, installation.scenariosFolder);
@@ -75,7 +76,8 @@ async function playProtocolFile(file: string, options: PlayOptions, installation
     return exitWithUsageError(printable(`cannot use ${given} with a protocol file: ${file} defines its own nodes`));
   if (options.as !== undefined || options.out !== undefined)
     return exitWithUsageError(
-      'a web page cannot run a protocol file. Save a run with --record, and give it to "paxos-tui export --as html"',
+      'a web page cannot run a protocol file. ' +
+        `Save a run with --record, and give it to "${ownCommand} export --as html"`,
     );
   const printed = options.print === true ? ({ headless: true } as const) : {};
   return runPreset(file, { ...options, ...printed, sim: true, paused: true }, installation);

@@ -4,6 +4,7 @@ import { isHeadless } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const helpText = `
 The tour is a series of small tasks: deliver messages by hand, follow a
@@ -31,7 +32,8 @@ export function addTourCommand(
       if (isHeadless(options)) {
         setExitCode(
           exitWithUsageError(
-            'the tour needs an interactive terminal; for an example in plain text, try "paxos-tui play case-1 --print"',
+            'the tour needs an interactive terminal; ' +
+              `for an example in plain text, try "${ownCommand} play case-1 --print"`,
           ),
         );
         return;

@@ -6,6 +6,7 @@ import { labNamed } from '../../protocols/labs.js';
 import type { Exploration } from '../../sim/explore/exploration.js';
 import { type ExploreOptions, unexplorableBugText } from '../../sim/explore/explorer.js';
 import { protocolOfBug } from '../../sim/gallery/broken-versions.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** What --crash and --timers may say, and what holds without them, depends on whether a file is explored. */
 export type TypedExploreOptions = Omit<ExploreOptions, 'crash' | 'timers'> & {
@@ -75,5 +76,5 @@ export function missedBugText(bug: BugName, { crash, rounds, duplicate, only, lo
     ...(log !== true && (duplicate ?? 0) === 0 ? ['with --duplicate 1'] : []),
     'with more nodes',
   ];
-  return `${missed}. Search ${wider.join(', or ')}. To see the bug, run "paxos-tui gallery ${bug}"`;
+  return `${missed}. Search ${wider.join(', or ')}. To see the bug, run "${ownCommand} gallery ${bug}"`;
 }

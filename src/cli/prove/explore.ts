@@ -34,6 +34,7 @@ import { errorReason } from '../../system/system-reason.js';
 import { Worker } from 'node:worker_threads';
 import type { StartShardMessage } from './explore-core.js';
 import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** Runs the exploration. Resolves to the exit code. */
 export async function runExploreCommand(
@@ -146,7 +147,7 @@ function violationLines(
     `the shortest run to this violation has ${formatQuantity(depth, 'step')}; the search checked ${size}`,
     ...(verdict.length === 0 ? [] : ['replaying that run gives this verdict:']),
     ...verdict.map((line) => `  ${line}`),
-    ...(writtenTo === null ? [] : [`see that run: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),
+    ...(writtenTo === null ? [] : [`see that run: ${ownCommand} ${shellQuoted(['scenario', writtenTo])}`]),
   ];
 }
 

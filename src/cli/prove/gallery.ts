@@ -15,6 +15,7 @@ import { findBug, unknownBugText } from '../basics/quirk-words.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { type DecisionReport, formatDecisionReport, indentText, reportColumns } from '../output/why-lines.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export function listGallery(options: RunOptions): number {
   if (options.json === true) {
@@ -27,7 +28,8 @@ export function listGallery(options: RunOptions): number {
   printLines([
     ...lines,
     '',
-    `${formatQuantity(allBrokenVersions.length, 'broken version')} of Paxos; run "paxos-tui gallery NAME" to see one`,
+    `${formatQuantity(allBrokenVersions.length, 'broken version')} of Paxos; ` +
+      `run "${ownCommand} gallery NAME" to see one`,
   ]);
   return exitCodes.success;
 }

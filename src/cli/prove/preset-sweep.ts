@@ -18,6 +18,7 @@ import { isSafetyViolated } from '../output/verdict-lines.js';
 import type { Sweep } from './seeds.js';
 import type { SeedTask } from './seeds-core.js';
 import { failuresShownMax } from './seeds-report-file.js';
+import { ownCommand } from '../../system/own-command.js';
 
 type Options = RunOptions & SimOptions;
 
@@ -118,5 +119,5 @@ function simCommandOf(preset: Preset, seed: number | null, options: Options): st
     ...overrides,
     ...quirks,
   ];
-  return `paxos-tui ${shellQuoted(words)}`;
+  return `${ownCommand} ${shellQuoted(words)}`;
 }

@@ -5,12 +5,13 @@ import type { Preset } from '../../schema/preset.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../sim/shrink/shrink.js';
 import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
-import { formatQuantity, formatThousands } from '../../views/words/words.js';
+import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { reportBugs } from '../basics/quirk-words.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../system/system-reason.js';
+import { ownCommand } from '../../system/own-command.js';
 
 type ShrinkOptions = {
   readonly seed: number;
@@ -52,7 +53,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   const shown =
     out === undefined
       ? `\n${text}`
-      : `the shortened run is saved in ${out}; to replay it, run: paxos-tui scenario ${out}\n`;
+      : `the shortened run is saved in ${out}; to replay it, run: ${ownCommand} scenario ${shellQuoted([out])}\n`;
   process.stdout.write(`${lines.map(printable).join('\n')}\n${printableLines(shown)}`);
   return exitCodes.propertyViolated;
 }

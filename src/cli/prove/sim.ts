@@ -41,6 +41,7 @@ import { createProgressLine } from '../output/progress-line.js';
 import { missingWorkloadOf } from '../../preset/kind.js';
 import { idleFaultWarnings } from '../../views/trace/idle-faults.js';
 import { replacedFaultsWarning } from '../../preset/overrides.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** Runs the command. Resolves to the exit code. */
 export async function runSimCommand(
@@ -50,7 +51,7 @@ export async function runSimCommand(
 ): Promise<number> {
   if (options.merge !== undefined) return mergeReportFiles(nameOrPath, options.merge, options);
   if (nameOrPath === undefined)
-    return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
+    return exitWithUsageError(`give a preset, such as run2; run "${ownCommand} presets" for a list`);
   const problem = stepsProblem(nameOrPath, options) ?? optionsProblem(options, isProtocolFile(nameOrPath));
   if (problem !== null) return exitWithUsageError(problem);
   if (isProtocolFile(nameOrPath)) return simulateProtocolFile(protocolPathOf(nameOrPath, installation), options);
@@ -123,7 +124,10 @@ function optionsProblem(options: SimCommandOptions, isOwnProtocol: boolean): str
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
   if (swarm === true && strokes === true)
-    return '--swarm and --strokes are two different kinds of random test; give only one (see "paxos-tui sim --help")';
+    return (
+      '--swarm and --strokes are two different kinds of random test; ' +
+      `give only one (see "${ownCommand} sim --help")`
+    );
   if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
   if (out !== undefined && shrink === undefined && (!isOwnProtocol || seeds === undefined))
     return '--out needs --shrink';
@@ -203,7 +207,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '';
   if (isAsInDashboard && options.json !== true && process.stdout.isTTY) {
     const words = shellQuoted([preset.name, '--sim', '--pace', 'full', '--seed', String(seed)]);
-    process.stdout.write(`${`see it in the dashboard: paxos-tui ${words} ${changes}`.trimEnd()}\n`);
+    process.stdout.write(`${`see it in the dashboard: ${ownCommand} ${words} ${changes}`.trimEnd()}\n`);
   }
   return exitCodeWithRecording(recordingProblem, exitCodeOf(trial.verdict, result));
 }

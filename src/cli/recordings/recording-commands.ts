@@ -20,7 +20,7 @@ Examples:
   paxos-tui replay run3.ndjson
 
 Exit codes:
-  the same as for the recorded run, see paxos-tui --help
+  the same as for the recorded run, see "paxos-tui --help"
 `;
 
 const checkHelpText = `

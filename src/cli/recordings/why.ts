@@ -15,6 +15,7 @@ import { exitCodes } from '../basics/exit-codes.js';
 import { readWithProgress } from '../output/read-with-progress.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { type DecisionReport, formatDecisionReport, reportColumns } from '../output/why-lines.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export async function runWhyCommand(file: string, decreeText: string | null, isJson: boolean): Promise<number> {
   const asked = decreeText === null ? null : parseDecree(decreeText);
@@ -62,7 +63,7 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return (
       ': paxos-tui cannot explain the decisions of your own programs. ' +
-      'To check the answers that your programs gave to the clients, use "paxos-tui check"'
+      `To check the answers that your programs gave to the clients, use "${ownCommand} check"`
     );
   }
   if (protocolChecksOf(preset.configuration).certificates === undefined)

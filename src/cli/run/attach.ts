@@ -9,6 +9,7 @@ import type { Session } from '../../schema/session.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { type SessionWatch, type WatchContext, watchSession } from '../output/watch.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /**
  * Attaches to the cluster that this user has started. If several are running, opens the home screen, which lists them.
@@ -16,11 +17,12 @@ import { type SessionWatch, type WatchContext, watchSession } from '../output/wa
 export async function attachToOwnCluster(options: RunOptions, installation: Installation): Promise<number> {
   const clusters = await findRunningClusters();
   const [only] = clusters;
-  if (only === undefined) return exitWithUsageError('you have no running cluster; start one with "paxos-tui PRESET"');
+  if (only === undefined)
+    return exitWithUsageError(`you have no running cluster; start one with "${ownCommand} PRESET"`);
   if (clusters.length === 1) return attachToUrl(only.url, options, installation);
   if (isHeadless(options)) {
     return exitWithUsageError(
-      `you have ${clusters.length} running clusters; run "paxos-tui attach" with one of these addresses: ` +
+      `you have ${clusters.length} running clusters; run "${ownCommand} attach" with one of these addresses: ` +
         clusters.map(({ url }) => url).join(' '),
     );
   }

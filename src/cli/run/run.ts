@@ -5,6 +5,7 @@ import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { stepsProblem } from '../basics/steps-problem.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** Runs a preset, or opens the home screen if `nameOrPath` is null. Resolves to the exit code. */
 export async function runPreset(
@@ -16,7 +17,7 @@ export async function runPreset(
   if (problem !== null) return exitWithUsageError(problem);
   const headless = isHeadless(options);
   if (headless && nameOrPath === null) {
-    return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
+    return exitWithUsageError(`give a preset, such as run2; run "${ownCommand} presets" for a list`);
   }
   if (options.sim === true && options.set.some((override) => override.startsWith('seed='))) {
     return exitWithUsageError('in a simulation, use --seed instead of --set seed');

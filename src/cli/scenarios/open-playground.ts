@@ -33,6 +33,7 @@ import { replayBrokenVersion } from './broken-version.js';
 import { locateScenario } from './shipped-scenarios.js';
 import { readLecture } from './lecture.js';
 import { createFreePlayScript, isPlayable, loadScenarioScript, readQuestions } from './play-source.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** Opens a playground. `scenario` is null for free play. */
 export async function openPlayground(scenario: string | null, installation: Installation): Promise<OpenTargetResult> {
@@ -123,7 +124,7 @@ export async function openQuestion(
   const questions = await readQuestions(installation);
   const question = questions[number - 1];
   if (question === undefined)
-    return { ok: false, reason: `there is no question ${number}; run "paxos-tui ask" for a list` };
+    return { ok: false, reason: `there is no question ${number}; run "${ownCommand} ask" for a list` };
   const { answer, rules } = question;
   const rule = rules[Math.max(0, withoutRule - 1)];
   if (rule === undefined)

@@ -11,6 +11,7 @@ import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
 import { formatList } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from './shipped-scenarios.js';
+import { withOwnCommand } from '../help/with-own-command.js';
 
 export type PlayScriptResult =
   | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
@@ -116,4 +117,4 @@ export function givenOptionNames({ acceptors, proposers, names }: FreePlayOption
 export const readQuestions = async ({
   questionsFile,
 }: Pick<Installation, 'questionsFile'>): Promise<readonly Question[]> =>
-  parseQuestions(await readFile(questionsFile, 'utf8'));
+  parseQuestions(withOwnCommand(await readFile(questionsFile, 'utf8')));

@@ -8,6 +8,7 @@ import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/shapes/problem.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { ownCommand } from '../../system/own-command.js';
 
 type ShippedScenario = {
   /** Name of the folder that contains the scenario. */
@@ -73,7 +74,7 @@ export async function unknownScenarioText(nameOrPath: string, folder: string): P
   if (/[./\\]/.test(nameOrPath)) return null;
   const names = (await listShippedScenarios(folder)).map(({ name }) => name);
   const guess = didYouMean(nameOrPath, names);
-  return `there is no scenario ${nameOrPath}${guess === '' ? '; run "paxos-tui scenario" for a list' : guess}`;
+  return `there is no scenario ${nameOrPath}${guess === '' ? `; run "${ownCommand} scenario" for a list` : guess}`;
 }
 
 export async function printShippedScenarios(folder: string, isJson: boolean): Promise<number> {

@@ -1,6 +1,7 @@
 /** A program that passes a run without faults may still be wrong, so this file suggests a harder test. */
 import type { HostedRunPlan } from '../hosted.js';
 import { shellQuoted } from '../../views/words/words.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type SeenFaults = {
   /** Whether there was a partition, a pause or a restart. */
@@ -48,7 +49,7 @@ export function harderTestLines(
     ...(nemesis.length > 0 ? [`--nemesis had no effect: ${why}`] : []),
     ...(rules.length > 0 && !hadDelays ? [noDelays] : []),
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
-    `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
+    `  ${ownCommand} ${shellQuoted([...kept, ...[...added].flat(), ...words.slice(end)])}`,
     ...(faults.includes('kill')
       ? ['that test kills and restarts nodes, so your program must save on disk any state that it needs']
       : []),

@@ -20,6 +20,7 @@ import { exitWithUsageError } from '../../cli/basics/say.js';
 import { drawSeed } from '../../system/seed.js';
 import { harderTestLines, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type HostOptions = {
   readonly bin: string | null;
@@ -75,7 +76,7 @@ export async function runHostCommand(
 export function createHostPlan(own: HostOptions, options: RunOptions): HostedRunPlan | string {
   const { bin, cwd, nodes, concurrency } = own;
   const nodeCount = nodes?.length ?? own.nodeCount;
-  if (bin === null) return 'missing --bin: give the program to run as a node; see paxos-tui host --help';
+  if (bin === null) return `missing --bin: give the program to run as a node; see ${ownCommand} host --help`;
   const isPath = bin.includes('/') || statSync(bin, { throwIfNoEntry: false })?.isFile() === true;
   const command = isPath ? resolve(bin) : bin;
   const problem = isPath ? programFileProblem(bin, command) : null;

@@ -29,6 +29,7 @@ import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { otherValue, parseWords, quoteWord, createLogClient, stepLogClient } from '../../protocols/log/core/service.js';
 import { defaultLogSettings } from '../../paxos/settings/log-settings.js';
 import { drawSeed } from '../../system/seed.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type HostedNodeOptions = {
   /**
@@ -255,7 +256,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   const program = path.isAbsolute(file) ? file : `./${path.normalize(file)}`;
   process.stdout.write(
     `wrote the script ${file}, which starts a node. To test it as a key-value store, run: ` +
-      `npx paxos-tui host --bin ${shellQuoted([program])} -w lin-kv\n`,
+      `${ownCommand} host --bin ${shellQuoted([program])} -w lin-kv\n`,
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(

@@ -23,6 +23,7 @@ import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { createHostPlan } from './host.js';
+import { ownCommand } from '../../system/own-command.js';
 
 export type HuntCommandOptions = {
   readonly bin: string;
@@ -93,7 +94,7 @@ async function search(
     return exitCodes.notInTime;
   }
   if (habits.fulfilledRequests === 0 && habits.failed === null) {
-    printNotice(`no request succeeded, even without faults; to see why, run "paxos-tui host ${programWords(own)}"`);
+    printNotice(`no request succeeded, even without faults; to see why, run "${ownCommand} host ${programWords(own)}"`);
     printNotice(
       `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
     );
@@ -186,7 +187,7 @@ function reportFailure(
   scheduleCount: number,
 ): number {
   const file = own.out ?? `hunt-${seed}.txt`;
-  const command = `paxos-tui hunt ${programWords({ ...own, replay: file })}`;
+  const command = `${ownCommand} hunt ${programWords({ ...own, replay: file })}`;
   const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
@@ -229,7 +230,7 @@ async function repeat(
 function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, code: number): number {
   if (record === undefined) return code;
   const problem = writeRecording(record, recording);
-  if (problem === null) printNotice(`to see the run step by step: paxos-tui replay ${shellQuoted([record])}`);
+  if (problem === null) printNotice(`to see the run step by step: ${ownCommand} replay ${shellQuoted([record])}`);
   return exitCodeWithRecording(problem, code);
 }
 

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type ConsistencyModel, consistencyModels, nodeCountMax } from '../../schema/hosted-settings.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const noLogin = 'all nodes run on this machine, so there is no login';
 
@@ -55,7 +56,7 @@ export function addServeCommand(program: Command, setExitCode: (code: number) =>
     .action(() => {
       const advice =
         'there is no server of results: add "--record run.ndjson" to the test, and then open the run with ' +
-        '"paxos-tui replay run.ndjson", or make a web page with "paxos-tui export run.ndjson --as html"';
+        `"${ownCommand} replay run.ndjson", or make a web page with "${ownCommand} export run.ndjson --as html"`;
       setExitCode(exitWithUsageError(advice));
     });
 }

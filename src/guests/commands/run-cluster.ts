@@ -22,6 +22,7 @@ import { type SessionWatch, watchSession } from '../../cli/output/watch.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import type { SeenFaults } from './harder-test.js';
 import { protocolOf } from '../../protocols/layouts.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** We stop waiting for the checker once it has received no new record for this long. */
 const judgeIdleTimeoutMs = 2_000;
@@ -73,7 +74,7 @@ async function showCluster(cluster: HostedCluster, options: RunOptions, installa
 }
 
 const violationNotice = (path: string): string =>
-  `a property was violated; to see the recording, run: paxos-tui replay ${shellQuoted([path])}`;
+  `a property was violated; to see the recording, run: ${ownCommand} replay ${shellQuoted([path])}`;
 
 async function judgeCluster(
   cluster: HostedCluster,

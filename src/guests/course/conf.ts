@@ -103,13 +103,3 @@ function jsonConfWithAddresses(conf: string | null, { group, ports }: GroupAddre
   const number = 'n' in known ? { n: String(acceptorsMax) } : {};
   return `${JSON.stringify({ ...known, ...number, ...Object.fromEntries(roles) }, null, 2)}\n`;
 }
-
-/** Whether the text is a JSON object with an address for each role. */
-export function isJsonConf(text: string): boolean {
-  try {
-    const conf: unknown = JSON.parse(text);
-    return typeof conf === 'object' && conf !== null && groupNames.every((name) => name in conf);
-  } catch {
-    return false;
-  }
-}

@@ -22,13 +22,14 @@ import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted.
 import {
   defaultConf,
   fixedConfPath,
-  isJsonConf,
   missingRoles,
   pythonConventions,
   pythonMainPath,
   shellScriptConventions,
 } from './conf.js';
 import type { CoursePlan } from './plan.js';
+import { ownCommand } from '../../system/own-command.js';
+import { isJsonConf } from '../../preset/foreign/paxos-conf.js';
 
 type CourseFolder = Pick<CoursePlan, 'name' | 'folder' | 'conventions' | 'remarks'>;
 
@@ -52,7 +53,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   if (!stats.isDirectory())
     return failureResult(
       `${folder}: expected a folder with scripts such as acceptor.sh, found a file. ` +
-        'To test a single program, use "paxos-tui host --bin" or "paxos-tui grade -w"',
+        `To test a single program, use "${ownCommand} host --bin" or "${ownCommand} grade -w"`,
     );
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;

@@ -5,8 +5,9 @@
 import { shellQuoted } from '../../views/words/words.js';
 import { parseReplicaLine } from './config-file.js';
 import { presetOfCourseScript } from './other-commands.js';
-import { isPaxosConf } from './paxos-conf.js';
+import { isJsonConf, isPaxosConf } from './paxos-conf.js';
 import { fileAndLine } from '../shapes/problem.js';
+import { ownCommand } from '../../system/own-command.js';
 
 type FileKind = 'yaml' | 'run script' | 'hosts' | 'config' | 'groups';
 
@@ -17,7 +18,7 @@ export const hasPresetExtension = (file: string): boolean => /\.(?:ya?ml|json)$/
 
 /** Recognises a file by its content and its name. */
 export function recogniseFile(file: string, text: string): RecognisedFile {
-  const stranger = unsupportedFileReason(file, text);
+  const stranger = unsupportedFileReason(file, text) ?? pythonCourseReason(file, text);
   if (stranger !== null) return { kind: 'other', reason: stranger };
   if (hasPresetExtension(file)) return { kind: 'yaml' };
   const kind = fileKindByContent(text);
@@ -35,11 +36,11 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
-    groups: `lists multicast addresses. To start a node that uses them, run: paxos-tui course acceptor 1 ${name}`,
-    hosts: `lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
-    yaml: `is a preset. To start its whole cluster, run: paxos-tui ${name}`,
-    'run script': `is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
+    config: `lists the addresses of replicas. To start a replica, run: ${ownCommand} replica --id 0 --config ${name}`,
+    groups: `lists multicast addresses. To start a node that uses them, run: ${ownCommand} course acceptor 1 ${name}`,
+    hosts: `lists the nodes of a whole cluster. To start them all, run: ${ownCommand} ${name}`,
+    yaml: `is a preset. To start its whole cluster, run: ${ownCommand} ${name}`,
+    'run script': `is a shell script that starts a cluster. To start that cluster, run: ${ownCommand} ${name}`,
   };
   return `${file}: wrong kind of file for this command. The file ${what[kind]}`;
 }
@@ -58,7 +59,7 @@ const libPaxosConfigPattern = /^[ \t]*(?:replica|acceptor|proposer|a|p)[ \t]+\d+
 /** Says which command opens the file, if its text begins like a recording. Otherwise returns null. */
 export const recordingAdvice = (file: string, text: string): string | null =>
   /^\s*\{[^\n]*"kind"\s*:\s*"run"/.test(text)
-    ? `this is a recording; open it with "paxos-tui replay ${shellQuoted([file])}"`
+    ? `this is a recording; open it with "${ownCommand} replay ${shellQuoted([file])}"`
     : null;
 
 /**
@@ -71,8 +72,8 @@ function unsupportedFileReason(file: string, text: string): string | null {
   if (advice !== null) return `${file}: ${advice}`;
   if (/^(?:[ \t]*(?:#.*|format \d+)?\n)*cluster\s/.test(text)) {
     return (
-      `${file}: this file is a scenario (a list of steps). Run it with "paxos-tui scenario ${name}", ` +
-      `or step through it with "paxos-tui play ${name}"`
+      `${file}: this file is a scenario (a list of steps). Run it with "${ownCommand} scenario ${name}", ` +
+      `or step through it with "${ownCommand} play ${name}"`
     );
   }
   const replica = libPaxosConfigPattern.exec(text);
@@ -102,19 +103,19 @@ const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \
 /** Returns an error text with advice if the file is Python code or a notebook. Returns null for other files. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file))
-    return `${file}: paxos-tui cannot open Jupyter notebooks. To try out Paxos step by step, run "paxos-tui play"`;
+    return `${file}: paxos-tui cannot open Jupyter notebooks. To try out Paxos step by step, run "${ownCommand} play"`;
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
   const name = /[^\\/]*$/.exec(file)?.[0] ?? '';
   const advice = {
-    'condriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
-    'clidriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
-    'driver.py': 'Give paxos-tui the config file with the list of replicas instead, as in "paxos-tui config.txt"',
-    'manual_replica.py': 'To start a replica, run "paxos-tui replica --id 0 --config config.txt"',
-    'manual_client.py': 'To start a client, run "paxos-tui client --config config.txt"',
+    'condriver.py': `Give paxos-tui the shell script that starts this program, as in "${ownCommand} run.sh"`,
+    'clidriver.py': `Give paxos-tui the shell script that starts this program, as in "${ownCommand} run.sh"`,
+    'driver.py': `Give paxos-tui the config file with the list of replicas instead, as in "${ownCommand} config.txt"`,
+    'manual_replica.py': `To start a replica, run "${ownCommand} replica --id 0 --config config.txt"`,
+    'manual_client.py': `To start a client, run "${ownCommand} client --config config.txt"`,
   }[name];
   const other =
     'If the program reads and prints messages as lines of JSON, ' +
-    `test it with "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
+    `test it with "${ownCommand} host --bin ${shellQuoted([file])} -w echo"`;
   return `${file}: expected a file that describes a cluster, found a Python program. ${advice ?? other}`;
 }
 
@@ -134,10 +135,21 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
     `${file}: paxos-tui cannot open this script, but you can run the script with bash`,
-    'to prepare, run "paxos-tui course-kit paxos". This creates the node programs in the folder "paxos"',
+    `to prepare, run "${ownCommand} course-kit paxos". This creates the node programs in the folder "paxos"`,
     `to start the script, run "bash ${shellQuoted([file])} paxos 100". ` +
       "The course's scripts take that folder and a count of values",
     'for a preset of this course, which takes neither nodes nor loss from your script, ' +
-      `run "paxos-tui ${presetOfCourseScript(file)}"`,
+      `run "${ownCommand} ${presetOfCourseScript(file)}"`,
   ].join('\n');
+}
+
+/** The course's 2025 edition starts each node as `main.py -r ROLE`, and keeps the groups' addresses in JSON. */
+function pythonCourseReason(file: string, text: string): string | null {
+  const isScript = /\.sh$/i.test(file) || text.startsWith('#!');
+  const startsRoles = isScript && /main\.py\b.*\s(?:-r|--role)\b/.test(text) && !text.includes('hosts.txt');
+  if (!startsRoles && !isJsonConf(text)) return null;
+  return (
+    `${file}: this file belongs to your own atomic broadcast; test that with "${ownCommand} host --course FOLDER", ` +
+    `where FOLDER contains src/main.py, or watch the built-in one with "${ownCommand} multicast"`
+  );
 }

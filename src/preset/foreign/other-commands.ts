@@ -1,6 +1,7 @@
 /** Recognises the command lines of the systems whose files we read (docs/cluster-files.md), and names ours instead. */
 import { pushAll } from '../../collections/long-lists.js';
 import { shellQuoted } from '../../views/words/words.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** The test scripts of the multicast course: our preset for each, and the options that `host --course` needs for it. */
 const courseScripts: ReadonlyMap<string, { readonly preset: string; readonly options: readonly string[] | null }> =
@@ -39,9 +40,9 @@ const driverOptions: ReadonlyMap<string, { readonly example: string; ours(value:
 /** Returns one sentence with our command for `words`, or null if they are not another system's command line. */
 export function otherSystemAdvice(words: readonly string[]): string | null {
   const [, seed] = /^(?:multi_paxos )?(\d+)$/.exec(words.join(' ')) ?? [];
-  if (seed !== undefined) return `to simulate with the seed ${seed}, run: paxos-tui sim simulation --seed ${seed}`;
+  if (seed !== undefined) return `to simulate with the seed ${seed}, run: ${ownCommand} sim simulation --seed ${seed}`;
   const ours = ourWordsFor(words);
-  return ours === null ? null : `instead of "${words.join(' ')}", run: paxos-tui ${shellQuoted(ours)}`;
+  return ours === null ? null : `instead of "${words.join(' ')}", run: ${ownCommand} ${shellQuoted(ours)}`;
 }
 
 function ourWordsFor(words: readonly string[]): readonly string[] | null {

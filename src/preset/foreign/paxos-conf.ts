@@ -169,3 +169,13 @@ const invalidLine = ({ lineNumber }: ConfLine, reason: string): PaxosConfResult 
   ok: false,
   mistakes: [{ lineNumber, reason }],
 });
+
+/** Whether the text is a JSON object with an address for each role. */
+export function isJsonConf(text: string): boolean {
+  try {
+    const conf: unknown = JSON.parse(text);
+    return typeof conf === 'object' && conf !== null && groupNames.every((name) => name in conf);
+  } catch {
+    return false;
+  }
+}

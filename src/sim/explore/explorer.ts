@@ -6,6 +6,7 @@ import type { PropertyName } from '../../checker/verdict/verdict.js';
 import type { BugName } from '../../paxos/bugs.js';
 import type { Counterexample } from './counterexample.js';
 import type { SearchResult, StateSpace } from './search.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** `Bounds` keep the state space finite. They are plain data, so that they can be sent to worker threads. */
 export type Explorer<Bounds extends object = object> = {
@@ -57,6 +58,6 @@ export const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wip
 
 export const unexplorableBugText = (bug: BugName, reason: string): string =>
   `"explore" cannot find the bug "${bug}". The search ${reason}. ` +
-  `To see an example of the bug, run "paxos-tui gallery ${bug}"`;
+  `To see an example of the bug, run "${ownCommand} gallery ${bug}"`;
 
 export const perfectDisksReason = 'assumes that disks are never slow and never lose data';

@@ -13,6 +13,7 @@ import { crashPointByWord } from '../../faults/grammar/node-fault-kinds.js';
 import { clusterUsage, invalidSetting } from './cluster-usage.js';
 import type { ParsedCluster } from './move.js';
 import type { ScenarioLayout } from './protocol-scenarios.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const crashUsage =
   'expected crash=NODE:WHEN:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
@@ -89,8 +90,8 @@ function parseClusterOptions(words: readonly string[]): ParseResult<ClusterOptio
       return {
         ok: false,
         reason:
-          `quirk=${value}: there is no broken version of Paxos with this name. To list the names, run "paxos-tui ` +
-          'gallery"',
+          `quirk=${value}: there is no broken version of Paxos with this name. To list the names, ` +
+          `run "${ownCommand} gallery"`,
       };
     else return invalidSetting(word, clusterUsage);
   }

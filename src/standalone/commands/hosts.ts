@@ -11,6 +11,7 @@ import { loadClusterWithKey, type LoadedCluster } from '../standalone.js';
 import { exitCodes } from '../../cli/basics/exit-codes.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import { exitWithUsageError } from '../../cli/basics/say.js';
+import { ownCommand } from '../../system/own-command.js';
 
 type DeploymentTool = 'ssh' | 'compose' | 'kubernetes';
 
@@ -33,14 +34,16 @@ export async function printDeployment(
 ): Promise<number> {
   const { key, app, print } = options;
   if (key === undefined)
-    return exitWithUsageError('a cluster on several hosts needs --key FILE; create the file with "paxos-tui key FILE"');
+    return exitWithUsageError(
+      `a cluster on several hosts needs --key FILE; create the file with "${ownCommand} key FILE"`,
+    );
   const loaded = await loadClusterWithKey(config, { toleratedFailures: null, app, skipSlot: null }, key);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const { ports, multiHostSettings } = loaded.cluster;
   if (multiHostSettings === null)
     return exitWithUsageError(
       `${config}: all replicas are on this host, but this command is for several hosts. ` +
-        'Start each replica with "paxos-tui replica" instead',
+        `Start each replica with "${ownCommand} replica" instead`,
     );
   const hosts = { hosts: multiHostSettings.hosts, ports, configFile: config, keyFile: key, app, version };
   const problem = deploymentProblems[print](hosts);

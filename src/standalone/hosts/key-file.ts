@@ -2,6 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { ownCommand } from '../../system/own-command.js';
+import { shellQuoted } from '../../views/words/words.js';
 
 const keyBytes = 32;
 
@@ -15,7 +17,7 @@ type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: fa
 export function readKeyFile(file: string): KeyResult {
   const read = readUserFile(file, fileBytesMax.key);
   if (!read.ok) {
-    const advice = read.isAbsent ? '; create it with "paxos-tui key FILE"' : '';
+    const advice = read.isAbsent ? `; create it with "${ownCommand} key FILE"` : '';
     return { ok: false, reason: `--key ${file}: ${read.reason}${advice}` };
   }
   const text = read.text.trim();
@@ -34,7 +36,8 @@ export function readKeyFile(file: string): KeyResult {
   if ((mode & 0o077) !== 0) {
     return {
       ok: false,
-      reason: `--key ${file}: other users can read this secret key; to fix this, run: chmod 600 ${file}`,
+      reason:
+        `--key ${file}: other users can read this secret key; ` + `to fix this, run: chmod 600 ${shellQuoted([file])}`,
     };
   }
   return { ok: true, key: Buffer.from(text, 'hex') };

@@ -15,6 +15,7 @@ import {
   type State,
 } from '../state/state.js';
 import type { RunFacts } from '../state/facts.js';
+import { ownCommand } from '../../system/own-command.js';
 
 const selectedPlayNodeName = (playView: PlayView, { friends }: PlayState): string =>
   friends[playView.selected.friends]?.name ?? '';
@@ -28,7 +29,10 @@ export function playInputHint(purpose: InputPurpose): string {
   if (purpose === 'propose')
     return 'Type the value to propose (a film title), and press Enter. ctrl-u clears the line; Esc cancels.';
   if (purpose === 'scenario-file')
-    return 'Type a file name. To replay your moves later, run "paxos-tui play FILE" or "paxos-tui scenario FILE".';
+    return (
+      'Type a file name. To replay your moves later, ' +
+      `run "${ownCommand} play FILE" or "${ownCommand} scenario FILE".`
+    );
   return 'Type a command, such as "deliver all prepare", "state Amy" or "home". Tab completes a word.';
 }
 

@@ -7,6 +7,7 @@ import type { TryPlan } from './tries.js';
 import { type Direction, indexAfterMove, type MoveUnit } from './list-window.js';
 import { type SearchedText, searchByWords } from '../../views/words/word-search.js';
 import { shellQuoted } from '../../views/words/words.js';
+import { ownCommand } from '../../system/own-command.js';
 
 /** The tabs of the home screen, and the sections that each lists, in display order. */
 const sectionsByTab = {
@@ -263,7 +264,7 @@ export type HomeTarget =
 
 /** The shell command that opens the same target. */
 export function shellCommandOf(destination: HomeTarget): string {
-  return `paxos-tui ${shellQuoted(shellArguments(destination))}`.trimEnd();
+  return `${ownCommand} ${shellQuoted(shellArguments(destination))}`.trimEnd();
 }
 
 /** Returns the `paxos-tui` arguments that open the target. */

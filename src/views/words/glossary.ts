@@ -2,6 +2,7 @@
  * The glossary of the terms on the screens. Each entry explains its term in one or two plain sentences, and says where
  * the term appears in the dashboard.
  */
+import { ownCommand } from '../../system/own-command.js';
 export type GlossaryTerm = {
   readonly word: string;
   readonly text: string;
@@ -248,7 +249,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
       'later read returns an older value.',
-    screenLocation: 'For a run that breaks this rule, see "paxos-tui gallery reads-unconfirmed"',
+    screenLocation: `For a run that breaks this rule, see "${ownCommand} gallery reads-unconfirmed"`,
   },
   {
     word: 'read index',

@@ -4,6 +4,7 @@ import { escapeXml } from '../../../recording/diagram/svg-element.js';
 import { printable } from '../../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../../views/words/words.js';
 import type { Attempt, GradeTest } from './attempt.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 export type Grade = {
   readonly name: string;
@@ -67,7 +68,7 @@ function formatFailures({ name, problem, results }: Grade): readonly string[] {
     ...(problem === null ? [] : [`  ${problem}`]),
     ...failed.flatMap(([test, { reason, recording }]) => [
       `  test "${test}": ${reason}`,
-      ...(recording === null ? [] : [`    paxos-tui replay ${shellQuoted([recording])}`]),
+      ...(recording === null ? [] : [`    ${ownCommand} replay ${shellQuoted([recording])}`]),
     ]),
     ...remarks.map((remark) => `  also: ${remark}`),
   ];
@@ -138,7 +139,8 @@ function junitTestCase({ name, problem, results }: Grade, test: string): string 
   const timed = `${opening} time="${result.seconds.toFixed(1)}"`;
   if (result.state === 'passed') return `${timed}/>`;
   const tag = result.state === 'failed' || result.state === 'wrong' ? 'failure' : 'error';
-  const recording = result.recording === null ? '' : escapeXml(`paxos-tui replay ${shellQuoted([result.recording])}`);
+  const recording =
+    result.recording === null ? '' : escapeXml(`${ownCommand} replay ${shellQuoted([result.recording])}`);
   const failure = `<${tag} message="${escapeXml(result.reason)}" type="${result.state}">${recording}</${tag}>`;
   return `${timed}>${failure}</testcase>`;
 }

@@ -24,6 +24,7 @@ import {
   unconfirmedText,
 } from './explore-words.js';
 import { printRun, printWarnings, type ProtocolJob, saveRun, type ShownRun, shrunkRunOf } from './protocol-report.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 /** `given` are the bounds of the command line. */
 export type FileExploreOptions = RunOptions &
@@ -95,7 +96,7 @@ function shownRunOf({ job, options }: Explored, { run, setup }: ReplayedFind): S
     ...[...timeoutsByName].flatMap(([name, count]) => ['--timers', `${name}=${count}`]),
     ...(options.timeLimit === undefined ? [] : ['--time-limit', `${options.timeLimit}`]),
   ];
-  const command = `paxos-tui ${shellQuoted(['explore', job.file, ...words])}`;
+  const command = `${ownCommand} ${shellQuoted(['explore', job.file, ...words])}`;
   return { ...shrunkRunOf(job, defaultSeed, 'strokes', run, setup), command };
 }
 

@@ -25,6 +25,7 @@ import { writeRecording } from '../../../cli/output/record-file.js';
 import { printLines, printResult } from '../../../cli/output/verdict-lines.js';
 import type { RunResult } from '../../../cli/output/watch.js';
 import { stateLines, stepLines } from './step-lines.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 /** What the command line asks for. `given` are the faults of `--set`. */
 export type ProtocolJob = {
@@ -67,7 +68,7 @@ export function shrunkRunOf(
 }
 
 export function commandOf({ file, given, options }: ProtocolJob, seed: number | null, mode: RunMode): string {
-  return `paxos-tui ${shellQuoted([
+  return `${ownCommand} ${shellQuoted([
     ...['sim', file],
     ...(seed === null ? [] : ['--seed', String(seed)]),
     ...(mode === 'plain' ? [] : [`--${mode}`]),
@@ -76,7 +77,7 @@ export function commandOf({ file, given, options }: ProtocolJob, seed: number | 
 }
 
 export const stepsCommandOf = (file: string, recording: string): string =>
-  `paxos-tui ${shellQuoted(['sim', file, '--steps', recording])}`;
+  `${ownCommand} ${shellQuoted(['sim', file, '--steps', recording])}`;
 
 /** Returns the line that tells how to check a fix, if the saved run has a failure to look for. */
 export function stepsAdvice({ file }: ProtocolJob, { run, shrunk }: ShownRun, recording: string | null): string[] {
@@ -149,7 +150,7 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
   }
   const needed = faultLines(run).map((line) => `  ${line}`);
   const replay = (file: string): string =>
-    `paxos-tui ${shellQuoted(['replay', file, ...(verdict.state === 'violated' ? ['--evidence'] : [])])}`;
+    `${ownCommand} ${shellQuoted(['replay', file, ...(verdict.state === 'violated' ? ['--evidence'] : [])])}`;
   const watch = recording === null ? `${command} --record run.ndjson; ${replay('run.ndjson')}` : replay(recording);
   printLines(
     [...(needed.length > 0 ? ['with these faults:', ...needed] : []), ...advice, `to watch this run: ${watch}`],

@@ -15,6 +15,7 @@ import {
   type ShownRun,
   stepsCommandOf,
 } from './protocol-report.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 /** Resolves to the exit code. */
 export async function simulateSteps(job: ProtocolJob, recording: string): Promise<number> {
@@ -28,7 +29,7 @@ export async function simulateSteps(job: ProtocolJob, recording: string): Promis
   printWarnings(file, run.warnings);
   const saved = saveRun(job, shown);
   printStepsAndVerdict(job, shown);
-  const watch = `to watch these steps: paxos-tui ${shellQuoted([file, '--steps', recording])}`;
+  const watch = `to watch these steps: ${ownCommand} ${shellQuoted([file, '--steps', recording])}`;
   printLines([...(options.json === true ? [] : [watch]), ...taken.notes, taken.text], options);
   return exitCodeWithRecording(saved.problem, exitCodeOfSteps(taken));
 }

@@ -2,11 +2,10 @@
 import { writeStderr } from '../../../node/process/files.js';
 import { runCourseRole } from './course.js';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
+import { internalErrorText } from '../../../system/internal-error.js';
 
 function exitWithError(error: unknown): never {
-  const sentence = error instanceof Error ? error.message : String(error);
-  writeStderr(`internal error: ${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
-  if (process.env.PAXOS_TUI_STACK !== undefined && error instanceof Error) writeStderr(error.stack ?? '');
+  writeStderr(`internal error: ${internalErrorText(error)}`);
   process.exit(exitCodes.fatalError);
 }
 

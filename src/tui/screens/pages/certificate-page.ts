@@ -8,6 +8,7 @@ import { printable } from '../../../views/words/printable.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 import { pageSizeOf } from '../../panes/layout.js';
 import { sideBySide } from '../../terminal/width.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 type CertificatePage = {
   readonly title: string;
@@ -18,9 +19,10 @@ type CertificatePage = {
 
 const missingRecordsTexts = {
   gone:
-    'The first events of this run are no longer in memory. To see the whole explanation, run "paxos-tui why FILE", ' +
+    'The first events of this run are no longer in memory. ' +
+    `To see the whole explanation, run "${ownCommand} why FILE", ` +
     'where FILE is the recording of this run.',
-  unread: 'This run is too long to search in the dashboard. Use "paxos-tui why FILE" on its recording.',
+  unread: `This run is too long to search in the dashboard. Use "${ownCommand} why FILE" on its recording.`,
 } as const;
 
 export function certificatePage(state: State, facts: RunFacts, offset: number): CertificatePage {

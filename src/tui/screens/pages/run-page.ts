@@ -3,9 +3,10 @@ import { isOnSteps, type Page, pageRow, type State } from '../../state/state.js'
 import type { RunFacts } from '../../state/facts.js';
 import { faultRows } from './node-page.js';
 import { faultsInForce } from '../../state/faults-in-force.js';
-import { formatThousands } from '../../../views/words/words.js';
+import { formatThousands, shellQuoted } from '../../../views/words/words.js';
 import { headlineOf } from '../../picture/headline.js';
 import { paces } from '../../../faults/pace.js';
+import { ownCommand } from '../../../system/own-command.js';
 
 export function runPage(state: State, facts: RunFacts): Page {
   const { cluster, mayControl, kind } = facts;
@@ -17,14 +18,15 @@ export function runPage(state: State, facts: RunFacts): Page {
       ? [
           pageRow(
             'to repeat',
-            `paxos-tui ${preset?.name ?? ''} --sim --seed ${preset?.seed ?? ''} --pace ${preset?.pace ?? ''}`,
+            `${ownCommand} ${shellQuoted([preset?.name ?? ''])} --sim ` +
+              `--seed ${preset?.seed ?? ''} --pace ${preset?.pace ?? ''}`,
           ),
         ]
       : url === null
         ? [pageRow('address', 'none: other terminals cannot connect to this run')]
         : [
             pageRow('to watch', 'run this command in another terminal (read-only):'),
-            pageRow(null, `paxos-tui attach '${url}'`),
+            pageRow(null, `${ownCommand} attach '${url}'`),
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('your access', rights), ...attach] };
   const { expect } = preset;
