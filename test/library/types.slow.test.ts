@@ -93,7 +93,7 @@ const programs = {
     const node: ProtocolNode = { request(id, _, client) { client += 1; return [{ answer: client, to: id }]; } };`,
   '0.4.0-overrides-property': `
     const silent = (Base: new () => ProtocolNode) => class extends Base { request = (): ProtocolEffect[] => []; };
-    const node: ProtocolNode = { request: (id: number, _: unknown, via = ['n0']) => [{ answer: via, to: id }] };`,
+    const node: ProtocolNode = { request: (id: number, _: unknown, via: string[] = []) => [{ answer: via, to: id }] };`,
   '0.4.0-reads-progress': `
     const stateOf = (verdict: import('paxos-tui').Verdict): string => verdict.progress.state;
     const run = simulate({ protocol: { nodes: 1, create: () => ({}) }, steps: 'run.ndjson' });
