@@ -14,7 +14,8 @@ const measuredMs = 8_000;
 /** Lets the compiler and the garbage collector finish what the start left them. */
 const settleMs = 4_000;
 const keysPerRun = 100;
-const aims = { cpuRatio: 1.15, keyMs: 50, bytesRatio: 1 / 3 };
+const longRunEvents = 200_000;
+const aims = { cpuRatio: 1.15, keyMs: 50, bytesRatio: 1 / 3, filterRatio: 2 };
 
 type Cost = { readonly percent: number; readonly framesPerSecond: number; readonly kBPerSecond: number };
 type Run = { readonly loaded: Cost; readonly frozen: Cost; readonly decided: Cost; readonly keysMs: readonly number[] };
@@ -70,7 +71,39 @@ async function compare(): Promise<void> {
     const aim = `aim ${aims.keyMs} ms: ${verdictOf(keyMs(ours) <= aims.keyMs)}`;
     print(`  from a key to the redraw, p99: ${keyMs(ours).toFixed(1)} ms${theirText}; ${aim}`);
   }
+  await reportFilter();
   if (other === null) print('For the ratios, name another built checkout: npm run bench -- dashboard CHECKOUT');
+}
+
+/** Compares the keys of a filter, each of which searches the list again, with other keys in the same long run. */
+async function reportFilter(): Promise<void> {
+  const args = [mainOf(root), 'replicas', '--seed', '1', '--pace', 'full', '--set', 'trace=steps'];
+  const terminal = openTerminal(root, args, { cols: 120, rows: 36 });
+  await terminal.answerTo('', 'LEADER');
+  await terminal.answerTo('bs', ' event ');
+  while (Number(/event \d+ of (\d+)/.exec(terminal.screen())?.[1] ?? 0) < longRunEvents) await sleep(500);
+  terminal.press('Eb');
+  await sleep(settleMs);
+  const otherMs = await terminal.keyLatenciesMs(keysPerRun);
+  print(`from a key to the redraw, after ${longRunEvents.toLocaleString('en')} events`);
+  for (const [key, list] of [
+    ['2', 'log'],
+    ['3', 'messages'],
+  ] as const) {
+    const filterMs: number[] = [];
+    while (filterMs.length < keysPerRun) {
+      await terminal.answerTo(`${key}f`, 'Filter:');
+      filterMs.push(...(await terminal.typingLatenciesMs('filter: ', `k${filterMs.length}|no-such`)));
+      await terminal.answerTo('\u001b', '? help');
+    }
+    for (const share of [50, 99]) {
+      const [typed, usual] = [percentile(filterMs, share), percentile(otherMs, share)];
+      const aim = `aim ${aims.filterRatio}: ${verdictOf(typed <= aims.filterRatio * usual)}`;
+      const ratio = `ratio ${(typed / usual).toFixed(2)}; ${aim}`;
+      print(`  filtering the ${list}, p${share}: ${typed.toFixed(1)} ms, other keys ${usual.toFixed(1)} ms; ${ratio}`);
+    }
+  }
+  await terminal.close();
 }
 
 async function measure(checkout: string): Promise<Run> {

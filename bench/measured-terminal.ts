@@ -67,6 +67,15 @@ export function openTerminal(root: string, args: readonly string[], size: { cols
       }
       return latencies;
     },
+    /** Types `text`, which the screen repeats behind `prefix`. */
+    async typingLatenciesMs(prefix: string, text: string): Promise<readonly number[]> {
+      const latencies: number[] = [];
+      for (const key of text) {
+        latencies.push(await answerTo(key, prefix + text.slice(0, latencies.length + 1)));
+        await sleep(keyGapMs);
+      }
+      return latencies;
+    },
     /** Waits for the program to exit, and returns what it has left on the screen. */
     async finalScreen(): Promise<string> {
       await exited;

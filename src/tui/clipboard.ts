@@ -10,7 +10,7 @@ import { listClipboardText } from './screens/fault-panel.js';
 import { nodeLabelIn, nodeOf } from './state/facts.js';
 import { panePageRows, updatePanes } from './panes/live-panes.js';
 import { plainDiagramText } from './panes/diagram-pane.js';
-import { plainLogLineText } from './panes/event-log-pane.js';
+import { plainLogLineText } from './panes/log-line.js';
 import { plainMessageText } from './panes/message-pane.js';
 
 export function clipboardText(store: Store): { readonly text: string; readonly description: string } {

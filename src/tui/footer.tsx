@@ -2,7 +2,7 @@
 import { Box, Text } from 'ink';
 import { memo } from 'react';
 import { nodeOf, type RunFacts } from './state/facts.js';
-import { currentListPage, isOnSteps, type State, type InputLine, type Notice } from './state/state.js';
+import { type State, type InputLine, type Notice, viewerOf } from './state/state.js';
 import {
   besideLabelWidthMax,
   hasTryLine,
@@ -20,13 +20,11 @@ import {
 } from './panes/layout.js';
 import { Line, Paragraph, Row } from './parts/rows.js';
 import { inputForms } from './keys/input-keys.js';
-import { availableBindings, bindingsInScopes, displayedKeyName, type KeyBinding } from './keys/keymap.js';
-import { timeKeys } from './keys/time-keys.js';
+import { availableBindings, bindingsInScopes, displayedKeyName } from './keys/keymap.js';
+import { type FooterKeys, footerKeysOf } from './keys/footer-keys.js';
 import { accent, dim, good, looks, paintAs, plainPaint } from './terminal/look.js';
-import { protocolScreenOf } from '../protocols/screens.js';
 import { playInputHint, playInputPrompt } from './keys/play-input.js';
 import { helpCaretColumn } from './help.js';
-import { shownGuide } from './state/guide.js';
 import { selectedMessage } from './state/selected-message.js';
 import { tryLineOf } from './state/tries.js';
 import { visiblePart } from './state/edited-line.js';
@@ -135,128 +133,67 @@ function keyRowOf(state: State, facts: RunFacts): readonly PlacedHint[] {
 /** The keys that begin the footer of every run that the user controls. They are faint while they cannot act. */
 const standingKeys = ['p', 'X', 'r', 'l'];
 
-/** `X` or `r`, whichever can act, names the selected node. */
-function standingHints(state: State, facts: RunFacts, labelWidthMax = 10): readonly KeyHint[] {
+/** Whichever of these can act names the selected node. */
+const nodeNamingKeys = ['X', 'r'];
+
+function targetOf(key: string, state: State, facts: RunFacts, labelWidthMax = 10): string {
+  const label = nodeNamingKeys.includes(key) ? (nodeOf(facts, state.selected)?.label ?? '') : '';
+  return label === '' || widthOf(label) > labelWidthMax ? '' : ` ${printable(label)}`;
+}
+
+function standingHints(state: State, facts: RunFacts, labelWidthMax?: number): readonly KeyHint[] {
   if (!hasRoomForStandingKeys(state) || !facts.mayControl || facts.kind === 'recorded') return [];
-  const label = nodeOf(facts, state.selected)?.label ?? '';
-  const target = label === '' || widthOf(label) > labelWidthMax ? '' : ` ${printable(label)}`;
   return standingKeys.flatMap((key) => {
     const binding = bindingsInScopes(['run']).find(({ keys }) => keys[0] === key);
     if (binding === undefined) return [];
     const isFaint = binding.whyUnavailable(state, facts) !== null;
     // The keys for a message need the room of a key that cannot act.
     if (isFaint && selectedMessage(state, facts) !== null) return [];
-    return [{ name: key, key, hint: binding.hint + (!isFaint && (key === 'X' || key === 'r') ? target : ''), isFaint }];
+    return [
+      { name: key, key, hint: binding.hint + (isFaint ? '' : targetOf(key, state, facts, labelWidthMax)), isFaint },
+    ];
   });
 }
 
-/** The keys that follow the standing ones if there is room, unless the moment calls for others. */
-const preferredKeys = ['L', '4', 'b', 'B', 'o'];
-
-/** On the steps of `--steps`, they follow the arrows. */
-const firstStepsKeys = ['v', 'S', 'X', 'r'];
-
-const firstPlayKeys = ['enter', 'right', 'left', 'x', 'f', 'down', 'r', 'R', 'u', 'y', 'p', '2', 'X', 'tab'];
-
-/**
- * Returns as many key hints as fit into the footer, in order of priority. Room is reserved for the standing keys
- * and for "help". In guided runs and the playground, room is also reserved for hints such as "home", unless the screen
- * is narrow.
- */
+/** Returns as many hints as fit: the keys of the current mode in their order, then all others in that of the table. */
 function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
-  const standing = standingHints(state, facts);
-  const taken = [...standing.map(({ key }) => key), ...(findStep(state.tour?.step ?? '')?.keysToAvoid ?? [])];
-  // Of two rows for one key, only the first takes effect.
-  const bindings = availableBindings(state, facts).filter(
-    ({ keys: [key = ''] }, index, all) =>
-      !taken.includes(key) && all.findIndex(({ keys }) => keys.includes(key)) === index,
-  );
-  // In a simulation or at a past event, put the hints for stepping through events early in the footer.
-  // Exception: a page such as the faults panel needs the room for its own hints.
-  const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
-  const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
-  // After a decision, put the hints marked `comesFirstAfterDecision`, such as "why", early in the footer.
-  const isDecided =
-    currentListPage(state) === null &&
-    facts.viewedEvent === null &&
-    facts.playState === null &&
-    facts.cluster.chosenProposal !== null &&
-    protocolScreenOf(facts).openDecree(facts) !== null;
-  const ofEnd = isDecided ? bindings.filter(({ comesFirstAfterDecision }) => comesFirstAfterDecision) : [];
-  const ofWhy = ofEnd.filter(({ keys }) => keys[0] === 'y');
-  // The key that closes a page must always be visible, so it comes first.
-  const ofPage = state.overlay === null ? [] : bindings.filter(({ keys }) => keys.includes('esc'));
-  const ofGuide = bindings.filter(({ scopes }) => scopes.includes('guide') || scopes.includes('evidence'));
-  const ofRun =
-    standing.length === 0 ? [] : preferredKeys.flatMap((key) => bindings.filter(({ keys }) => keys[0] === key));
-  const isPaused = nodeOf(facts, state.selected)?.processState === 'paused';
-  const urgentKeys = standing.length === 0 ? [] : ['v', ...(isPaused ? ['z'] : [])];
-  const withKey = (name: string) => bindings.filter(({ keys }) => keys.includes(name));
-  const urgent = urgentKeys.flatMap(withKey);
-  const hasSteps = isOnSteps(state) && state.overlay === null && state.evidence === null;
-  const hasMessage = (standing.length > 0 || hasSteps) && selectedMessage(state, facts) !== null;
-  const ofMessage = hasMessage ? ['enter', 'backspace'].flatMap(withKey) : [];
-  const ofPause = standing.length === 0 ? [] : [...bindings.filter(({ keys }) => keys[0] === 'right'), ...withKey('Z')];
-  const ofPlay = state.screen === 'play' && state.overlay === null ? firstPlayKeys.flatMap(withKey) : [];
-  const hintOf = ({ keys: [name = ''], hint }: KeyBinding): KeyHint => ({
-    name,
-    key: name === 'down' && ofPlay.length > 0 ? selectHint(state).key : footerKeyName(name, state),
-    hint,
-  });
-  const ofView = shownGuide(state) === null ? [] : withKey('5');
-  const ofSteps = hasSteps ? [...ofMessage, ...firstStepsKeys.flatMap(withKey)] : [];
-  const ofLeftSteps = state.hasLeftSteps ? withKey('S') : [];
-  const first = [
-    ...new Set([...ofPage, ...ofGuide, ...ofSteps, ...(hasSteps ? [] : ofView), ...urgent, ...ofMessage, ...ofPlay]),
-  ];
-  const others = [...new Set([...ofView, ...ofLeftSteps, ...ofWhy, ...ofEnd, ...ofTime, ...ofRun, ...bindings])].filter(
-    (binding) => !first.includes(binding) && !ofPause.includes(binding),
-  );
-  const select = (standing.length === 0 && !hasSteps) || hasMessage ? [] : [selectHint(state)];
-  const scroll =
-    state.overlay?.type === 'help' ? [{ name: 'page-down', key: 'Up Down PgUp PgDn', hint: 'scroll' }] : [];
-  // At a past event, the keys that lead through time and back matter more than the selection.
-  const isPast = !hasSteps && facts.viewedEvent !== null && (facts.viewedEvent.isPast || !facts.cluster.isPaused);
-  const needed = [...scroll, ...first.map(hintOf), ...(isPast ? [] : select), ...ofPause.map(hintOf)];
-  const hints = [
-    ...needed,
-    ...others.map(hintOf),
-    ...(isPast || hasMessage ? [selectHint(state)] : []).slice(0, standing.length),
-  ];
-  const help = hints.find(({ name }) => name === '?') ?? { name: 'esc', key: 'Esc', hint: 'close' };
-  const isForBeginners = state.columns >= 60 && (state.guide !== null || state.playView !== null);
-  const isKept = ({ key, hint }: KeyHint): boolean =>
-    hint === 'home' || hint === 'evidence' || (key === ']' && state.guide?.neighbours !== undefined);
-  const mayShowQuit = standing.length > 0 && !isForBeginners && state.columns >= 80;
-  const quit = mayShowQuit ? hints.filter(({ key }) => key === 'q') : [];
-  // Of "kill" and "restart", one cannot act, and gives way to the key that quits.
-  const isCrowded =
-    quit.length > 0 && hintsWidth([...standing, ...needed, ...ofWhy.map(hintOf), ...quit, help]) > state.columns;
-  const idle = standing.findLast(({ key, isFaint }) => isFaint && (key === 'X' || key === 'r'));
-  const leading = standing.filter((each) => !isCrowded || each !== idle);
-  const spare = state.columns - hintsWidth([...leading, ...needed, ...quit, help]);
-  const kept = [...(isForBeginners ? hints.filter(isKept) : []), ...quit];
-  // Everybody knows what "?" does, so its word goes before a needed key does.
-  const last = standing.length > 0 && spare < 0 && spare + widthOf(help.hint) + 1 >= 0 ? { ...help, hint: '' } : help;
-  const fitting = [...leading];
-  let room = state.columns - hintsWidth([...leading, ...kept, last]);
-  for (const each of hints) {
-    if (each === help || kept.includes(each) || keyHintWidth(each) > room) continue;
-    fitting.push(each);
-    room -= keyHintWidth(each);
+  const mode = footerKeysOf(state, facts);
+  const standing = viewerOf(state) === null ? standingHints(state, facts) : [];
+  const avoided = [...standing.map(({ name }) => name), ...(findStep(state.tour?.step ?? '')?.keysToAvoid ?? [])];
+  const all = availableHints(state, facts, mode.arrows).filter(({ name }) => !avoided.includes(name));
+  const named = (names: FooterKeys['first'] = []): readonly KeyHint[] =>
+    names.flatMap((name) => all.filter((hint) => hint.name === name));
+  const [first, kept] = [named(mode.first), named(mode.kept)];
+  const [help = { name: 'esc', key: 'Esc', hint: 'close' }] = named(['?']);
+  // Of "kill" and "restart", one cannot act, and yields to the other keys.
+  const isCrowded = kept.length > 0 && hintsWidth([...standing, ...first, ...kept, help]) > state.columns;
+  const idle = standing.findLast(({ name, isFaint }) => isFaint && nodeNamingKeys.includes(name));
+  const shown = standing.filter((each) => !isCrowded || each !== idle);
+  for (const each of new Set([...first, ...named(mode.next), ...all])) {
+    if (each === help || kept.includes(each)) continue;
+    if (hintsWidth([...shown, each, ...kept, help]) <= state.columns) shown.push(each);
   }
-  const all = [...fitting, ...kept, last];
-  const rightFrom = all.length - (all.at(-2)?.key === 'q' ? 2 : 1);
-  return [...placed(all.slice(0, rightFrom), 1), ...placedAtEnd(all.slice(rightFrom), state.columns)];
+  const row = [...shown, ...kept, help];
+  const rightFrom = row.length - (row.at(-2)?.name === 'q' ? 2 : 1);
+  return [...placed(row.slice(0, rightFrom), 1), ...placedAtEnd(row.slice(rightFrom), state.columns)];
 }
 
-const selectHint = ({ isAscii }: State): KeyHint => ({ name: 'down', key: isAscii ? 'j k' : '↑↓', hint: 'select' });
+function availableHints(state: State, facts: RunFacts, arrows: string | undefined): readonly KeyHint[] {
+  if (state.overlay?.type === 'help') return [{ name: 'page-down', key: 'Up Down PgUp PgDn', hint: 'scroll' }];
+  const hints = availableBindings(state, facts).map(({ keys: [name = ''], hint }) => ({
+    name,
+    hint: viewerOf(state) === null ? hint : hint + targetOf(name, state, facts),
+  }));
+  if (arrows !== undefined) hints.push({ name: 'down', hint: arrows });
+  return hints.map((hint) => ({ ...hint, key: footerKeyName(hint.name, state) }));
+}
 
 const keySigns: { readonly [name: string]: string } = { right: '→', left: '←', backspace: '⌫' };
 
 /** Puts quotes around the keys that would read as punctuation between two hints. */
 function footerKeyName(name: string, { isAscii, screen }: State): string {
   if (/^[.,:]$/.test(name)) return `"${name}"`;
+  if (name === 'down') return isAscii ? 'j k' : '↑↓';
   const sign = screen === 'home' ? undefined : keySigns[name];
   return sign === undefined || isAscii ? displayedKeyName(name) : sign;
 }
@@ -266,7 +203,7 @@ type KeyHint = { readonly name: string; readonly key: string; readonly hint: str
 type PlacedHint = KeyHint & { readonly column: number };
 
 /** The width of a hint, including the spaces around it. */
-const keyHintWidth = ({ key, hint }: KeyHint): number => widthOf(key) + (hint === '' ? 0 : widthOf(hint) + 1) + 2;
+const keyHintWidth = ({ key, hint }: KeyHint): number => widthOf(key) + widthOf(hint) + 3;
 
 const hintsWidth = (hints: readonly KeyHint[]): number => hints.reduce((width, hint) => width + keyHintWidth(hint), 0);
 
@@ -281,7 +218,7 @@ function paintKeyHints(hints: readonly PlacedHint[], column = 0): string {
   let row = '';
   for (const { key, hint, isFaint = false, column: start } of hints) {
     row += ' '.repeat(Math.max(0, start - column - widthOf(row))) + paintAs(isFaint ? 'faint' : 'key', key);
-    if (hint !== '') row += ` ${isFaint ? paintAs('faint', hint) : dim(hint)}`;
+    row += ` ${isFaint ? paintAs('faint', hint) : dim(hint)}`;
   }
   return row;
 }

@@ -17,6 +17,8 @@ export const firstKeys: { readonly [screen in 'run' | 'home']: readonly (readonl
       ['X r', 'kill it; restart it'],
       ['l L', 'loss for it, or for all'],
       ['enter', 'look inside it'],
+      ['2 o', "the log; one node's log"],
+      ['f /', 'filter, search the log'],
       ['y', 'why was this decided?'],
       ['B u', 'more faults; undo one'],
       ['0 1 5', 'picture, table, diagram'],

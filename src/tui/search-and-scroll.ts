@@ -50,6 +50,7 @@ export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolea
   else if (scroll.by === 'row') window.moveCursorToRow(scroll.row, rows);
   else if (scroll.by === 'id') window.moveCursorToId(scroll.id, rows);
   else if (scroll.by === 'end' && scroll.direction === 1) window.follow();
+  else if (scroll.by === 'page' && !isDiagram) window.turnPage(scroll.direction, rows);
   // The other keys move the cursor, and the page scrolls to follow.
   else window.moveCursor(scroll.direction * { line: 1, page: rows, end: Number.MAX_SAFE_INTEGER }[scroll.by], rows);
   store.dispatch({ type: 'followed', pane, follow: window.follows });

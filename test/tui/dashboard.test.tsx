@@ -99,13 +99,11 @@ describe('the dashboard', () => {
     expect(screenAt(state, run2)[row]?.slice(0, column)).toMatch(/│ type to search: ab$/);
   });
 
-  test('a tall screen shows picture, diagram and log, one below the other', () => {
+  test('a tall screen shows the log under the picture, or the diagram if that is asked for', () => {
     const titles = (state: State) => screenAt(state, run2).flatMap((row) => /^╭─.(\d \w+)/.exec(row)?.[1] ?? []);
-    expect(titles(stateAfter('0', 200, 70))).toEqual(['0 Cluster', '5 Diagram', '2 Log']);
+    expect(titles(stateAfter('0', 200, 70))).toEqual(['0 Cluster', '2 Log']);
     expect(titles(stateAfter('5', 200, 70))).toEqual(['0 Cluster', '5 Diagram']);
-    // The cards of 19 nodes come first.
-    expect(titles(stateAfter('0', 200, 55))).toEqual(['0 Cluster', '2 Log']);
-    const shown = screenAt(stateAfter('0', 200, 70), run2);
+    const shown = screenAt(stateAfter('5', 200, 70), run2);
     expect(shown).toHaveLength(70);
     expect(shown.slice(shown.findLastIndex((row) => row.includes('5 Diagram'))).join('')).toMatch(/[►◄]/);
   });

@@ -120,7 +120,7 @@ describe('keys on the diagram', () => {
     expect(store.state.overlay).toMatchObject({ type: 'certificate', decree: 0 });
     press(store, 'esc', '5');
     expect(store.state.diagram.isShown).toBe(false);
-    expect(paneOf(store)[0]).toContain('[2 Log]');
+    expect(paneOf(store)[0]).toContain(' 2 Log ');
   });
 
   test('explain the event at the cursor, and show the outcome of each message', () => {

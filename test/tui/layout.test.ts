@@ -8,7 +8,7 @@ const run2 = {
   footerRows: 1,
   statisticsRows: 0,
   isDiagramShown: false,
-  areNodesFocused: true,
+  isViewerOpen: false,
   picture: null,
 };
 
@@ -28,7 +28,7 @@ describe('the layout', () => {
             footerRows: 1,
             statisticsRows: nodeCount % 4,
             isDiagramShown,
-            areNodesFocused: columns % 2 === 0,
+            isViewerOpen: columns % 2 === 0,
             picture: null,
           });
           const used = layout.headerRows + layout.nodePaneRows + layout.livePanes.rows + 1;
@@ -45,20 +45,15 @@ describe('the layout', () => {
     expect(layout.livePanes.rows).toBeGreaterThanOrEqual(6);
   });
 
-  test('gives every node of run2 a row of its own at 160x48, the panes beside each other', () => {
+  test('gives every node of run2 a row of its own at 160x48', () => {
     const layout = screenLayoutOf({ columns: 160, rows: 48, ...run2 });
     expect(layout.nodeTable).toMatchObject({ shape: 'rows', rows: 19 });
-    expect(layout.livePanes.arrangement).toBe('beside');
-  });
-
-  test('gives the log the whole width below 150 columns', () => {
-    expect(screenLayoutOf({ columns: 149, rows: 60, ...run2 }).livePanes.arrangement).toBe('one');
   });
 
   test('shows only the focused pane on a short screen', () => {
     const short = { ...run2, columns: 80, rows: 12 };
     expect(screenLayoutOf(short)).toMatchObject({ nodePaneRows: 10, livePanes: { rows: 0 } });
-    expect(screenLayoutOf({ ...short, areNodesFocused: false })).toMatchObject({
+    expect(screenLayoutOf({ ...short, isViewerOpen: true })).toMatchObject({
       nodePaneRows: 0,
       livePanes: { rows: 10 },
     });

@@ -46,7 +46,7 @@ function rowsOf(store: Store): readonly string[] {
 function isInSight(store: Store): boolean {
   const { chosen } = store.panes.eventLog;
   if (chosen === null) return store.state.eventLog.follow;
-  const start = `${(chosen.atMs / 1_000).toFixed(3)} ${chosen.label.padEnd(4)} `;
+  const start = `${(chosen.atMs / 1_000).toFixed(3)} ${chosen.label} `;
   return rowsOf(store).some((row) => row.includes(start) && row.includes(chosen.text.slice(0, 12)));
 }
 
@@ -119,6 +119,26 @@ test.each([
   }
 });
 
+test.each([['2'], ['3'], ['2', 'shift-tab']])('after %s, the page keys skip no wrapped line', (...keys) => {
+  const store = press(open(80, 24), ...keys);
+  const window = keys[0] === '2' ? store.panes.eventLog : store.panes.messages;
+  const shownIds = () => {
+    rowsOf(store);
+    return window.paintedItems.map(({ id }) => id);
+  };
+  shownIds();
+  press(store, 'F');
+  const all = window.matchingItems().map(({ id }) => id);
+  for (const key of ['page-up', 'page-down']) {
+    const seen = new Set(shownIds());
+    for (let turn = 0; turn < all.length / 3; turn++) {
+      press(store, key);
+      for (const id of shownIds()) seen.add(id);
+    }
+    expect(seen, key).toEqual(new Set(all));
+  }
+});
+
 describe('the mouse', () => {
   const mouse = (store: Store, mouseAction: 'click' | 'wheel-up' | 'wheel-down', row: number, column = 5): Store => {
     store.handleKeyPresses([{ type: 'mouse', mouseAction, row, column }]);
@@ -154,7 +174,7 @@ describe('the mouse', () => {
     expect(store.panes.eventLog.chosen?.text).toContain(words.split(/ +/).slice(2).join(' '));
     mouse(store, 'click', place.row, place.column);
     expect(store.state.overlay).toMatchObject({ type: 'line', pane: 'eventLog' });
-    press(store, 'esc');
+    press(store, 'esc', '1');
     const { headerRows } = currentLayout(store.state, store.facts);
     mouse(store, 'click', headerRows + 3);
     expect(store.state).toMatchObject({ focus: 'nodes', selected: 1, overlay: null });
@@ -180,16 +200,16 @@ describe('the mouse', () => {
     mouse(store, 'click', row);
     expect(store.facts.selectedSlot).toBe(0);
     expect(store.state).toMatchObject({ selected, focus: 'eventLog', slots: { isShown: true }, overlay: null });
-    mouse(store, 'click', row);
+    mouse(store, 'click', placeOf(store, /› +0 1\.r0 /).row, 60);
     expect(store.state.overlay).toMatchObject({ type: 'slot', slot: 0 });
   });
 
   test('scrolls the pane under the pointer, without selecting a line', () => {
     const store = press(open(160, 36), 'M');
     const { row } = placeOf(store, /\d\.\d{3} [aplc]\d+ /);
-    mouse(store, 'wheel-up', row, 110);
+    mouse(press(store, '3'), 'wheel-up', row, 110);
     expect([store.state.messages.follow, store.state.eventLog.follow]).toEqual([false, true]);
-    mouse(store, 'wheel-up', row, 10);
+    mouse(press(store, '0'), 'wheel-up', row, 10);
     expect([store.state.eventLog.follow, store.panes.eventLog.chosen]).toEqual([false, null]);
   });
 });

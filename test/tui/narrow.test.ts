@@ -181,7 +181,7 @@ test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48,
   for (const atMs of [4_000, 9_000]) {
     const feed = await feedAt(preset, atMs);
     for (const state of [
-      stateAt(160, 48),
+      stateAt(160, 48, { focus: 'messages' }),
       stateAt(100, 30, { focus: 'messages' }),
       stateAt(80, 24, { focus: 'messages' }),
     ]) {
@@ -196,5 +196,5 @@ test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48,
 test('a delayed message says "delayed" once', async () => {
   const feed = await feedAt('replicas', 1_000);
   Object.assign(feed.messages.messages.at(-1) ?? {}, { state: 'delayed', stateDetail: 'delayed by 5 ms' });
-  expect(screenOf(stateAt(160, 48), feed).join('\n')).toMatch(/ delayed by 5 ms/);
+  expect(screenOf(stateAt(160, 48, { focus: 'messages' }), feed).join('\n')).toMatch(/ delayed by 5 ms/);
 });

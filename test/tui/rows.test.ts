@@ -85,10 +85,10 @@ describe('a screen', () => {
     expect(text).toMatch(/lines \d+ to 19 of 19/);
   });
 
-  test('shows log and messages beside each other when wide, one of them when narrow and low', async () => {
+  test('shows the messages only when they are asked for', async () => {
     const feed = await feedAt('run2', 12_000);
     const wide = screenOf(stateAt(160, 40), feed).join('\n');
-    expect(wide).toMatch(/ Log .*╮╭.* Messages /);
+    expect(wide).not.toContain('delivered');
     const low = screenOf(stateAt(80, 24, { focus: 'messages' }), await feedAt('run2', 3_000)).join('\n');
     expect(low).toMatch(/\[3 Messages\]/);
     expect(low).toMatch(/p\d+ *→ +a\d +(prepare|accept) /);

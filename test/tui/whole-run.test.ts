@@ -15,7 +15,7 @@ import { createMessagesView, type MessageView } from '../../src/views/trace/mess
 import { isRoutineMessage } from '../../src/views/words/message-words.js';
 import { RecordFeed, feedOptionsByKind } from '../../src/timeline/feed.js';
 import { saveEventLog } from '../../src/tui/run-saver.js';
-import { plainLogLineText } from '../../src/tui/panes/event-log-pane.js';
+import { plainLogLineText } from '../../src/tui/panes/log-line.js';
 import { updateLogAndMessages } from '../../src/tui/panes/live-panes.js';
 import { messageHasWords } from '../../src/tui/panes/message-pane.js';
 import { scrollPane, searchWholeRun } from '../../src/tui/search-and-scroll.js';

@@ -121,7 +121,6 @@ export const certificateKey: KeySection = {
       label: 'explain why a value was chosen. First select a node, a slot or a row of the diagram',
       effect: showCertificate,
       whyUnavailable: mayExplainDecision,
-      comesFirstAfterDecision: true,
     },
   ],
 };

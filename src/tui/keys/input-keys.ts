@@ -171,7 +171,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
     hint: (_text, state, facts) =>
       isDiagramFocused(state)
         ? `Examples: ${filterExample(facts)}; !word hides rows. Leave empty to show all rows.`
-        : 'Shows only lines that contain this text; !word hides lines. Leave empty to show all.',
+        : 'tea|milk: either   !tea: without   Enter keeps the filter, Esc cancels',
     parse: (text) => ({ ok: true, commands: [], settings: { filter: text.trim() } }),
   },
   search: {

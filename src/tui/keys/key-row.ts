@@ -63,8 +63,6 @@ export type KeyRow = {
   readonly effect: KeyEffect;
   /** Returns the reason why the key cannot be used now, or null if it can. */
   readonly whyUnavailable?: Permission;
-  /** Whether this key moves to the front of the footer when the current decree is decided. */
-  readonly comesFirstAfterDecision?: boolean;
 };
 
 /** A group of keys that the help page and the manual list under `heading`. `scopes` says where these keys work. */

@@ -9,6 +9,7 @@ import { currentPage } from '../screens/page.js';
 import { wrappedPageRows } from '../parts/page-view.js';
 import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
 import { currentLayout, pageSizeOf } from '../panes/layout.js';
+import { shownPaneOf } from '../panes/live-panes.js';
 import { isSlotPaneFocused, slotAtCursor } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import {
@@ -16,8 +17,8 @@ import {
   focusedListSettings,
   isDiagramFocused,
   type KeyEffect,
+  type ListPane,
   type LivePane,
-  type Pane,
   type Scroll,
   setFollow,
   type State,
@@ -25,10 +26,13 @@ import {
   transitionTo,
   withEventLogSettings,
   withFocusedListSettings,
+  viewerOf,
   withoutDiagram,
+  withoutViewer,
+  withViewer,
 } from '../state/state.js';
 import { drawnOrder, selectAdjacentOnPicture } from '../state/selected-message.js';
-import { closeDiagram, shownGuide, stepGuide } from '../state/guide.js';
+import { closeDiagram, stepGuide } from '../state/guide.js';
 import { scrollStory } from '../panes/story-pane.js';
 import { ask, type KeySection, perform, type Permission } from './key-row.js';
 import { goToEvent } from './time-keys.js';
@@ -40,8 +44,7 @@ export const diagramKeys: KeySection = {
     {
       keys: '5',
       hint: 'diagram',
-      currentHint: (state) =>
-        !isDiagramFocused(state) ? null : shownGuide(state) === null ? 'log and messages' : 'picture',
+      currentHint: (state) => (!isDiagramFocused(state) ? null : state.viewer === null ? state.nodeView : 'close'),
       label: 'replace the event log with a diagram of who sends what to whom; press again to close it',
       effect: toggleDiagram,
     },
@@ -71,11 +74,7 @@ export const detailsKey: KeySection = {
     {
       keys: 'enter',
       hint: 'details',
-      currentHint(state, facts) {
-        if (isAtGuideStep(state)) return '';
-        if (isDiagramFocused(state)) return 'go to this event';
-        return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'show full text';
-      },
+      currentHint: (state) => (isAtGuideStep(state) ? '' : isDiagramFocused(state) ? 'go to this event' : null),
       label:
         'show details of the selected node, slot, line or message. In the diagram, go back in time to the selected ' +
         'event',
@@ -129,8 +128,8 @@ export const filterKeys: readonly KeySection[] = [
         keys: 'f',
         hint: 'filter',
         label:
-          'show only the lines that contain the words you type, or exclude a word ("!heartbeat"). The diagram can ' +
-          'also be filtered by node ("a4"), ballot ("1.p2") or slot ("slot 3")',
+          'show only the lines that contain the text you type. "tea|milk" matches either, and "!heartbeat" excludes ' +
+          'a word. The diagram can also be filtered by node ("a4"), ballot ("1.p2") or slot ("slot 3")',
         effect: ask('filter'),
       },
       {
@@ -159,10 +158,12 @@ export const filterKeys: readonly KeySection[] = [
       },
       {
         keys: 'o',
-        hint: 'show one node',
-        label: 'show only the log lines and messages of the selected node; press again to show all nodes',
-        effect: (state) =>
-          transitionTo(withEventLogSettings(state, { onlySelectedNode: !state.eventLog.onlySelectedNode })),
+        hint: 'one node',
+        currentHint: ({ eventLog }) => (eventLog.onlySelectedNode ? 'all nodes' : null),
+        label:
+          "open the selected node's log, or limit the open messages or diagram to that node; press again to show " +
+          'all nodes',
+        effect: toggleOneNode,
       },
       {
         keys: 'e',
@@ -204,6 +205,16 @@ export const filterKeys: readonly KeySection[] = [
   },
 ];
 
+/** The list of nodes gets the focus, so that Up and Down go from one node's log to the next. */
+function toggleOneNode(before: State, facts: RunFacts): Transition {
+  const onlySelectedNode = !before.eventLog.onlySelectedNode;
+  const state = withEventLogSettings(before, { onlySelectedNode });
+  if (!onlySelectedNode) return transitionTo(state);
+  const selected = state.selected ?? tableOrder(facts.cluster.nodes.values())[0]?.node ?? null;
+  if (state.diagram.isShown) return transitionTo({ ...state, selected });
+  return transitionTo({ ...withList(state, focusedList(state)), focus: 'nodes', selected });
+}
+
 /** Cycles through the event log's levels: info, warning, error, debug. */
 function nextLogLevel(level: SentenceLevel): SentenceLevel {
   return sentenceLevels[(sentenceLevels.indexOf(level) + 1) % sentenceLevels.length] ?? 'info';
@@ -233,12 +244,27 @@ export const moveKeys: readonly KeySection[] = [
     heading: 'Move',
     scopes: ['run'],
     rows: [
-      { keys: 'tab', hint: 'pane', label: 'go to the next pane: nodes, event log, messages', effect: focusNextPane(1) },
+      {
+        keys: 'tab',
+        hint: 'pane',
+        label: 'go to the next pane: nodes, event log, messages',
+        effect: focusNextPane(1),
+      },
       { keys: 'shift-tab', label: 'previous pane', effect: focusNextPane(-1) },
-      { keys: '0', label: 'go to the picture of the cluster', effect: showNodes('picture') },
+      {
+        keys: '0',
+        currentHint: (state) => (viewerOf(state) === null ? null : 'picture'),
+        label: 'go to the picture of the cluster',
+        effect: showNodes('picture'),
+      },
       { keys: '1', label: 'go to the table of nodes', effect: showNodes('table') },
-      { keys: '2', label: 'go to the event log', effect: focusPane('eventLog') },
-      { keys: '3', label: 'go to the list of messages', effect: focusPane('messages') },
+      {
+        keys: '2',
+        currentHint: (state) => (viewerOf(state) === null ? 'log' : null),
+        label: 'open the event log at full height, beside a list of the nodes',
+        effect: showList('eventLog'),
+      },
+      { keys: '3', label: 'open the list of messages in the same way', effect: showList('messages') },
       {
         keys: '4',
         hint: 'slots',
@@ -274,30 +300,30 @@ export const moveKeys: readonly KeySection[] = [
 
 function focusNextPane(direction: Direction): KeyEffect {
   return (state) => {
-    const panes: readonly Pane[] = state.diagram.isShown ? ['nodes', 'eventLog'] : ['nodes', 'eventLog', 'messages'];
-    const next = (panes.indexOf(state.focus) + direction + panes.length) % panes.length;
-    return transitionTo({ ...state, focus: panes[next] ?? 'nodes' });
+    const { focus, viewer, diagram } = state;
+    if (diagram.isShown) return transitionTo({ ...state, focus: focus === 'nodes' ? 'eventLog' : 'nodes' });
+    const forward = { nodes: viewer ?? 'eventLog', eventLog: 'messages', messages: 'nodes' } as const;
+    const backward = { nodes: 'messages', eventLog: 'nodes', messages: 'eventLog' } as const;
+    const next = (direction === 1 ? forward : backward)[focus];
+    return transitionTo({ ...state, focus: next, viewer: next === 'nodes' ? 'eventLog' : next });
   };
 }
 
 /** Focuses the nodes, and shows them in this way. Closes the diagram if it leaves them no room. */
 function showNodes(nodeView: State['nodeView']): KeyEffect {
   return (state, facts) => {
-    const next: State = { ...state, focus: 'nodes', nodeView };
+    const next: State = { ...withoutViewer(state), nodeView };
     return transitionTo(currentLayout(next, facts).nodePaneRows === 0 ? withoutDiagram(next) : next);
   };
 }
 
-/**
- * Focuses a pane, and closes any view that covers the pane. The diagram covers both the event log and the messages. The
- * slot view covers only the event log.
- */
-export function focusPane(focus: Pane): KeyEffect {
-  return (state) => {
-    if (focus === 'nodes') return transitionTo({ ...state, focus });
-    const isShown = state.slots.isShown && focus !== 'eventLog';
-    return transitionTo({ ...withoutDiagram(state), focus, slots: { ...state.slots, isShown } });
-  };
+function showList(list: ListPane): KeyEffect {
+  return (state) => transitionTo(withList(state, list));
+}
+
+/** Opens a list. The slot view is closed if it would cover that list. */
+function withList(state: State, list: ListPane): State {
+  return { ...withViewer(state, list), slots: { ...state.slots, isShown: state.slots.isShown && list !== 'eventLog' } };
 }
 
 /**
@@ -341,6 +367,9 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
     if (isDiagramFocused(state)) return scrollPane(state, 'diagram', { by, direction });
     if (isSlotPaneFocused(state, facts)) return scrollPane(state, 'slots', { by, direction });
     if (state.focus !== 'nodes') return scrollPane(state, state.focus, { by, direction });
+    // Up and Down choose whose log is shown, and the page keys scroll it.
+    if (by === 'page' && viewerOf(state) !== null)
+      return scrollPane(state, shownPaneOf(state, facts), { by, direction });
     const { picture } = currentLayout(state, facts);
     if (picture !== null && by === 'line')
       return transitionTo(selectAdjacentOnPicture(state, picture, direction, facts));
@@ -388,13 +417,13 @@ function selectAdjacentNode(state: State, by: MoveUnit, direction: Direction, fa
 
 export function toggleSlots(state: State): Transition {
   const isShown = !(state.slots.isShown && state.focus === 'eventLog');
-  return transitionTo({ ...withoutDiagram(state), focus: 'eventLog', slots: { ...state.slots, isShown } });
+  return transitionTo({ ...withViewer(state, 'eventLog'), slots: { ...state.slots, isShown } });
 }
 
 /** Opens the slot view at a slot. */
 export function goToSlot(slot: number): KeyEffect {
   return (state) =>
-    scrollPane({ ...withoutDiagram(state), focus: 'eventLog', slots: { ...state.slots, isShown: true } }, 'slots', {
+    scrollPane({ ...withViewer(state, 'eventLog'), slots: { ...state.slots, isShown: true } }, 'slots', {
       by: 'id',
       id: slot,
     });

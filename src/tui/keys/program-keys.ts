@@ -21,6 +21,8 @@ import {
   withEventLogSettings,
   withFooterNotice,
   withListSettings,
+  viewerOf,
+  withoutViewer,
 } from '../state/state.js';
 import { closeDiagram, showProof } from '../state/guide.js';
 import { skipTry } from '../state/tries.js';
@@ -220,7 +222,7 @@ function leavePage(state: State, facts: RunFacts): Transition {
  * 2. Cancel a running search.
  * 3. Clear one search text or filter.
  * 4. Make all panes follow new events.
- * 5. Hide the diagram.
+ * 5. Hide the diagram, or else the list that has the full height.
  * 6. In a guided run, return to the nodes, and select none. In any other run, return to the newest event.
  * 7. Show a notice that names the key for the home screen, or in a lecture the key that quits.
  */
@@ -245,6 +247,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (![eventLog, messages, diagram, slots].every(({ follow }) => follow)) return transitionTo(followAllPanes(state));
   if (state.screen !== 'run') return transitionTo(state);
   if (diagram.isShown) return transitionTo(closeDiagram(state));
+  if (viewerOf(state) !== null) return transitionTo(withoutViewer(state));
   if (state.guide !== null && (state.selected !== null || state.focus !== 'nodes'))
     return transitionTo({ ...state, focus: 'nodes', selected: null });
   if (state.guide === null && state.atEvent !== null) return returnToPresent(state);

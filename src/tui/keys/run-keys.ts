@@ -107,7 +107,6 @@ const controlKeys: KeySection = {
       label: 'start the next decree: the same nodes run Paxos again to choose another value',
       effect: perform(openNextDecree),
       whyUnavailable: mayOpenNextDecree,
-      comesFirstAfterDecision: true,
     },
     {
       keys: '+ =',
@@ -158,7 +157,6 @@ const adjacentTargetKeys: KeySection = {
       label: 'end this run and open the next preset (asks first). In the tour, open the next task',
       effect: (state, facts) => openAdjacentTarget(state, facts, 1),
       whyUnavailable: mayRestartRun,
-      comesFirstAfterDecision: true,
     },
     {
       keys: '[ ctrl-p',

@@ -91,7 +91,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
       : waiting.map((line) => paintDiagramLine(line, { ...newest, nodes: [], lines: [] }, width, false))),
   ];
   const list: ListView = {
-    ...listSettingsOf(state, state.eventLog, facts),
+    ...listSettingsOf(state, 'eventLog', facts),
     itemNoun: 'row',
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,

@@ -19,7 +19,7 @@ import {
 } from '../../views/diagram/rows.js';
 import { type Direction, ListWindow } from '../state/list-window.js';
 import type { RunFacts } from '../state/facts.js';
-import type { State } from '../state/state.js';
+import { filterOf, type State } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/cluster/waits.js';
@@ -57,6 +57,7 @@ const isScreenUnchanged = (one: State, other: State | null): boolean =>
   one.diagram === other.diagram &&
   one.evidence === other.evidence &&
   one.eventLog === other.eventLog &&
+  one.overlay === other.overlay &&
   one.selected === other.selected &&
   one.focus === other.focus &&
   one.columns === other.columns &&
@@ -113,7 +114,8 @@ export class DiagramView {
       this.#isFlood = false;
       return;
     }
-    const { level, onlySelectedNode, filter } = state.eventLog;
+    const { level, onlySelectedNode } = state.eventLog;
+    const filter = filterOf(state, 'eventLog');
     const { selected } = state;
     const isWhole = level === 'debug';
     const wanted = onlySelectedNode ? selected : null;

@@ -9,9 +9,10 @@ import { pictureOf } from '../../protocols/pictures.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { widthOf } from '../terminal/width.js';
 import { printable } from '../../views/words/printable.js';
+import { nodeListWidth } from './node-list.js';
 import { storyRowsOf } from './story-pane.js';
 import { shownGuide } from '../state/guide.js';
-import { currentListPage, type State } from '../state/state.js';
+import { currentListPage, type State, viewerOf } from '../state/state.js';
 
 export const screenColumnsMin = 40;
 export const screenRowsMin = 10;
@@ -44,16 +45,15 @@ export type Layout = {
    * room.
    */
   readonly statisticsRows: number;
-  /** Height of the diagram between the picture and the lists, including its frame; 0 unless the screen is tall. */
+  /** Height of the diagram under a guide's text, including its frame; 0 unless the screen is tall. */
   readonly smallDiagramRows: number;
   /** Height of a guide's text with its frame. It stands under the nodes, or if they are hidden, above the footer. */
   readonly storyRows: number;
   readonly livePanes: {
     /** Height of the lists, including their frame; 0 if they are hidden. */
     readonly rows: number;
-    readonly arrangement: 'beside' | 'one';
-    /** Width of the event log with its frame. This is less than the full width if the messages are beside it. */
-    readonly eventLogColumns: number;
+    /** Width of the list of nodes to their left, with its frame; 0 unless a list has the full height. */
+    readonly nodeListColumns: number;
   };
 };
 
@@ -61,7 +61,6 @@ export type Layout = {
 const diagramRowsWanted = 28;
 /** A shorter screen shows only the pane that has the focus. */
 const twoPanesRowsMin = 16;
-const besideColumnsMin = 150;
 /** The upper and lower edge of a frame. */
 const frameRows = 2;
 
@@ -88,33 +87,26 @@ export function screenLayoutOf(options: {
    * diagram also replaces the nodes.
    */
   readonly isDiagramShown: boolean;
-  /** Whether a diagram should stand between the picture and the lists. */
-  readonly wantsSmallDiagram?: boolean;
-  readonly areNodesFocused: boolean;
+  /** Whether a list has the full height, beside a list of the nodes. */
+  readonly isViewerOpen: boolean;
+  readonly nodeListColumns?: number;
   /** The picture, if it is wanted. Where it does not fit, the table takes its place. */
   readonly picture: Picture | null;
 }): Layout {
-  const { columns, rows, headerRows = headerRowsOf(options), footerRows, isDiagramShown } = options;
+  const { columns, rows, headerRows = headerRowsOf(options), footerRows, isDiagramShown, isViewerOpen } = options;
   const between = rows - headerRows - footerRows;
   const hasTwoPanes = rows >= twoPanesRowsMin;
   // The lists make room for a longer footer as long as they can, so that the nodes keep their shape.
   const roomAbove = (usualRows: number): number =>
     hasTwoPanes ? Math.min(rows - headerRows - usualRows, between - livePaneRowsMin) : between;
-  const pictureAbove = (listRows: number): Arrangement | null =>
-    options.picture && arrange(options.picture, columns - 2, roomAbove(usualFooterRows(rows) + listRows) - frameRows);
-  const picture = pictureAbove(rowsBelowPicture(rows));
-  // The diagram gets only what the picture leaves, so that a taller screen never has smaller cards.
-  const diagramRoom = roomAbove(usualFooterRows(rows) + smallDiagramRowsMin + rowsBelowDiagram) - frameRows;
-  const isAboveDiagram = options.wantsSmallDiagram === true && picture !== null && picture.height <= diagramRoom;
-  const table = tableWithin(picture === null ? roomAbove(1 + livePaneRowsWanted(rows)) : 0, options);
+  const pictureRoom = roomAbove(usualFooterRows(rows) + rowsBelowPicture(options));
+  const picture = options.picture && arrange(options.picture, columns - 2, pictureRoom - frameRows);
+  const tableRoom = Math.min(pictureRoom, roomAbove(1 + livePaneRowsWanted(rows)));
+  const table = tableWithin(picture === null ? tableRoom : 0, options);
   const usedRows =
     picture === null ? frameRows + 1 + table.nodeTable.rows + table.statisticsRows : frameRows + picture.height;
-  const isCrowded = !isAboveDiagram && between - usedRows < diagramRowsWanted;
-  const isHidden = isDiagramShown ? isCrowded : !hasTwoPanes && !options.areNodesFocused;
+  const isHidden = isDiagramShown ? between - usedRows < diagramRowsWanted : isViewerOpen;
   const nodePaneRows = isHidden ? 0 : hasTwoPanes ? usedRows : between;
-  const spareRows = rows - headerRows - usualFooterRows(rows) - nodePaneRows - rowsBelowDiagram;
-  const smallDiagramRows = !isAboveDiagram || isDiagramShown ? 0 : Math.ceil((spareRows + smallDiagramRowsMin) / 2);
-  const isBeside = columns >= besideColumnsMin;
   const hasTable = !isHidden && picture === null;
   return {
     columns,
@@ -124,36 +116,36 @@ export function screenLayoutOf(options: {
     picture: isHidden ? null : picture,
     nodeTable: { ...table.nodeTable, rows: hasTable ? nodePaneRows - frameRows - 1 - table.statisticsRows : 0 },
     statisticsRows: hasTable ? table.statisticsRows : 0,
-    smallDiagramRows,
+    smallDiagramRows: 0,
     storyRows: 0,
-    livePanes: {
-      rows: between - nodePaneRows - smallDiagramRows,
-      arrangement: isBeside ? 'beside' : 'one',
-      eventLogColumns: isBeside ? columns - Math.min(92, Math.floor(columns * 0.47)) : columns,
-    },
+    livePanes: { rows: between - nodePaneRows, nodeListColumns: options.nodeListColumns ?? 0 },
   };
 }
 
 /**
- * The layout of a guided run. While the nodes have the focus, the story takes the place of the lists, and the diagram
+ * The layout of a guided run. Under the picture, the story takes the place of the lists, and the diagram
  * gets what is left.
  */
-function guidedLayoutOf(options: Parameters<typeof screenLayoutOf>[0], wantedStoryRows: number): Layout {
-  const { columns, rows, footerRows, picture, isDiagramShown, areNodesFocused } = options;
+function guidedLayoutOf(
+  options: Parameters<typeof screenLayoutOf>[0],
+  wantedStoryRows: number,
+  wantsDiagram: boolean,
+): Layout {
+  const { columns, rows, footerRows, picture, isDiagramShown } = options;
   const headerRows = headerRowsOf(options);
   const room = rows - headerRows - 1 - wantedStoryRows;
   // A higher footer takes its rows from the story, so that the picture keeps its shape.
   const left = wantedStoryRows - (footerRows - 1);
   const storyRows = left > frameRows || left === wantedStoryRows ? left : 0;
   const between = rows - headerRows - footerRows - storyRows;
-  const isOnPicture = picture !== null && areNodesFocused && !isDiagramShown;
+  const isOnPicture = picture !== null && !isDiagramShown;
   const arrangement = isOnPicture ? arrange(picture, columns - 2, room - frameRows) : null;
   if (arrangement === null) {
-    const above = { rows: rows - storyRows, headerRows, wantsSmallDiagram: false };
+    const above = { rows: rows - storyRows, headerRows };
     return { ...screenLayoutOf({ ...options, ...above }), rows, storyRows };
   }
   const spareRows = between - frameRows - arrangement.height;
-  const smallDiagramRows = options.wantsSmallDiagram && spareRows >= guidedDiagramRowsMin ? spareRows : 0;
+  const smallDiagramRows = wantsDiagram && spareRows >= guidedDiagramRowsMin ? spareRows : 0;
   return {
     columns,
     rows,
@@ -164,7 +156,7 @@ function guidedLayoutOf(options: Parameters<typeof screenLayoutOf>[0], wantedSto
     statisticsRows: 0,
     smallDiagramRows,
     storyRows,
-    livePanes: { rows: 0, arrangement: 'one', eventLogColumns: columns },
+    livePanes: { rows: 0, nodeListColumns: 0 },
   };
 }
 
@@ -176,25 +168,24 @@ function headerRowsOf({ columns, rows }: Pick<State, 'columns' | 'rows'>): numbe
   return rows >= 32 && columns < 120 ? 3 : 2;
 }
 
-const tallRowsMin = 50;
 const tallPlayRowsMin = 38;
-const smallDiagramRowsMin = 13;
-const rowsBelowDiagram = 8;
 
-/** Whether the screen is tall enough for a diagram under the picture, and the trace has messages to draw there. */
+/** The playground and guided runs have no log under the picture. Their spare rows go to a diagram of the messages. */
 export const wantsSmallDiagram = (state: State, { cluster }: RunFacts): boolean =>
   state.screen === 'play'
     ? state.rows >= tallPlayRowsMin
-    : (state.rows >= tallRowsMin || shownGuide(state) !== null) &&
-      state.nodeView === 'picture' &&
-      (cluster.preset?.trace ?? 'steps') === 'steps';
+    : shownGuide(state) !== null && state.nodeView === 'picture' && (cluster.preset?.trace ?? 'steps') === 'steps';
 
 /** The keys, and a row for the thing to try. The picture never takes that row, so hiding it moves nothing. */
 const usualFooterRows = (rows: number): number => (rows < tryLineRowsMin ? 1 : 2);
 const tryLineRowsMin = 20;
 
-/** The picture may press the lists down to this height, with their frame. */
-const rowsBelowPicture = (rows: number): number => (rows < 30 ? 4 : Math.floor(rows / 6));
+/**
+ * The picture may press the log down to this height, with its frame. From 30 rows on, each further row goes to the log
+ * until it has a quarter of the screen, so a taller screen never has a smaller picture.
+ */
+const rowsBelowPicture = (size: Pick<State, 'columns' | 'rows'>): number =>
+  Math.max(4, Math.min(size.rows - headerRowsOf(size) - 24, Math.floor(size.rows / 4) + 1));
 
 /** Preferred height of the lists below the table, with their frame. */
 const livePaneRowsWanted = (rows: number): number => (rows < 20 ? 4 : rows < 30 ? 6 : Math.floor(rows / 4));
@@ -246,6 +237,7 @@ const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
 
 export function currentLayout(state: State, facts: RunFacts): Layout {
   const nodes = tableOrder(facts.cluster.nodes.values());
+  const isViewerOpen = viewerOf(state) !== null;
   const options = {
     columns: state.columns,
     rows: state.rows,
@@ -253,12 +245,14 @@ export function currentLayout(state: State, facts: RunFacts): Layout {
     voterCount: nodes.filter(prefersWholeRow).length,
     footerRows: footerRowsFor(state),
     isDiagramShown: state.diagram.isShown,
-    wantsSmallDiagram: wantsSmallDiagram(state, facts),
-    areNodesFocused: state.focus === 'nodes',
-    picture: state.nodeView === 'picture' && nodes.length > 0 ? pictureOf(facts) : null,
+    isViewerOpen,
+    nodeListColumns: isViewerOpen ? nodeListWidth(state) : 0,
+    picture: state.nodeView === 'picture' && !isViewerOpen && nodes.length > 0 ? pictureOf(facts) : null,
     statisticsRows: protocolScreenOf(facts).statisticsRowsWanted,
   };
-  return shownGuide(state) === null ? screenLayoutOf(options) : guidedLayoutOf(options, storyRowsOf(state));
+  return shownGuide(state) === null
+    ? screenLayoutOf(options)
+    : guidedLayoutOf(options, storyRowsOf(state), wantsSmallDiagram(state, facts));
 }
 
 /** The view that fills the screen between header and footer. */
@@ -340,8 +334,8 @@ const standingKeysWidth = 40 + besideLabelWidthMax;
 export function noticePlaceOf(state: State): 'beside' | 'above' | 'instead' {
   if (!hasRoomForStandingKeys(state)) return 'instead';
   const fits = widthOf(printable(state.notice?.text ?? '')) <= state.columns - standingKeysWidth;
-  // The keys for a selected message stay in sight, too.
-  if (fits && state.selectedMessageKey === null) return 'beside';
+  // The keys for a selected message or an open list stay in sight, too.
+  if (fits && state.selectedMessageKey === null && viewerOf(state) === null) return 'beside';
   return state.rows < 14 ? 'instead' : 'above';
 }
 
@@ -352,7 +346,7 @@ export const footerRowsFor = (state: State): number => promptRowsOf(state) + (ha
 export function hasTryLine(state: State): boolean {
   const { tries, areTriesHidden, screen, evidence, rows } = state;
   if (tries === null || areTriesHidden || screen !== 'run' || evidence !== null || rows < tryLineRowsMin) return false;
-  return activeViewOf(state) === 'run' && promptRowsOf(state) <= rowsBelowPicture(rows) - livePaneRowsMin + 1;
+  return activeViewOf(state) === 'run' && promptRowsOf(state) <= rowsBelowPicture(state) - livePaneRowsMin + 1;
 }
 
 /** The height of the keys with their notice, or of the question or input line that replaces them. */

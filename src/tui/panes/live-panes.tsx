@@ -1,7 +1,4 @@
-/**
- * The panes between the nodes and the footer. The log and the messages are side by side, or only one of them is shown.
- * The panes are painted without React.
- */
+/** The log, the messages, the slots or the diagram: under the nodes, or beside a list of them. Painted without React. */
 import type { EventLog } from '../../views/sentences/event-log.js';
 import type { MessagesView, MessageView } from '../../views/trace/messages.js';
 import type { RowSources } from '../../views/diagram/rows.js';
@@ -11,13 +8,14 @@ import type { RunFacts } from '../state/facts.js';
 import type { Glyphs } from '../terminal/look.js';
 import { closeFrame, type FrameTab } from '../parts/frame.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
+import { paintNodeList } from './node-list.js';
 import { nodeTabs } from './node-pane.js';
 import { type Layout, wantsSmallDiagram } from './layout.js';
-import { eventLogFilterKey, eventLogMatcher, paintEventLog } from './event-log-pane.js';
+import { eventLogFilterKey, eventLogMatcher, eventLogName, paintEventLog } from './event-log-pane.js';
 import type { HighlightedEvent, PaneOptions } from '../parts/list-pane.js';
 import { messageMatcher, messageFilterKey, paintMessages } from './message-pane.js';
 import { areSlotsShown, columnTitleRows, type ListedSlot, paintSlots, updateSlots } from './slot-pane.js';
-import { isDiagramFocused, type LivePane, type State } from '../state/state.js';
+import { focusedList, isDiagramFocused, type LivePane, type State } from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { type OverlaidRows, withOverlay } from '../parts/overlay.js';
@@ -111,44 +109,31 @@ export function paintLivePanes(
     const paint = (pane: PaneOptions) => paintDiagram({ ...pane, tabs, view, highlightedEvent });
     return framed(columns, isDiagramFocused(state), paint, rows);
   };
-  const above = layout.smallDiagramRows === 0 ? [] : diagram(layout.smallDiagramRows);
-  if (livePanes.rows === 0) return above;
+  if (layout.smallDiagramRows > 0) return diagram(layout.smallDiagramRows);
+  if (livePanes.rows === 0) return [];
   if (state.diagram.isShown) return diagram(livePanes.rows);
-  const isOnlyPane = livePanes.arrangement === 'one';
-  const shown = isOnlyPane && state.focus === 'messages' ? 'Messages' : areSlotsShown(state, facts) ? 'Slots' : 'Log';
-  const tab = (key: string, name: string): FrameTab => ({ key, name, isShown: name === shown });
+  const shown = shownPaneOf(state, facts);
+  const tab = (key: string, name: string, pane: LivePane): FrameTab => ({ key, name, isShown: pane === shown });
   const tabs = [
-    ...(layout.nodePaneRows === 0 ? [tab('0', 'Cluster')] : []),
-    tab('2', 'Log'),
-    ...(isOnlyPane ? [tab('3', 'Messages')] : []),
-    ...(protocolScreenOf(facts).unavailableReasons.whyNoSlots === null ? [tab('4', 'Slots')] : []),
+    tab('2', shown === 'eventLog' ? eventLogName(state, facts) : 'Log', 'eventLog'),
+    tab('3', 'Messages', 'messages'),
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoSlots === null ? [tab('4', 'Slots', 'slots')] : []),
   ];
-  const messages = (width: number): readonly string[] =>
-    framed(width, state.focus === 'messages', (pane) =>
-      paintMessages({
-        ...pane,
-        tabs: isOnlyPane ? tabs : [{ key: '3', name: 'Messages', isShown: true }],
-        window: panes.messages,
-        droppedCount: panes.messagesFold.dropped,
-        olderItems: panes.olderMessages,
-        highlightedEvent,
-      }),
-    );
-  if (shown === 'Messages') return [...above, ...messages(columns)];
-  const log = framed(livePanes.eventLogColumns, state.focus === 'eventLog', (pane) =>
-    shown === 'Slots'
-      ? paintSlots({ ...pane, tabs, window: panes.slots })
-      : paintEventLog({
-          ...pane,
-          tabs,
-          window: panes.eventLog,
-          droppedCount: panes.eventLogFold.dropped,
-          olderItems: panes.olderLines,
-          highlightedEvent,
-        }),
-  );
-  const right = isOnlyPane ? [] : messages(columns - livePanes.eventLogColumns);
-  return [...above, ...log.map((row, index) => row + (right[index] ?? ''))];
+  const list = framed(columns - livePanes.nodeListColumns, state.focus !== 'nodes', (pane) => {
+    const options = { ...pane, tabs, highlightedEvent };
+    const { eventLog, eventLogFold, olderLines, messages, messagesFold, olderMessages } = panes;
+    if (shown === 'slots') return paintSlots({ ...options, window: panes.slots });
+    return shown === 'messages'
+      ? paintMessages({ ...options, window: messages, droppedCount: messagesFold.dropped, olderItems: olderMessages })
+      : paintEventLog({ ...options, window: eventLog, droppedCount: eventLogFold.dropped, olderItems: olderLines });
+  });
+  if (livePanes.nodeListColumns === 0) return list;
+  return paintNodeList(state, facts, livePanes.rows).map((row, index) => row + (list[index] ?? ''));
+}
+
+export function shownPaneOf(state: State, facts: RunFacts): LivePane {
+  if (state.diagram.isShown) return 'diagram';
+  return focusedList(state) === 'eventLog' && areSlotsShown(state, facts) ? 'slots' : focusedList(state);
 }
 
 /** Number of lines that PgUp and PgDn scroll in the pane. */

@@ -22,9 +22,10 @@ import {
   type WindowPaneOptions,
   noMessagesText,
 } from '../parts/list-pane.js';
+import { matchPatternOf, withMatches } from '../parts/matches.js';
 import { paragraphRows } from '../parts/rows.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import type { State } from '../state/state.js';
+import { filterOf, type State, typedFilter } from '../state/state.js';
 import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../terminal/width.js';
 
 const typeColumnWidth = 12;
@@ -32,13 +33,14 @@ const stateColumnWidth = 11;
 /** Maximum height of a wrapped value, so that one message cannot fill the pane. The selected message has no limit. */
 const valueRowsMax = 4;
 
-export function messageFilterKey({ eventLog, messages, selected }: State): string {
-  return `${eventLog.level === 'debug'} ${eventLog.onlySelectedNode ? selected : ''} ${messages.filter}`;
+export function messageFilterKey(state: State): string {
+  const { eventLog, selected } = state;
+  return `${eventLog.level === 'debug'} ${eventLog.onlySelectedNode ? selected : ''} ${filterOf(state, 'messages')}`;
 }
 
-/** Whether the user has filtered the messages by text or by node. */
-export const areMessagesFiltered = ({ eventLog, messages }: State): boolean =>
-  messages.filter !== '' || eventLog.onlySelectedNode;
+/** Whether the user has filtered the messages by text or by node, and has finished typing. */
+export const areMessagesFiltered = (state: State): boolean =>
+  typedFilter(state, 'messages') === null && (state.messages.filter !== '' || state.eventLog.onlySelectedNode);
 
 /**
  * Returns the filter for messages. Acknowledgements and heartbeats are shown only at the level debug, since they are
@@ -46,7 +48,7 @@ export const areMessagesFiltered = ({ eventLog, messages }: State): boolean =>
  */
 export function messageMatcher(state: State, facts: RunFacts): (message: MessageView) => boolean {
   const { onlySelectedNode, level } = state.eventLog;
-  const hasText = textMatcher(state.messages.filter, (message: MessageView, words) =>
+  const hasText = textMatcher(filterOf(state, 'messages'), (message: MessageView, words) =>
     messageHasWords(message, words, facts),
   );
   return (message) =>
@@ -77,13 +79,14 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   const how = { width, detailWidth, showTimes: state.eventLog.showTimes, wrap, glyphs };
   const heightOf = (message: MessageView): number => paintMessage(message, false, facts, how).length;
   const items = marked === undefined ? page.items : withHighlightedMessage(page.items, marked, rows - 1, heightOf);
+  const pattern = matchPatternOf(state, 'messages');
   const lines = window.paint({ ...page, items }, rows - 1, (message) => {
-    const painted = paintMessage(message, message === chosen, facts, how);
+    const painted = paintMessage(message, message === window.chosen, facts, how);
     const isMarked = message === chosen || (record !== null && isEventOfMessage(record, message));
-    return isMarked ? painted.map((line) => inverse(line.replace(stylePattern, ''))) : painted;
+    return painted.map((line) => (isMarked ? inverse(line.replace(stylePattern, '')) : withMatches(line, pattern)));
   });
   const view: ListView = {
-    ...listSettingsOf(state, state.messages, facts),
+    ...listSettingsOf(state, 'messages', facts),
     level: 'info', // A dummy value: messages have no log level.
     itemNoun: 'message',
     newerCount: window.follows ? null : window.newer,
@@ -130,7 +133,7 @@ function paintMessage(
 ): readonly string[] {
   const { from } = message.key;
   const shown = messageCellsOf(message.message, wordingIn(facts));
-  const withTime = showTimes && width >= 60;
+  const withTime = showTimes && width >= 55;
   const { label: labelColumns, ballot: ballotColumns } = protocolScreenOf(facts).messageColumnWidths;
   const time = withTime ? `${dim(clockCell(facts, message.sentAtMs))} ` : '';
   // Messages of some hosted programs have no type.

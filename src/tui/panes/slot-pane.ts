@@ -9,13 +9,15 @@ import {
   emptyListReason,
   listCountText,
   listPaneRows,
+  listSettingsOf,
   listTitleParts,
   type ListView,
   type PaneOptions,
 } from '../parts/list-pane.js';
+import { matchPatternOf, withMatches } from '../parts/matches.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import type { ListWindow } from '../state/list-window.js';
-import type { State } from '../state/state.js';
+import { filterOf, type State } from '../state/state.js';
 import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { noOp } from '../../paxos/encoding/command.js';
@@ -44,13 +46,13 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
   const columns = slotColumnsFor(width, facts);
   const page = window.page(room);
   const pointedId = (window.chosen ?? page.items.at(-1))?.id;
+  const pattern = matchPatternOf(state, 'eventLog');
   const lines = window.paint(page, room, ({ id }) => [
-    paintSlot(id, id === pointedId, state, facts, columns, width, glyphs),
+    withMatches(paintSlot(id, id === pointedId, state, facts, columns, width, glyphs), pattern),
   ]);
   const view: ListView = {
     itemNoun: 'slot',
-    filter: state.eventLog.filter,
-    search: state.eventLog.search,
+    ...listSettingsOf(state, 'eventLog', facts),
     onlyNode: null,
     level: 'info',
     newerCount: window.follows ? null : window.newer,
@@ -190,7 +192,7 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   const { firstSlot, lastSlot } = facts.slots;
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
   const slots = Array.from({ length }, (_, index) => ({ id: firstSlot + index }));
-  const words = state.eventLog.filter.toLowerCase();
+  const words = filterOf(state, 'eventLog').toLowerCase();
   // The `ListWindow` caches the filter's results under this key. Any new event can change the results, so the key
   // includes the event count.
   const key = words === '' ? '' : `${facts.events.total} ${words}`;

@@ -69,12 +69,14 @@ function tabText({ key, name, isShown }: FrameTab, { isFocused, width }: FrameTi
 
 /**
  * The key of the tab at this column of a painted upper edge; null if there is none, or if it has the focus already.
- * Which tabs are painted depends on the notes beside them, so the painted row is asked.
+ * Which tabs are painted depends on the notes beside them, so the painted row is asked. The frame begins at `left`.
  */
-export function tabKeyAt(top: string, column: number): string | null {
-  const [tabs = ''] = top.replace(stylePattern, '').slice(2).split('─');
-  const tab = [...tabs.matchAll(/ (\d) \w+ /g)].find(
-    ({ 0: text, index }) => column - 2 >= index && column - 2 < index + text.length,
-  );
+export function tabKeyAt(top: string, column: number, left = 0): string | null {
+  const at = column - left - 2;
+  const [tabs = ''] = top
+    .replace(stylePattern, '')
+    .slice(left + 2)
+    .split('─');
+  const tab = [...tabs.matchAll(/ (\d) \w+ /g)].find(({ 0: text, index }) => at >= index && at < index + text.length);
   return tab?.[1] ?? null;
 }

@@ -7,7 +7,7 @@ import type { TraceRecord } from '../../schema/trace.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import { formatThousands } from '../../views/words/words.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
-import type { ListSettings, State } from '../state/state.js';
+import { filterOf, type ListPane, type State, typedFilter } from '../state/state.js';
 import { type Glyphs, accent, dim, warn, bold, inverse } from '../terminal/look.js';
 import { alignLeft, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 import { type FrameTab, frameTop, type TitlePart } from './frame.js';
@@ -45,6 +45,8 @@ export type ListView = {
   /** The noun for one item, such as "line" or "message". */
   readonly itemNoun: string;
   readonly filter: string;
+  /** Whether the filter's prompt is still open. Older items are searched only after that. */
+  readonly isTyping: boolean;
   readonly search: string;
   /** The label of the only node that is shown; null if all nodes are shown. */
   readonly onlyNode: string | null;
@@ -63,12 +65,14 @@ export type ListView = {
 
 /** Combines a list's own `filter` and `search` with `level` and `onlyNode`, which all lists share. */
 export function listSettingsOf(
-  { eventLog, selected }: State,
-  { filter, search }: ListSettings,
+  state: State,
+  list: ListPane,
   facts: RunFacts,
-): Pick<ListView, 'filter' | 'search' | 'onlyNode' | 'level'> {
+): Pick<ListView, 'filter' | 'isTyping' | 'search' | 'onlyNode' | 'level'> {
+  const { eventLog, selected } = state;
   const onlyNode = eventLog.onlySelectedNode && selected !== null ? nodeLabelIn(facts, selected) : null;
-  return { filter, search, onlyNode, level: eventLog.level };
+  const isTyping = typedFilter(state, list) !== null;
+  return { filter: filterOf(state, list), isTyping, search: state[list].search, onlyNode, level: eventLog.level };
 }
 
 /**
@@ -161,8 +165,11 @@ export function emptyListReason(view: ListView, otherwise: string): string {
   const { itemNoun, filter, onlyNode, level, droppedCount, olderItems } = view;
   if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
   const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
-  if (parseTextFilter(filter).excluded.length > 0) return `no ${items} passes "${filter}"; Esc clears the filter`;
-  if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
+  if (filter !== '') {
+    const verb = parseTextFilter(filter).excluded.length > 0 ? 'passes' : 'contains';
+    const advice = !view.isTyping ? '; Esc clears the filter' : droppedCount > 0 ? '; Enter searches older ones' : '';
+    return `no ${items}${onlyNode === null ? '' : ` of ${onlyNode}`} ${verb} "${filter}"${advice}`;
+  }
   if (onlyNode !== null) return `no ${items} involves ${onlyNode}; press o to show all nodes`;
   if (level === 'warning') return `no ${items}s with warnings or errors; press e to change what is shown`;
   if (level === 'error') return `no ${items}s with errors; press e to change what is shown`;

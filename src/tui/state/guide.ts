@@ -11,6 +11,7 @@ import {
   transitionTo,
   withFooterNotice,
   withoutDiagram,
+  withoutViewer,
 } from './state.js';
 import { withScreenSize } from './tour.js';
 
@@ -23,11 +24,10 @@ export function withGuide(before: State, guide: Guide): State {
   return { ...(isContinued ? state : onPicture(state)), atEvent: event, selected: null };
 }
 
-const onPicture = (state: State): State => ({ ...withoutDiagram(state), focus: 'nodes', nodeView: 'picture' });
+const onPicture = (state: State): State => ({ ...withoutViewer(withoutDiagram(state)), nodeView: 'picture' });
 
-/** A guided run returns to the nodes, and any other run to its lists. */
-export const closeDiagram = (state: State): State =>
-  withoutDiagram(shownGuide(state) === null ? state : { ...state, focus: 'nodes' });
+/** Returns to the view from which the diagram was opened. */
+export const closeDiagram = (state: State): State => withoutDiagram({ ...state, focus: state.viewer ?? 'nodes' });
 
 /** The guide whose text stands under the picture of a run. */
 export const shownGuide = ({ screen, evidence, guide }: State): Guide | null =>

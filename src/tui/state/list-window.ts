@@ -68,6 +68,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** The item shown in each row below the pane's title, as of the last `paint`. */
   paintedItems: readonly Item[] = [];
 
+  /** The rows that an item takes, as of the last `paint`. */
+  #heightOf: (item: Item) => number = () => 1;
+
   get follows(): boolean {
     return this.#paused === null;
   }
@@ -149,6 +152,33 @@ export class ListWindow<Item extends { readonly id: number }> {
     this.#paused = { ...held, pageEnd, cursorIndex: held.items.length === 0 ? null : at };
   }
 
+  /** Shows the `rows` rows before or after the page. Wrapped items count by their height, so that none is skipped. */
+  turnPage(direction: Direction, rows: number): void {
+    this.moveCursor(0, rows);
+    if (direction === 1) this.#extend();
+    const { items = [], cursorIndex = null } = this.#paused ?? {};
+    if (cursorIndex === null) return;
+    const edgeId = this.paintedItems.at(direction === 1 ? -1 : 0)?.id;
+    const edge = edgeId === undefined ? cursorIndex : firstPlace(items, ({ id }) => id >= edgeId);
+    // After several keys without a paint, the cursor is beyond the edge. The item at the edge stays: it may have been cut.
+    const from = (direction === 1 ? Math.max : Math.min)(edge, cursorIndex);
+    // An item can grow when it gets the cursor, so each place is tried, the farthest first.
+    for (let count = rows; count > 0; count--) {
+      const to = Math.max(0, Math.min(items.length - 1, from + direction * count));
+      this.#paused = { items, cursorIndex: to, pageEnd: Math.min(items.length, direction === 1 ? to + 1 : to + rows) };
+      if (this.#countFitting(from, direction, rows) > count) return;
+    }
+  }
+
+  /** How many of the paused items fit into `rows`, from the one at index `from` on. At least one does. */
+  #countFitting(from: number, direction: Direction, rows: number): number {
+    for (let count = 0, used = 0; ; count++) {
+      const item = this.#paused?.items[from + direction * count];
+      used += item === undefined ? 1 : this.#heightOf(item);
+      if (used > rows) return Math.max(1, count);
+    }
+  }
+
   /** Puts the cursor on the item with that id. Does nothing if the list has no such item. */
   moveCursorToId(id: number, pageItems: number): void {
     const index = this.#all.findIndex((item) => item.id === id);
@@ -171,26 +201,26 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /** Scrolls by `by` items. From then on, new items no longer move the window. */
-  scroll(by: number, pageItems: number): void {
+  scroll(by: number, rows: number): void {
     this.pause();
     const held = this.#paused;
     if (held === null) return;
     if (held.pageEnd + by > held.items.length) this.#extend();
     const length = this.#paused?.items.length ?? 0;
-    const pageEnd = Math.min(length, Math.max(Math.min(pageItems, length), held.pageEnd + by));
+    const pageEnd = Math.min(length, Math.max(this.#countFitting(0, 1, rows), held.pageEnd + by));
     this.#paused = { items: this.#paused?.items ?? [], pageEnd, cursorIndex: null };
   }
 
   /**
-   * Finds the next item that passes the test `hits`, going up or down from the page's last item. Selects the match and
+   * Finds the next item that passes the test `hits`, going up or down from the cursor. Selects the match and
    * makes it the last item on the page. Returns false if nothing matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
-    const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // The search starts at the page's last item. Skip that item, because it may be the previous match. A window that is
-    // not paused has no previous match, so an upward search includes the item.
-    let index = this.#paused === null && direction === -1 ? start : start + direction;
+    const start = this.#paused?.cursorIndex ?? (this.#paused?.pageEnd ?? items.length) - 1;
+    // Skip the item at the cursor, because it may be the previous match. Without a cursor, the search starts at the
+    // page's last item, and an upward search includes it.
+    let index = this.chosen === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
       if (item !== undefined && hits(item)) {
@@ -208,6 +238,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    */
   paint(page: WindowPage<Item>, rows: number, linesOf: LinesOf<Item>): readonly string[] {
     const seen = visibleLines(page, rows, this.chosen, linesOf);
+    this.#heightOf = (item) => Math.max(1, linesOf(item, rows).length);
     this.paintedItems = seen.map(({ item }) => item);
     return seen.map(({ line }) => line);
   }

@@ -12,7 +12,7 @@ import { visibleFlights } from '../picture/network.js';
 import type { Selection } from '../picture/paint.js';
 import { nodeLabelIn, type RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
-import type { State } from './state.js';
+import { type State, viewerOf } from './state.js';
 
 /** The messages that wait for the user, in the order in which they were sent. */
 export const waitingMessages = (facts: RunFacts): readonly Flight[] =>
@@ -21,6 +21,7 @@ export const waitingMessages = (facts: RunFacts): readonly Flight[] =>
 export function selectedMessage(state: State, facts: RunFacts): Flight | null {
   const { selectedMessageKey, screen, focus, nodeView } = state;
   if (selectedMessageKey === null || screen !== 'run' || focus !== 'nodes' || nodeView !== 'picture') return null;
+  if (viewerOf(state) !== null) return null;
   return waitingMessages(facts).find(({ key }) => messageKeyText(key) === selectedMessageKey) ?? null;
 }
 

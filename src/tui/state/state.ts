@@ -16,7 +16,9 @@ import { type HomeTarget, createHome, type Home, type HomeEntry, withHomeFilter 
 import type { Tries } from './tries.js';
 import type { PlannedAction } from '../../schema/preset.js';
 
-export type Pane = 'nodes' | 'eventLog' | 'messages';
+/** The slots are shown in the pane of the event log. */
+export type ListPane = 'eventLog' | 'messages';
+export type Pane = 'nodes' | ListPane;
 /** The panes that show events while the run continues. */
 export type LivePane = 'eventLog' | 'messages' | 'diagram' | 'slots';
 
@@ -290,6 +292,8 @@ export type State = {
   readonly focus: Pane;
   /** How the upper pane shows the nodes. */
   readonly nodeView: 'picture' | 'table';
+  /** The list that the user has opened at full height; null on the picture or the table. Read it with `viewerOf`. */
+  readonly viewer: ListPane | null;
   readonly selected: NodeId | null;
   /** The key of the message that is selected on the picture. It counts only while that message waits. */
   readonly selectedMessageKey: string | null;
@@ -487,6 +491,7 @@ export function initialState(options: {
     playView: null,
     focus: 'nodes',
     nodeView: 'picture',
+    viewer: null,
     selected: null,
     selectedMessageKey: null,
     releasedMessageKeys: [],
@@ -546,12 +551,38 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
+/** The list that has the full height, beside a list of the nodes; null if none has. A list with the focus always does. */
+export const viewerOf = ({ focus, viewer, diagram }: State): ListPane | null =>
+  diagram.isShown ? null : focus === 'nodes' ? viewer : focus;
+
+export const withViewer = (state: State, list: ListPane): State => ({
+  ...withoutDiagram(state),
+  viewer: list,
+  focus: list,
+});
+
+/** Returns to the picture or the table, with the log of all nodes under it. */
+export function withoutViewer(state: State): State {
+  const closed: State = { ...state, viewer: null, focus: 'nodes' };
+  return viewerOf(state) === null ? closed : withEventLogSettings(closed, { onlySelectedNode: false });
+}
+
 /**
  * Returns the list whose settings the keys change. The diagram uses the event log's settings, so the result is
  * 'eventLog' while the diagram is shown.
  */
-export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
-  focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
+export const focusedList = (state: State): ListPane => viewerOf(state) ?? 'eventLog';
+
+/** The text in the open prompt for the filter of this list; null if that prompt is closed. */
+export function typedFilter(state: State, list: ListPane): string | null {
+  const { overlay } = state;
+  return overlay?.type === 'input' && overlay.purpose === 'filter' && focusedList(state) === list
+    ? overlay.text.trim()
+    : null;
+}
+
+/** A filter applies while it is typed. */
+export const filterOf = (state: State, list: ListPane): string => typedFilter(state, list) ?? state[list].filter;
 
 export const focusedListSettings = (state: State): ListSettings => state[focusedList(state)];
 

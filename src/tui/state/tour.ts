@@ -85,6 +85,7 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
     ...state,
     tour,
     focus: 'nodes',
+    viewer: null,
     slots: { ...state.slots, isShown: false },
     diagram: { ...state.diagram, isShown: false },
   };

@@ -207,14 +207,17 @@ type RowPredicate = (row: DiagramRow) => boolean;
 
 /**
  * Returns a row filter for the typed search terms. A row must match every term. A term can be "a4", "slot 7",
- * "decree 1", "1.p2", or any text in the row's sentence. After "!", a term must not match.
+ * "decree 1", "1.p2", or any text in the row's sentence. After "!", a term must not match. "|" separates alternatives.
  */
 export function rowFilterOf(words: string, diagramNames: DiagramNames): RowPredicate {
   const { wanted, excluded } = parseTextFilter(words);
-  const terms = wanted.match(/\b(?:slot|decree) \d+|\S+/g) ?? [];
-  const tests = terms.map((term) => rowPredicateOf(term, diagramNames));
+  const alternatives = wanted.map((phrase) =>
+    (phrase.match(/\b(?:slot|decree) \d+|\S+/g) ?? []).map((term) => rowPredicateOf(term, diagramNames)),
+  );
   const exclusions = excluded.map((term) => rowPredicateOf(term, diagramNames));
-  return (row) => tests.every((test) => test(row)) && !exclusions.some((test) => test(row));
+  return (row) =>
+    (alternatives.length === 0 || alternatives.some((tests) => tests.every((test) => test(row)))) &&
+    !exclusions.some((test) => test(row));
 }
 
 export const isRowAboutNode = ({ nodes, messages, turningPoint }: DiagramRow, node: NodeId): boolean =>

@@ -1,19 +1,31 @@
-/** The text of a filter. A word that begins with "!" excludes; the other words together must occur. */
+/** The text of a filter. A word that begins with "!" excludes. The rest is a phrase, or several with "|" between them. */
 
-export type TextFilter = { readonly wanted: string; readonly excluded: readonly string[] };
+export type TextFilter = {
+  /** One of these must occur, if there are any. */
+  readonly wanted: readonly string[];
+  readonly excluded: readonly string[];
+};
 
-/** Both parts are in lower case. A lone "!" is ordinary text, and "\!word" looks for "!word". */
+/** Both parts are in lower case. A lone "!" is ordinary text, and so are "\!" and "\|". "!a|b" excludes both words. */
 export function parseTextFilter(text: string): TextFilter {
   const exclusion = /(?:^|\s+)!((?:slot|decree) \d+\b|\S+)/g;
   const lower = text.toLowerCase();
   return {
-    wanted: lower.replace(exclusion, '').replaceAll('\\!', '!').trim(),
-    excluded: Array.from(lower.matchAll(exclusion), ([, word = '']) => word),
+    wanted: alternativesOf(lower.replace(exclusion, '')),
+    excluded: [...lower.matchAll(exclusion)].flatMap(([, words = '']) => alternativesOf(words)),
   };
 }
+
+/** Empty ones are left out, so that "tea|" does not match everything on the way to "tea|milk". */
+const alternativesOf = (text: string): readonly string[] =>
+  text
+    .split(/(?<!\\)\|/)
+    .map((phrase) => phrase.replace(/\\([!|])/g, '$1').trim())
+    .filter((phrase) => phrase !== '');
 
 /** Returns the test of a typed filter. `has` says whether an item contains some words. */
 export function textMatcher<Item>(text: string, has: (item: Item, words: string) => boolean): (item: Item) => boolean {
   const { wanted, excluded } = parseTextFilter(text);
-  return (item) => (wanted === '' || has(item, wanted)) && !excluded.some((word) => has(item, word));
+  return (item) =>
+    (wanted.length === 0 || wanted.some((phrase) => has(item, phrase))) && !excluded.some((word) => has(item, word));
 }

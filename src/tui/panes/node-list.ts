@@ -1,0 +1,93 @@
+/** The list of nodes beside the log. It says in a row or two what their cards say: role, state and decided value. */
+import type { NodeId } from '../../paxos/ballot.js';
+import { pictureOf } from '../../protocols/pictures.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { stateCharacter } from '../parts/column.js';
+import { framedRows } from '../parts/frame.js';
+import { Grid } from '../picture/grid.js';
+import { type Card, type Span, span } from '../picture/model.js';
+import { ValuesInSight } from '../picture/values.js';
+import type { RunFacts } from '../state/facts.js';
+import { firstVisibleLine } from '../state/list-window.js';
+import { type State, viewerOf } from '../state/state.js';
+import { widthOf } from '../terminal/width.js';
+
+/** The width of "›r1 follower loss 30%". */
+const headWidth = 21;
+
+/** A narrow screen has room only for each node's name, and a mark for its state. */
+const formOf = (columns: number): 'name' | 'two rows' | 'one row' =>
+  columns < 60 ? 'name' : columns < 120 ? 'two rows' : 'one row';
+
+/** The width of the list with its frame. On a narrow screen, the columns of messages and slots leave it no room. */
+export function nodeListWidth(state: State): number {
+  const form = formOf(state.columns);
+  if (form === 'name') return viewerOf(state) === 'messages' || state.slots.isShown ? 0 : 10;
+  return form === 'two rows' ? headWidth + 2 : Math.min(54, Math.floor(state.columns / 3));
+}
+
+/** The part of the list that is in sight, which includes the selected node. `rows` includes the frame. */
+function pageOf({ columns, selected }: State, { cluster }: RunFacts, rows: number) {
+  const all = tableOrder(cluster.nodes.values());
+  const rowsPerNode = formOf(columns) === 'two rows' ? 2 : 1;
+  const count = Math.max(1, Math.floor((rows - 2) / rowsPerNode));
+  const first = firstVisibleLine(
+    all.length,
+    count,
+    all.findIndex(({ node }) => node === selected),
+  );
+  return { all, first, rowsPerNode, shown: all.slice(first, first + count) };
+}
+
+/** The node in this row of the frame; null if there is none. */
+export function listedNodeAt(state: State, facts: RunFacts, rows: number, row: number): NodeId | null {
+  const { shown, rowsPerNode } = pageOf(state, facts, rows);
+  return shown[Math.floor((row - 1) / rowsPerNode)]?.node ?? null;
+}
+
+export function paintNodeList(state: State, facts: RunFacts, rows: number): readonly string[] {
+  const { all, first, shown, rowsPerNode } = pageOf(state, facts, rows);
+  const [form, width, isFocused] = [formOf(state.columns), nodeListWidth(state), state.focus === 'nodes'];
+  const cards = all.length === 0 ? [] : pictureOf(facts).groups.flatMap((group) => group.cards);
+  const values = new ValuesInSight(cards.flatMap(knowledgeOf));
+  const roleX = 2 + Math.max(0, ...all.map(({ label }) => widthOf(label)));
+  const valueX = form === 'one row' ? roleX + headWidth - 3 : roleX;
+  const grid = new Grid(width - 2, Math.max(0, rows - 2));
+  for (const [index, node] of shown.entries()) {
+    const y = index * rowsPerNode;
+    const isSelected = node.node === state.selected;
+    const look = isSelected && isFocused ? 'inverse' : null;
+    const headEnd = form === 'one row' ? valueX - 1 : grid.width;
+    grid.fill(0, headEnd - 1, y, ' ', look ?? 'plain');
+    grid.put(0, y, `${isSelected ? '›' : ' '}${node.label}`, look ?? 'bold');
+    const card = cards.find((each) => each.node === node.node);
+    if (form === 'name' || card === undefined) {
+      grid.put(roleX, y, stateCharacter(node), look ?? 'plain');
+      continue;
+    }
+    grid.putSpans(roleX, y, roleAndState(node, card), headEnd - roleX, look);
+    const room = grid.width - valueX;
+    grid.putSpans(valueX, y + rowsPerNode - 1, values.fit(knowledgeOf(card), room), room);
+  }
+  const rightText = shown.length < all.length ? `${first + 1}-${first + shown.length}/${all.length}` : '';
+  return framedRows({ tabs: [{ key: '', name: 'Nodes', isShown: true }], rightText, isFocused, width }, grid.rows());
+}
+
+/** Replicas and users' nodes are all of one kind, so their role is the part that they play now, such as "follower". */
+function roleAndState({ roles }: NodeView, { presence, standing, trouble }: Card): readonly Span[] {
+  const [role = 'guest', ...others] = roles;
+  const part = presence === 'up' || presence === 'paused' ? standing : null;
+  const name = span(others.length > 0 ? roles.map((each) => each[0]).join('+') : role === 'guest' ? 'node' : role);
+  const up = span('up', 'dim');
+  return role === 'replica' || role === 'guest'
+    ? [part ?? name, span(' '), trouble ?? up]
+    : [name, span(' '), trouble ?? part ?? up];
+}
+
+/** The node's newest decision, or else the main row of its card. */
+function knowledgeOf({ decided, summary, brief }: Card): readonly Span[] {
+  if (decided != null) return [span('✓ ', 'good'), decided];
+  if (summary.type !== 'text') return [brief];
+  return summary.label === '' ? summary.spans : [span(`${summary.label} `, 'dim'), ...summary.spans];
+}
