@@ -17,6 +17,7 @@ import type { NodeTableContent, ShownRun } from './cluster/node-cells.js';
 import type { NodeTracker } from './cluster/node-steps.js';
 import type { Preset } from '../schema/preset.js';
 import type { TraceRecord } from '../schema/trace.js';
+import { plainNews, type ProtocolNews } from './sentences/plain-news.js';
 import { plainNodeTable } from './cluster/plain-cells.js';
 import { plainTracker } from './cluster/plain-tracker.js';
 import { valueBytesMax } from '../schema/wire/messages.js';
@@ -25,6 +26,8 @@ import { protocolLayouts } from '../protocols/layouts.js';
 export type ProtocolView = {
   /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
   createNarrator?(preset: Preset): Narrator;
+  /** The sentence about the newest step, in the header's second row. */
+  readonly news: ProtocolNews;
   /** Keeps the protocol's fields of the nodes and of the cluster up to date. */
   createTracker(preset: Preset): NodeTracker;
   readonly nodeTable: NodeTableContent;
@@ -72,6 +75,7 @@ type Explanations = {
 };
 
 export const plainView: ProtocolView = {
+  news: plainNews,
   createTracker: () => plainTracker,
   nodeTable: plainNodeTable,
   outcome: (run, seesAllVotes) =>

@@ -6,7 +6,7 @@ import type { StepEvent } from '../../views/trace/step-events.js';
 import { answeredState, rateOutcome } from '../../views/cluster/outcome.js';
 import { forgetfulNarrator } from '../../views/sentences/sentence.js';
 import { hostedSentences } from './hosted-sentences.js';
-import { shortHostedMessageWords } from '../../views/words/json-words.js';
+import { hostedMessageWords, shortHostedMessageWords } from '../../views/words/json-words.js';
 
 /** A kill counts as a fault only once the node restarts. Until then, the header must not say that there was none. */
 const hasKilledNode = ({ nodes, endReason }: ClusterView): boolean =>
@@ -14,6 +14,7 @@ const hasKilledNode = ({ nodes, endReason }: ClusterView): boolean =>
 
 export const hostedView: ProtocolView = {
   ...plainView,
+  news: { ...plainView.news, operationText: hostedMessageWords, resultText: hostedMessageWords },
   createNarrator: ({ configuration }) =>
     forgetfulNarrator((record, naming) => hostedSentences(record, naming, configuration.clients)),
   outcome: (run) => ({

@@ -1,6 +1,6 @@
 /**
  * The newest changes that matter in a run, as data: who promised, voted, adopted, led, decided or died. Housekeeping is
- * no news. views/sentences/news-phrases.ts puts the newest step into words.
+ * no news. Each protocol finds and words its own changes (`ProtocolNews`); this file picks the most telling ones.
  */
 import type { PaceName } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';
@@ -9,15 +9,17 @@ import type { Effect, Timer } from '../../paxos/effect.js';
 import { isElectionMessage, type Message } from '../../paxos/message.js';
 import type { Protocol } from '../../protocols/layouts.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import { protocolViews } from '../../protocols/views.js';
+import type { NewsReader } from '../sentences/plain-news.js';
 import { forkInto } from './fork.js';
-import { readDisk, readEffect } from './step-events.js';
+import { readDisk } from './step-events.js';
 import { isPartOfWave, StepFinder } from './steps.js';
 import type { TypedCommand, TypedValue } from './typed-request.js';
 
 /** `decree` is a decree or a slot. */
 type Valued = { readonly decree: number; readonly proposal: Proposal };
 /** The highest vote that the promises for a ballot have reported. */
-type Report = { readonly from: NodeId; readonly vote: Proposal };
+export type Report = { readonly from: NodeId; readonly vote: Proposal };
 
 /** `sent` is the first message that the receiver sends because of it. */
 export type Arrival = { readonly from: NodeId; readonly message: Message; readonly sent: Message | null };
@@ -75,16 +77,6 @@ const resendTimers: ReadonlySet<Timer['type']> = new Set([
 /** More than one wave brings in the largest preset. */
 const itemsMax = 48;
 
-/** What a proposer of single decrees has been asked for, and what the promises for its ballot have reported. */
-type Proposing = {
-  readonly decree: number;
-  readonly wish: string | null;
-  readonly ballot: Ballot | null;
-  readonly report: Report | null;
-  /** The ballot for which it has given up its newest one. */
-  readonly beatenBy: Ballot | null;
-};
-
 export type Voter = { readonly promisedBallot: Ballot | null; readonly acceptedProposal: Proposal | null };
 
 export type NewsCluster = {
@@ -104,9 +96,7 @@ export class News {
   items: NewsItem[] = [];
   private readonly steps = new StepFinder();
   private event = 0;
-  private readonly proposing = new Map<NodeId, Proposing>();
-  /** The clients that have submitted a value for the decree of the newest submission. */
-  private submitted: { readonly decree: number; readonly clients: readonly NodeId[] } = { decree: 0, clients: [] };
+  private reader: NewsReader | null = null;
 
   fork(): News {
     return forkInto(new News(), this);
@@ -122,7 +112,7 @@ export class News {
     else if (inputType === 'load' || (change !== null && isFromOutside(change)))
       this.isTypedRequestOld ||= hasTypedRequestEnded(cluster);
     if (change === null || (!matters && record.kind === 'step' && inputType !== 'boot')) return;
-    if (cluster.protocol === 'decrees' && (decreeOf(change) ?? cluster.decree) < cluster.decree) return;
+    if (protocolViews[cluster.protocol].news.isOutdated?.(change, cluster)) return;
     const node = record.kind === 'process' ? record.subject : record.node;
     this.#add({ node, event, sequence: record.sequence, change }, cluster.pace);
   }
@@ -146,156 +136,29 @@ export class News {
 
   #changeOfStep(record: StepRecord, cluster: NewsCluster): Change | null {
     const { node, input, effects } = record;
-    if (input.type === 'boot') {
-      this.proposing.delete(node);
-      if (input.incarnation > 1) return restartOf(record, input, cluster);
-    }
-    let best: Change | null = input.type === 'boot' ? { type: 'starts' } : null;
+    this.reader ??= protocolViews[cluster.protocol].news.createReader();
+    let best = this.reader.changeOfInput?.(record) ?? null;
+    if (input.type === 'boot' && input.incarnation > 1) return restartOf(record, input, cluster);
+    if (input.type === 'boot') best = { type: 'starts' };
     if (input.type === 'message') {
       const { message, from } = input;
       // A node that restarts is told its role again. That must not hide what it has forgotten.
       const isNews = from !== node && isPartOfWave(message.type) && !isElectionMessage(message.type);
       if (isNews) best = { type: 'receives', from, message, sent: messagesOf(effects)[0] ?? null };
-      if (message.type === 'request' || message.type === 'promise') this.#noteForProposer(node, from, message);
     } else if (input.type === 'timer' && resendTimers.has(input.timer.type)) {
       const message = messagesOf(effects).find(({ type }) => isPartOfWave(type));
       if (message !== undefined) best = { type: 'resends', message };
-    } else if (input.type === 'timer' && cluster.protocol === 'own') best = { type: 'wakes' };
+    }
     for (const effect of effects) {
-      const change = this.#changeOfEffect(effect, record, cluster);
+      const change = this.reader.changeOfEffect(effect, record, cluster);
       if (change !== null && (best === null || rankOf(change) >= rankOf(best))) best = change;
     }
     return best;
   }
-
-  #noteForProposer(node: NodeId, from: NodeId, message: ProposerMessage): void {
-    const { decree } = message;
-    if (decree < (this.proposing.get(node)?.decree ?? 0)) return;
-    const known = this.#proposingOf(node, decree);
-    if (message.type === 'request') {
-      this.proposing.set(node, { ...known, wish: known.wish ?? message.value });
-      return;
-    }
-    const { ballot, accepted: vote } = message;
-    const order = known.ballot === null ? 1 : compareBallots(ballot, known.ballot);
-    if (order < 0) return;
-    const report = order > 0 ? null : known.report;
-    const isHigher = vote !== null && (report === null || compareBallots(vote.ballot, report.vote.ballot) > 0);
-    this.proposing.set(node, { ...known, ballot, report: isHigher ? { from, vote } : report });
-  }
-
-  #noteBeaten(node: NodeId, decree: number, beatenBy: Ballot | null): void {
-    if (decree >= (this.proposing.get(node)?.decree ?? 0))
-      this.proposing.set(node, { ...this.#proposingOf(node, decree), beatenBy });
-  }
-
-  #proposingOf(node: NodeId, decree: number): Proposing {
-    const known = this.proposing.get(node);
-    return known?.decree === decree ? known : { decree, wish: null, ballot: null, report: null, beatenBy: null };
-  }
-
-  #changeOfEffect(effect: Effect, record: StepRecord, cluster: NewsCluster): Change | null {
-    const { node } = record;
-    switch (effect.type) {
-      case 'send':
-        return changeOfSend(effect.message, record, cluster);
-      case 'persist': {
-        const event = readEffect(effect);
-        if (event.type === 'began-round' && event.decree !== null) {
-          const { decree, round } = event;
-          const { wish, beatenBy } = this.#proposingOf(node, decree);
-          this.#noteBeaten(node, decree, null);
-          return { type: 'prepares', decree, ballot: { round, node }, wish, beatenBy };
-        }
-        // Votes and promises of single decrees count when they are sent: a broken acceptor may skip the write.
-        if (cluster.protocol === 'decrees' || !isAnswerToOther(record)) return null;
-        if (event.type === 'promised') return { type: 'promises', ballot: event.ballot, vote: null };
-        if (event.type !== 'accepted') return null;
-        const { ballot, first, values } = event;
-        return { type: 'votes', decree: first + values.length - 1, proposal: { ballot, value: values.at(-1) ?? '' } };
-      }
-      case 'propose': {
-        const { decree, proposal, adoptedFrom: from } = effect;
-        const { wish, ballot, report } = this.#proposingOf(node, decree);
-        const isOfBallot = ballot !== null && compareBallots(ballot, proposal.ballot) === 0;
-        const type = from === null ? 'proposes' : 'adopts';
-        return { type, decree, proposal, from, wish, report: isOfBallot ? report : null };
-      }
-      case 'chosen':
-        return { type: 'counts', decree: effect.decree, proposal: effect.proposal };
-      case 'decide':
-        return { type: effect.counted ? 'counts' : 'is-told', decree: effect.decree, proposal: effect.proposal };
-      case 'preempted': {
-        const { decree, ballot, by: higher } = effect;
-        if (cluster.protocol === 'decrees') this.#noteBeaten(node, decree, higher);
-        return { type: 'backs-off', decree, ballot, higher };
-      }
-      case 'submit': {
-        const { decree, value, proposer } = effect;
-        const others = this.submitted.decree === decree ? this.submitted.clients.filter((each) => each !== node) : [];
-        this.submitted = { decree, clients: [...others, node] };
-        return { type: 'submits', decree, value, proposer, clientCount: others.length + 1 };
-      }
-      case 'failover':
-        return { type: 'gives-up', peer: effect.from, next: effect.to };
-      case 'suspect':
-        return { type: 'gives-up', peer: effect.node, next: null };
-      case 'elected':
-        return { type: 'elected' };
-      case 'scout':
-        return { type: 'prepares', ballot: effect.ballot, wish: null, beatenBy: null };
-      case 'adopted':
-        return { type: 'leads', ballot: effect.ballot, promises: effect.promises };
-      case 'invoke':
-        return { type: 'asks', operation: effect.operation };
-      case 'respond':
-        // A broadcast only acknowledges, and a hosted client also responds when it gives up.
-        return record.input.type === 'message' && cluster.protocol !== 'broadcast'
-          ? { type: 'is-answered', result: effect.result }
-          : null;
-      case 'read-served':
-        return { type: 'serves-read' };
-      default:
-        return null;
-    }
-  }
 }
-
-type ProposerMessage = Extract<Message, { type: 'request' | 'promise' }>;
 
 const messagesOf = (effects: readonly Effect[]): readonly Message[] =>
   effects.filter((effect) => effect.type === 'send').map(({ message }) => message);
-
-/** A leader's promise and vote for its own ballot go without saying. */
-const isAnswerToOther = ({ node, input }: StepRecord): boolean => input.type === 'message' && input.from !== node;
-
-function changeOfSend(message: Message, record: StepRecord, { nodes }: NewsCluster): Change | null {
-  const isKnown = (ballot: Ballot, known: Ballot | null | undefined): boolean =>
-    known != null && compareBallots(ballot, known) === 0;
-  switch (message.type) {
-    case 'token':
-      return { type: 'elects' };
-    case 'pre-vote':
-      return { type: 'misses-leader' };
-    case 'promise': {
-      const { decree, ballot, accepted: vote } = message;
-      return isKnown(ballot, nodes.get(record.node)?.promisedBallot)
-        ? null
-        : { type: 'promises', decree, ballot, vote };
-    }
-    case 'accepted': {
-      const { decree, proposal } = message;
-      const isRepeat = isKnown(proposal.ballot, nodes.get(record.node)?.acceptedProposal?.ballot);
-      return isRepeat ? null : { type: 'votes', decree, proposal };
-    }
-    case 'rejected':
-      return { type: 'refuses', decree: message.decree, ballot: message.ballot, higher: message.promised };
-    case 'slot-rejected':
-      return { type: 'refuses', ballot: message.ballot, higher: message.promised };
-    default:
-      return null;
-  }
-}
 
 /** Compares what the node had promised and voted for with what it finds on its disk. */
 function restartOf(
@@ -332,9 +195,3 @@ export const hasFaults = (settings: FaultSettings | null): boolean =>
 const hasTypedRequestEnded = ({ typedValue, typedCommand }: NewsCluster): boolean =>
   typedValue?.outcome != null ||
   (typedCommand !== null && (typedCommand.answer !== null || typedCommand.refusal !== null));
-
-/** The decree or slot that a change is about, if it is about one. */
-export function decreeOf(change: Change): number | undefined {
-  const subject = 'message' in change ? change.message : change;
-  return 'decree' in subject ? subject.decree : undefined;
-}

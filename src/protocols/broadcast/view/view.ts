@@ -1,4 +1,5 @@
 /** How runs of an atomic broadcast are shown. */
+import { slotNews } from '../../slots/view/news.js';
 import { LearnedValuesFold } from '../../../views/trace/learned.js';
 import type { ProtocolView } from '../../../views/protocol-view.js';
 import { broadcastNodeTable } from './cells.js';
@@ -14,6 +15,7 @@ import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
 
 export const broadcastView: ProtocolView = {
+  news: slotNews({ noun: 'value', hasResults: false }),
   createNarrator: (preset) => createSlotNarrator(preset, broadcastSentences),
   createTracker: (preset) => createSlotTracker(preset, new LearnedValuesFold(preset)),
   nodeTable: broadcastNodeTable,

@@ -1,5 +1,6 @@
 /** How runs of single decrees are shown. */
 import type { ChosenValue } from '../../../views/trace/turning-points.js';
+import { decreeNews } from './news.js';
 import { DecreeNarrator } from './narrator.js';
 import { type DiagramNames, voterNames } from '../../../views/diagram/diagram-words.js';
 import { type ProtocolView, plainView } from '../../../views/protocol-view.js';
@@ -13,6 +14,7 @@ import { valueWords } from '../../../views/words/words.js';
 
 export const decreesView: ProtocolView = {
   ...plainView,
+  news: decreeNews,
   createNarrator: ({ configuration }) => new DecreeNarrator(configuration),
   createTracker: createDecreeTracker,
   nodeTable: decreeNodeTable,

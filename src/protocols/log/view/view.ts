@@ -1,4 +1,5 @@
 /** How runs of a replicated log are shown. */
+import { slotNews } from '../../slots/view/news.js';
 import { quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
 import type { ProtocolView } from '../../../views/protocol-view.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
@@ -17,6 +18,7 @@ import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
 
 export const replicatedLogView: ProtocolView = {
+  news: slotNews({ noun: 'command', hasResults: true }),
   createNarrator: (preset) => createSlotNarrator(preset, replicaSentences),
   createTracker: createSlotTracker,
   nodeTable: logNodeTable,

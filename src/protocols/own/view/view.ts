@@ -1,4 +1,5 @@
 /** How the runs of a user's protocol are shown. All of it comes from the trace, so the user's file is not needed. */
+import { plainChangeOf, plainNews } from '../../../views/sentences/plain-news.js';
 import { maxOf } from '../../../collections/long-lists.js';
 import { jsonBytesMax } from '../../../schema/wire/datagram.js';
 import { answeredShareText, type NodeCell, type ShownRun } from '../../../views/cluster/node-cells.js';
@@ -32,6 +33,15 @@ export const decidedCell: NodeCell = ['decided', decidedText];
 
 export const ownView: ProtocolView = {
   ...plainView,
+  news: {
+    ...plainNews,
+    createReader: () => ({
+      changeOfInput: ({ input }) =>
+        input.type === 'timer' && input.timer.type === 'lane-due' ? { type: 'wakes' } : null,
+      changeOfEffect: plainChangeOf,
+    }),
+    words: { ...plainNews.words, wakes: (_, { who }) => [who('wakes on a timer', 'wake on their timers')] },
+  },
   createNarrator: ({ configuration }) => new OwnNarrator(configuration.clients),
   createTracker: () => new OwnTracker(),
   nodeTable: { cells: [stateCell, decidedCell], clientCells: [stateCell], shortText },

@@ -1,8 +1,8 @@
 /** Says what a message of a log or a broadcast means to its receiver, where it causes no promise, vote or decision. */
-import type { NodeId } from '../../paxos/ballot.js';
-import { formatBallotIn, type ShownRun } from '../cluster/node-cells.js';
-import { labelIn } from '../cluster/outcome.js';
-import type { Arrival } from '../trace/news.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import { formatBallotIn, type ShownRun } from '../../../views/cluster/node-cells.js';
+import { labelIn } from '../../../views/cluster/outcome.js';
+import type { Arrival } from '../../../views/trace/news.js';
 
 type Parties = {
   readonly receivers: readonly NodeId[];
@@ -14,7 +14,7 @@ type Parties = {
   readonly inSlot: (slot: number) => string;
 };
 
-/** Returns null for the messages of other protocols. */
+/** Returns null for a message whose name says it all. */
 export function arrivalText({ message, sent }: Arrival, parties: Parties, run: ShownRun): string | null {
   const { receivers, senderCount, names, from, inSlot } = parties;
   const { leader } = run.cluster;
