@@ -19,7 +19,7 @@ import { lacks } from '../needs.js';
 const signsOfWork: readonly (readonly [command: RegExp, sign: RegExp])[] = [
   [/paxos-tui replica .*&$/, /listens on/],
   [/kit\/\w+\.sh .*&$/, /a Paxos cluster/],
-  [/paxos-tui grade /, /\(1 of 1\)/],
+  [/paxos-tui grade submissions/, /\(1 of 1\)/],
 ];
 /** These need other hosts. On loopback they refuse the key, which they do after reading their options and files. */
 const onSeveralHosts = /paxos-tui (?:replica|client|attach|hosts) .*--key /;
@@ -59,7 +59,7 @@ function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   for (const name of ['bin', 'tmp']) mkdirSync(join(folder, name));
   symlinkSync(process.execPath, join(folder, 'bin/node'));
-  const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && exec node '${mainPath}' "$@"\n`;
+  const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && PAXOS_TUI_COMMAND='npx paxos-tui' exec node '${mainPath}' "$@"\n`;
   writeFileSync(join(folder, 'bin/npx'), npx, { mode: 0o755 });
   return folder;
 }
@@ -77,11 +77,12 @@ async function onLoopback(text: string): Promise<string> {
 
 async function type({ line, exitCode, output }: ShownCommand, folder: string, terminals: Terminal[]): Promise<void> {
   if (line.startsWith('npm ')) return checkNpmCommand(line);
-  if (/paxos-tui (?:grade|host --course) /.test(line) && lacks('a private network')) return;
+  if (/paxos-tui (?:grade|host --course) submissions/.test(line) && lacks('a private network')) return;
+  if (line.includes('--bin ./echo.py') && lacks('python3')) return;
   const sign = signsOfWork.find(([command]) => command.test(line))?.[1];
   if (sign === undefined && line.endsWith('&')) throw new Error(`${line}: no sign says that it has started`);
-  // A search that must pass is cut short. One that must find something ends there anyway.
-  const typed = exitCode === 0 ? line.replace(/--seeds 1\.\.\d+/, `--seeds 1..${seedsMax}`) : line;
+  // A search that must pass is cut short, unless its output is shown. One that must find something ends there anyway.
+  const typed = exitCode === 0 && output === null ? line.replace(/--seeds 1\.\.\d+/, `--seeds 1..${seedsMax}`) : line;
   const terminal = openInShell(
     [
       `cd '${folder}'; trap : INT`,
