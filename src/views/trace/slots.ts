@@ -124,7 +124,7 @@ class SlotsFold implements UpdatableSlotsView {
     switch (event.type) {
       case 'propose': {
         const { decree, proposal, adoptedFrom } = event;
-        this.#propose(decree, { ...proposal, digest: digestOfText(proposal.value), adoptedFrom }, null, atMs);
+        this.#propose(decree, { ...proposal, digest: this.#digestOf(decree, proposal.value), adoptedFrom }, null, atMs);
         break;
       }
       case 'proposed':
@@ -134,7 +134,7 @@ class SlotsFold implements UpdatableSlotsView {
         const voter = event.type === 'accepted' ? node : null;
         for (const [index, each] of ('values' in event ? event.values : event.digests).entries()) {
           const value = typeof each === 'string' ? each : null;
-          const digest = typeof each === 'string' ? digestOfText(each) : each;
+          const digest = typeof each === 'string' ? this.#digestOf(first + index, each) : each;
           this.#propose(first + index, { ballot, value, digest, adoptedFrom: null }, voter, atMs);
         }
         break;
@@ -143,7 +143,7 @@ class SlotsFold implements UpdatableSlotsView {
         for (const each of readDisk(event.records)) this.#foldEvent(node, each, atMs);
         break;
       case 'learned':
-        if (!event.asProposer) this.#decide(event.decree, event.proposal, digestOfText(event.proposal.value), atMs);
+        if (!event.asProposer) this.#decide(event.decree, event.proposal, this.#digestOf(event.decree, event.proposal.value), atMs);
         break;
       case 'applied':
         this.#apply(node, event.decree, event.digest, atMs);
@@ -155,6 +155,11 @@ class SlotsFold implements UpdatableSlotsView {
         this.#configure(event.configuration, atMs);
         break;
     }
+  }
+
+  /** Each vote and decision repeats the value, and comparing it is much faster than hashing it. */
+  #digestOf(slot: number, value: string): number {
+    return this.slots.get(slot)?.proposals.find((known) => known.value === value)?.digest ?? digestOfText(value);
   }
 
   #propose(slot: number, told: Omit<SlotProposal, 'acceptedBy'>, by: NodeId | null, atMs: number): void {
