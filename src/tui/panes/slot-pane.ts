@@ -20,7 +20,7 @@ import type { ListWindow } from '../state/list-window.js';
 import { filterOf, type State } from '../state/state.js';
 import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { noOp } from '../../paxos/encoding/command.js';
+import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
 
@@ -200,8 +200,15 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   window.update(slots, `${state.atEvent} ${key}`, hasText);
 }
 
-export const slotHasWords = (slot: number, words: string, facts: RunFacts): boolean =>
-  `${slot} ${slotText(facts.slots.slotAt(slot), facts)}`.toLowerCase().includes(words);
+/** A filter reads all slots in each frame. A slot that changes gets a new view. */
+const searchedTexts = new WeakMap<SlotView, string>();
+
+export function slotHasWords(slot: number, words: string, facts: RunFacts): boolean {
+  const view = facts.slots.slotAt(slot);
+  const text = (view && searchedTexts.get(view)) ?? `${slot} ${slotText(view, facts)}`.toLowerCase();
+  if (view !== null) searchedTexts.set(view, text);
+  return text.includes(words);
+}
 
 /** The selected slot, or else the newest one; null if there is none. */
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
@@ -248,10 +255,15 @@ function isProposalChosen({ slot }: SlotView, { acceptedBy }: SlotProposal, fact
 export const configurationAtSlot = (slot: number, { cluster }: RunFacts): MemberConfiguration | null =>
   cluster.logView?.configurations.findLast(({ from }) => from <= slot) ?? null;
 
-/** The value of a slot in words, with notes about the slot. */
+/** What a filter looks at: the row's value and notes, and all commands of a batch. */
 function slotText(slot: SlotView | null, facts: RunFacts): string {
   const { value, notes } = slotValueAndNotes(slot, facts);
-  return notes === '' ? value : `${value} · ${notes}`;
+  const batch = slot === null ? noOp : (currentProposal(slot)?.value ?? noOp);
+  const { textOf } = wordingIn(facts);
+  const commands = (commandsOf(batch) ?? []).map(({ session, operation }) =>
+    withClient(session, textOf(operation), facts),
+  );
+  return [notes === '' ? value : `${value} · ${notes}`, ...commands].join('\n');
 }
 
 function slotValueAndNotes(slot: SlotView | null, facts: RunFacts): { readonly value: string; readonly notes: string } {
@@ -271,10 +283,16 @@ function valueText(slot: SlotView, proposal: SlotProposal | null, facts: RunFact
     return digest === null ? '' : `value ${formatDigest(digest)}`;
   }
   if (value === noOp) return 'no-op';
-  return formatBatch(value, wordingIn(facts).textOf, ({ session, operation }) => {
-    const client = facts.slots.clientOf(session);
-    return `${client === null ? '' : `${nodeLabelIn(facts, client)} `}${shortOperation(operation)}`;
-  });
+  const count = commandsOf(value)?.length ?? 0;
+  if (count > 1) return `batch of ${count}`;
+  return formatBatch(value, wordingIn(facts).textOf, ({ session, operation }) =>
+    withClient(session, shortOperation(operation), facts),
+  );
+}
+
+function withClient(session: number, command: string, facts: RunFacts): string {
+  const client = facts.slots.clientOf(session);
+  return client === null ? command : `${nodeLabelIn(facts, client)} ${command}`;
 }
 
 export const nodeLabels = (nodes: readonly NodeId[], facts: RunFacts): string =>

@@ -143,7 +143,8 @@ class SlotsFold implements UpdatableSlotsView {
         for (const each of readDisk(event.records)) this.#foldEvent(node, each, atMs);
         break;
       case 'learned':
-        if (!event.asProposer) this.#decide(event.decree, event.proposal, this.#digestOf(event.decree, event.proposal.value), atMs);
+        if (!event.asProposer)
+          this.#decide(event.decree, event.proposal, this.#digestOf(event.decree, event.proposal.value), atMs);
         break;
       case 'applied':
         this.#apply(node, event.decree, event.digest, atMs);

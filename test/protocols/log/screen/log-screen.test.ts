@@ -134,6 +134,12 @@ describe('the slot view', () => {
     expect(textOf(open(80, 24, '2'))).toContain('[2 Log]');
   });
 
+  test('shows a batch as its size, and finds it by its last command', () => {
+    const filtered = textOf(open(160, 48, 'f', ...'delete', 'enter'));
+    expect(filtered).toMatch(/ 1 1\.r0 +batch of 4 /);
+    expect(filtered).not.toContain('no-op');
+  });
+
   test('is filtered by the words of its rows', () => {
     const filtered = textOf(open(160, 48, 'f', 'n', 'o', '-', 'o', 'p', 'enter'));
     expect(filtered).toMatch(/ 3 2\.r1 +no-op/);
