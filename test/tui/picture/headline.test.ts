@@ -122,7 +122,8 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('under a random 
         const stateText = [state.word, ...state.values, place].join();
         const now = `${stateText} ${sentence.map(({ text }) => text).join('')}`;
         const isNewState = !before.startsWith(`${stateText} `);
-        const isSample = now !== before && (isLong || isNewState || ++changes % 6 === 0);
+        const isFirstValue = seen.values === 0 && sentence.some(({ isValue }) => isValue);
+        const isSample = now !== before && (isLong || isNewState || isFirstValue || ++changes % 6 === 0);
         before = now;
         if (!isSample) continue;
         const event = index + 1;
