@@ -65,6 +65,11 @@ describe('Enter', () => {
     expect(press(store, 'enter').state).toMatchObject({ atEvent: expandedLine.event, overlay: null });
   });
 
+  test('lists the commands of a batch that a filter has found', () => {
+    const store = press(open(80, 24, feedOf(LogScript.whole().records)), '2', 'f', ...'append y 3', 'enter', 'enter');
+    expect(pageText(store)).toMatch(/4 commands.*\n1 of 4 +put y 2\n2 of 4 +get x\n3 of 4 +append y 3\n4 of 4/);
+  });
+
   test('opens a message in full with its outcome, and Up goes to the previous message', () => {
     const store = press(open(120, 36), '3', 'f', ...'promise', 'enter', 'enter');
     expect(pageText(store)).toMatch(

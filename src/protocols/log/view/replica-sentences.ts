@@ -145,10 +145,11 @@ function repeatedCommandSentence(
 
 /** Explains why a decided slot cannot be executed yet: the decision of an earlier slot is missing. */
 function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Sentence | null {
-  const applied = new Set(record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : [])));
-  const waiting = record.effects.flatMap((effect) =>
-    effect.type === 'decide' && effect.counted && !applied.has(effect.decree) ? [effect.decree] : [],
-  );
+  if (!hasEffect(record, 'decide')) return null;
+  const waiting = record.effects
+    .filter((effect) => effect.type === 'decide')
+    .filter(({ counted, decree }) => counted && logTracker.unexecutedSlotsOf(record.node).has(decree))
+    .map(({ decree }) => decree);
   if (waiting.length === 0 || logTracker.lacksRule) return null;
   const slots = formatSlots(waiting);
   const text = `cannot execute ${slots} yet: slots are executed in order, and an earlier decision is missing`;

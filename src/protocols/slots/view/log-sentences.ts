@@ -14,7 +14,7 @@ import {
   quorumSizesText,
 } from '../../../views/words/words.js';
 import type { LogTracker } from './log-tracker.js';
-import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
+import { findSentMessage } from '../../../views/trace/step.js';
 import {
   carrying,
   debug,
@@ -148,12 +148,12 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   const { record, label, logTracker, ballotText } = context;
   const { node, input } = record;
   const receivers = group === undefined ? formatNodes(to, label) : `the ${group}`;
-  // A request or an answer that is new has a line of its own, with its values.
-  const contents =
-    hasEffect(record, 'invoke') || message.type === 'submit-ack'
-      ? null
-      : contentsOfMessage(message, record, logTracker);
-  const resent = carrying(quotedSend(`sends ${messageWords(message, context)} to ${receivers}`), contents);
+  // A new request, proposal or vote has a line of its own, with its values.
+  const isTold = record.effects.some(
+    ({ type }) => type === 'invoke' || type === 'propose' || type === 'persist' || type === 'decide',
+  );
+  const contents = isTold ? null : contentsOfMessage(message, record, logTracker);
+  const resent = quotedSend(`sends ${messageWords(message, context)} to ${receivers}`, contents ?? undefined);
   const once = (key: string, detail: string, words: string | LogPhrase): Sentence =>
     logTracker.isFirstMention(`${node} ${key}`, detail) ? carrying(info(words), contents) : resent;
   switch (message.type) {
