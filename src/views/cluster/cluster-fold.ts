@@ -15,6 +15,7 @@ import type {
   TraceRecord,
   ActivityCountsRecord,
 } from '../../schema/trace.js';
+import type { NewsRules } from '../trace/news.js';
 import { createNodeView, type NodeTracker, type TrackedCluster } from './node-steps.js';
 import type { Activity } from '../trace/activity.js';
 import { type ClusterView, isAlive, type MutableNode, type NodeView } from '../trace/node-view.js';
@@ -51,6 +52,8 @@ export class ClusterFold implements UpdatableClusterView, TrackedCluster {
   lastRecordAtMs = 0;
   activity: Activity | null = null;
   endReason: string | null = null;
+  /** Set together with `activity`. */
+  newsRulesOf: ((protocol: Protocol) => NewsRules) | null = null;
   private tracker: NodeTracker | null = null;
   /** The nodes that the supervisor has begun to shut down, each with the method: stop or kill. */
   private readonly announcedEnds = new Map<NodeId, 'stop' | 'kill'>();
@@ -98,7 +101,7 @@ export class ClusterFold implements UpdatableClusterView, TrackedCluster {
   fold(traced: TraceRecord): void {
     if (traced.atMs > this.lastRecordAtMs) this.lastRecordAtMs = traced.atMs;
     const record = this.runningTime.retime(traced);
-    this.activity?.fold(record, this);
+    if (this.newsRulesOf !== null) this.activity?.fold(record, this, this.newsRulesOf(this.protocol));
     switch (record.kind) {
       case 'run':
         this.#foldRun(record);

@@ -4,7 +4,7 @@ import type { Effect } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type ShownRun, wordingIn } from '../cluster/node-cells.js';
-import type { Change, NewsCluster, NewsItem } from '../trace/news.js';
+import type { Change, NewsItem, NewsRules } from '../trace/news.js';
 import { answerWords, hostedMessageParts } from '../words/json-words.js';
 import { shortOperation } from '../words/log-words.js';
 import { messageName } from '../words/message-words.js';
@@ -12,26 +12,15 @@ import { type Phrase, phrase } from '../words/phrase.js';
 import { formatNodes } from '../words/words.js';
 import { faultsSentence } from './process-sentences.js';
 
-export type ProtocolNews = {
-  createReader(): NewsReader;
+export type ProtocolNews = NewsRules & {
   /** Has an entry for each type of change that the reader finds. */
   readonly words: NewsWords;
-  /** Whether the cluster has moved on from what the change is about. */
-  isOutdated?(change: Change, cluster: Pick<NewsCluster, 'decree'>): boolean;
   /** Arrivals share a sentence only if this text is the same. */
   gistOf(arrival: ChangeOf<'receives'>, run: ShownRun): string;
   /** How a proposed value, a client's operation and its result read. */
   valueText(stored: string, run: ShownRun): string;
   operationText(operation: string, run: ShownRun): string;
   resultText(result: string): string;
-};
-
-/** Finds what a step changes. It gets every step in order: first its input, then each effect. */
-export type NewsReader = {
-  changeOfInput?(record: StepRecord): Change | null;
-  changeOfEffect(effect: Effect, record: StepRecord, cluster: NewsCluster): Change | null;
-  /** A reader that remembers earlier steps returns an independent copy. */
-  fork?(): NewsReader;
 };
 
 export type ChangeOf<Type extends Change['type']> = Change & { readonly type: Type };

@@ -2,12 +2,13 @@
 import { paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
+import type { Protocol } from '../../protocols/layouts.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { DecreeHistory } from './decree-history.js';
 import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';
-import { News, type NewsCluster, type Voter } from './news.js';
+import { News, type NewsCluster, type NewsRules, type Voter } from './news.js';
 import { NodeProgress } from './node-progress.js';
 
 /** Numbers of messages of one node, including heartbeats. */
@@ -18,6 +19,7 @@ type MessageCounts = {
 };
 
 type Cluster = Omit<NewsCluster, 'nodes'> & {
+  readonly protocol: Protocol;
   readonly preset: Preset | null;
   readonly nodes: ReadonlyMap<NodeId, MessageCounts & Voter>;
 };
@@ -41,9 +43,9 @@ export class Activity {
   }
 
   /** Takes a record with its running time, and the cluster before the record. */
-  fold(record: TraceRecord, cluster: Cluster): void {
+  fold(record: TraceRecord, cluster: Cluster, newsRules: NewsRules): void {
     const { pace, nodes, protocol, faultSettings, preset } = cluster;
-    this.news.fold(record, cluster);
+    this.news.fold(record, cluster, newsRules);
     this.wire.fold(record, paces[pace], faultSettings?.groups ?? []);
     if (record.kind === 'step' && protocol === 'decrees' && preset !== null)
       this.decrees.fold(record, preset.configuration);

@@ -7,10 +7,7 @@ import type { FaultSettings } from '../../faults/settings.js';
 import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { Effect, Timer } from '../../paxos/effect.js';
 import { isElectionMessage, type Message } from '../../paxos/message.js';
-import type { Protocol } from '../../protocols/layouts.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { protocolViews } from '../../protocols/views.js';
-import type { NewsReader } from '../sentences/plain-news.js';
 import { forkInto } from './fork.js';
 import { readDisk } from './step-events.js';
 import { isPartOfWave, StepFinder } from './steps.js';
@@ -80,13 +77,26 @@ const itemsMax = 48;
 export type Voter = { readonly promisedBallot: Ballot | null; readonly acceptedProposal: Proposal | null };
 
 export type NewsCluster = {
-  readonly protocol: Protocol;
   readonly pace: PaceName;
   readonly decree: number;
   readonly nodes: ReadonlyMap<NodeId, Voter>;
   readonly faultSettings: FaultSettings | null;
   readonly typedValue: TypedValue | null;
   readonly typedCommand: TypedCommand | null;
+};
+
+export type NewsRules = {
+  createReader(): NewsReader;
+  /** Whether the cluster has moved on from what the change is about. */
+  isOutdated?(change: Change, cluster: Pick<NewsCluster, 'decree'>): boolean;
+};
+
+/** Finds what a step changes. It gets every step in order: first its input, then each effect. */
+export type NewsReader = {
+  changeOfInput?(record: StepRecord): Change | null;
+  changeOfEffect(effect: Effect, record: StepRecord, cluster: NewsCluster): Change | null;
+  /** A reader that remembers earlier steps returns an independent copy. */
+  fork?(): NewsReader;
 };
 
 export class News {
@@ -103,16 +113,17 @@ export class News {
   }
 
   /** Takes the records in the order of time, each with its running time, and the cluster before the record. */
-  fold(record: TraceRecord, cluster: NewsCluster): void {
+  fold(record: TraceRecord, cluster: NewsCluster, rules: NewsRules): void {
     const event = ++this.event;
     const matters = this.steps.fold(record, record.atMs);
-    const change = record.kind === 'step' ? this.#changeOfStep(record, cluster) : changeOfRecord(record, cluster);
+    const change =
+      record.kind === 'step' ? this.#changeOfStep(record, cluster, rules) : changeOfRecord(record, cluster);
     const inputType = record.kind === 'step' ? record.input.type : null;
     if (inputType === 'propose' || record.kind === 'decree') this.isTypedRequestOld = false;
     else if (inputType === 'load' || (change !== null && isFromOutside(change)))
       this.isTypedRequestOld ||= hasTypedRequestEnded(cluster);
     if (change === null || (!matters && record.kind === 'step' && inputType !== 'boot')) return;
-    if (protocolViews[cluster.protocol].news.isOutdated?.(change, cluster)) return;
+    if (rules.isOutdated?.(change, cluster)) return;
     const node = record.kind === 'process' ? record.subject : record.node;
     this.#add({ node, event, sequence: record.sequence, change }, cluster.pace);
   }
@@ -134,9 +145,9 @@ export class News {
     this.items = [item];
   }
 
-  #changeOfStep(record: StepRecord, cluster: NewsCluster): Change | null {
+  #changeOfStep(record: StepRecord, cluster: NewsCluster, rules: NewsRules): Change | null {
     const { node, input, effects } = record;
-    this.reader ??= protocolViews[cluster.protocol].news.createReader();
+    this.reader ??= rules.createReader();
     let best = this.reader.changeOfInput?.(record) ?? null;
     if (input.type === 'boot' && input.incarnation > 1) return restartOf(record, input, cluster);
     if (input.type === 'boot') best = { type: 'starts' };

@@ -81,6 +81,7 @@ test("a node's log has one marked line for each fault, and nothing else of other
     'the network loses all messages between r0 and r2',
     'all network faults have ended',
   ]);
+  expect(shown(records, 'follows the leader r0 (ballot 1.r0)', r1)).toHaveLength(1);
   expect(shown(records, 'has ended')).toEqual([]);
 });
 

@@ -3,9 +3,9 @@ import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.
 import type { Effect } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
-import { type NewsReader, plainChangeOf } from '../../../views/sentences/plain-news.js';
+import { plainChangeOf } from '../../../views/sentences/plain-news.js';
 import { forkInto } from '../../../views/trace/fork.js';
-import type { Change, NewsCluster, Report } from '../../../views/trace/news.js';
+import type { Change, NewsCluster, NewsReader, Report } from '../../../views/trace/news.js';
 import { readEffect } from '../../../views/trace/step-events.js';
 
 /** What a proposer of single decrees has been asked for, and what the promises for its ballot have reported. */

@@ -3,7 +3,7 @@
  * log-sentences.ts.
  */
 import { pushAll } from '../../../collections/long-lists.js';
-import type { NodeId, Slot } from '../../../paxos/ballot.js';
+import type { Ballot, NodeId, Slot } from '../../../paxos/ballot.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { isChatPoll } from './app-usage.js';
@@ -20,7 +20,15 @@ import {
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../views/trace/step.js';
-import { carrying, debug, info, type Sentence, warning, type Naming } from '../../../views/sentences/sentence.js';
+import {
+  carrying,
+  debug,
+  info,
+  ownWork,
+  type Sentence,
+  warning,
+  type Naming,
+} from '../../../views/sentences/sentence.js';
 import { readDisk } from '../../../views/trace/step-events.js';
 import { recoveredSentence, restartSentence } from '../../../views/sentences/process-sentences.js';
 import { staged, summaryOf } from '../../../views/sentences/value-phrases.js';
@@ -63,6 +71,8 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
           : `starts a stream of requests: ${workloadWords(input.workload)}`,
       );
     case 'message':
+      if (input.message.type === 'heartbeat' || input.message.type === 'slot-accept')
+        return followsSentence(input.message.ballot, input.from, logContext);
       if (input.message.type === 'client-request')
         return repeatedCommandSentence(input.message, input.from, logContext);
       return input.message.type === 'read' ? waitingReadSentence(input.message, input.from, logContext) : null;
@@ -71,6 +81,19 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
     default:
       return null;
   }
+}
+
+/** No effect tells that the candidate whom a replica has supported has won. Its first message as a leader does. */
+function followsSentence(
+  ballot: Ballot,
+  leader: NodeId,
+  { record, label, ballotText, logTracker }: LogSentenceContext,
+): Sentence | null {
+  const text = ballotText(ballot);
+  if (!logTracker.forgetMention(`${record.node} supports ${text}`) || hasEffect(record, 'leader-changed')) return null;
+  return findSentMessage(record, 'slot-rejected') === null
+    ? ownWork(`follows the leader ${label(leader)} (ballot ${text})`)
+    : null;
 }
 
 /**

@@ -113,6 +113,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       const ballot = ballotText(effect.ballot);
       if (leader !== node) logTracker.forgetMention(`${node} leads`);
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
+      if (isPrepareInput(input)) logTracker.isFirstMention(`${node} supports ${ballot}`);
       return info(
         isPrepareInput(input)
           ? `supports ${label(leader)}'s attempt to lead (ballot ${ballot})`
@@ -170,7 +171,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const sent = record.effects.flatMap((effect) =>
         effect.type === 'send' && effect.message.type === 'slot-promise' ? [effect.message.pvalues] : [],
       );
-      const range = pvalues.length === 0 && from > 0 ? ` in slot ${from} or later` : '';
+      const range = pvalues.length === 0 && from > 0 ? ` from slot ${from} on` : '';
       const what = `${nodeOfMemberId(message.ballot.node) === node ? 'its own ' : ''}ballot ${ballot}`;
       const more = sent.length < parts ? ', and later parts report more votes' : '';
       const split = parts === 1 ? '' : `. The promise is sent in ${parts} parts${more}`;
@@ -208,18 +209,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       }
       if (input.message.type !== message.type) return resent;
       const leader = message.type === 'submit' ? 'the leader' : receivers;
-      return once(
-        'forwards',
-        sender,
-        `gets requests from ${sender}, and forwards them to ${leader} in case ${sender} cannot reach ${leader}`,
-      );
+      return once('forwards', sender, `forwards ${sender}'s requests to ${leader}`);
     }
     case 'catch-up':
       return once(
         'catches up',
         String(message.from),
-        `asks ${group === undefined ? receivers : `all ${group}`} for missed decisions, ` +
-          `starting at slot ${message.from}`,
+        `asks ${group === undefined ? receivers : `all ${group}`} for decisions from slot ${message.from} on`,
       );
     case 'snapshot-request':
       return once(

@@ -51,8 +51,8 @@ describe('routine messages', () => {
       for (const from of [5, 5, 5, 8]) script.acts(r2, ask(from));
     });
     expect(lines).toEqual([
-      'r2 asks r0 for missed decisions, starting at slot 5',
-      'r2 asks r0 for missed decisions, starting at slot 8',
+      'r2 asks r0 for decisions from slot 5 on',
+      'r2 asks r0 for decisions from slot 8 on',
     ]);
   });
 });
