@@ -95,7 +95,11 @@ async function type({ line, exitCode, output }: ShownCommand, folder: string, te
   terminals.push(terminal);
   const printed = (): string => stripVTControlCharacters(terminal.written());
   const isUnderWay = (): boolean => sign?.test(printed()) ?? hasOpenedScreen(terminal);
-  await terminal.until(/^/, () => endOf(terminal) !== null || isUnderWay());
+  // A command that reports its progress, as `grade` does, may take longer than one wait allows.
+  while (endOf(terminal) === null && !isUnderWay()) {
+    const before = terminal.written().length;
+    await terminal.until(/^/, () => terminal.written().length > before || isUnderWay());
+  }
   const code = endOf(terminal);
   const fail = (what: string): never => {
     throw new Error(`${line}: ${what}\n${printed().slice(-2_000)}`);
