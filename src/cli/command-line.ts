@@ -216,7 +216,7 @@ function createProgram(version: string): Command {
     )
     .option('--seed <number>', 'seed for all random choices, such as faults and timeouts', parseSeed)
     .option('--record <file>', 'save all events of the run to this file')
-    .option('--steps <recording>', 'with a protocol file of your own: take the steps of this recording again')
+    .option('--steps <recording>', 'with a protocol file of your own: replay the steps of this recording')
     .addOption(
       new Option(
         '--netem <where>',

@@ -141,7 +141,7 @@ const typingHelp: HelpSection = {
 };
 
 const timeLineHelp: HelpSection = {
-  heading: 'The line of time (under the picture)',
+  heading: 'The timeline (under the picture)',
   lines: [
     { keys: '┃', text: 'the moment that the screen shows. With the mouse on (M), a click on the line goes there' },
     ...Object.values(timeMarkLegend).map(({ sample, meaning }) => ({ keys: sample, text: meaning })),

@@ -59,7 +59,8 @@ function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   for (const name of ['bin', 'tmp']) mkdirSync(join(folder, name));
   symlinkSync(process.execPath, join(folder, 'bin/node'));
-  const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && PAXOS_TUI_COMMAND='npx paxos-tui' exec node '${mainPath}' "$@"\n`;
+  const start = `PAXOS_TUI_COMMAND='npx paxos-tui' exec node '${mainPath}' "$@"`;
+  const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && ${start}\n`;
   writeFileSync(join(folder, 'bin/npx'), npx, { mode: 0o755 });
   return folder;
 }

@@ -93,6 +93,6 @@ test('a pause of the cluster takes no room', () => {
 });
 
 test('the help explains every mark', () => {
-  const explained = helpLines('line of time').map(({ keys }) => keys);
+  const explained = helpLines('timeline').map(({ keys }) => keys);
   expect(explained).toEqual(expect.arrayContaining(Object.values(timeMarkLegend).map(({ sample }) => sample)));
 });

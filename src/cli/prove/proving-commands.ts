@@ -25,9 +25,9 @@ General options that also apply:
                      stderr. With --seeds or --shrink, print only the result,
                      as one JSON object.
   --record <file>    save the run, for "check", "why" and "replay"
-  --steps <file>     for your own protocol: take the steps of this recording
-                     again. Exit code 0 says that its violation is gone, 1 that
-                     it is still there, and 4 that a step cannot be taken.
+  --steps <file>     for your own protocol: replay the steps of this recording.
+                     Exit code 0 says that its violation is gone, 1 that
+                     it is still there, and 4 that a step cannot be replayed.
 
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict

@@ -34,8 +34,8 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
-For a recording, paxos-tui checks the properties of Paxos. It also runs the
-recorded steps again, and compares the results with the recording.
+For a recording, paxos-tui checks the properties of Paxos. It also replays the
+recorded steps, and compares the results with the recording.
 
 Checking the output of your own Paxos (--course):
   Give the files that your learners wrote. paxos-tui checks three rules:
@@ -54,7 +54,7 @@ Exit codes:
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  paxos-tui ran the recorded steps again, and got different results. This
+  5  paxos-tui replayed the recorded steps, and got different results. This
      check applies only to recordings from the same version of paxos-tui
 `;
 

@@ -47,7 +47,7 @@ const nodeShape = (about: string) => wordsShape("a node's name (such as a2) or i
 
 /** A fault that is written either in the words of the `:` prompt, or as a mapping or list, as in the first release. */
 function wordsOrShape<Shape extends v.GenericSchema>(shape: Shape, example: string, about: string) {
-  const words = wordsShape(`a text such as "${example}"`, `${about} Example: "${example}".`);
+  const words = wordsShape(`a string such as "${example}"`, `${about} Example: "${example}".`);
   // Pick the schema that matches the input, which gives clearer errors than a union. The JSON Schema generator has no
   // input, so it gets the union.
   const either = v.lazy((input) =>
@@ -185,7 +185,7 @@ function shareShape(verb: string, about: string) {
 }
 
 const commandShape = (example: string, about: string) =>
-  v.optional(wordsShape(`a text such as "${example}"`, `${about} Example: "${example}".`));
+  v.optional(wordsShape(`a string such as "${example}"`, `${about} Example: "${example}".`));
 
 const actionFieldShapes = (protocol: Protocol) => ({
   do: commandShape('loss 20% acceptors -> learners', 'Any fault that you can type at the ":" prompt.'),

@@ -350,7 +350,7 @@ function endNetworkFaults(action: Exclude<RuleAction, LinkFault>, state: State, 
     case 'cuts':
       return isUnchanged
         ? requestRejected(`No link is cut.${before.groups.length > 0 ? ' To end the partition, type "heal".' : ''}`)
-        : parsedCommands(setNetworkFaults(before, after, 'All cut links are mended.', 'mending all links'));
+        : parsedCommands(setNetworkFaults(before, after, 'All cut links are repaired.', 'repairing all links'));
     case 'holds':
       return isUnchanged
         ? requestRejected('No fault holds messages.')

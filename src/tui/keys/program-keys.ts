@@ -199,7 +199,7 @@ export const programKeys: readonly KeySection[] = [
 function toggleMouse(state: State): Transition {
   const isOn = !state.isMouseEnabled;
   const text = isOn
-    ? 'Mouse on: click a node, a tab, a key or the line of time. To select text, press M (mouse off).'
+    ? 'Mouse on: click a node, a tab, a key or the timeline. To select text, press M (mouse off).'
     : 'You can select text with the mouse again.';
   return transitionTo({ ...withFooterNotice(state, text, 'info'), isMouseEnabled: isOn }, { type: 'mouse', isOn });
 }

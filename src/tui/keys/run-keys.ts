@@ -134,8 +134,8 @@ const controlKeys: KeySection = {
       hint: 'run again',
       currentHint: (state) => (isOnSteps(state) || state.hasLeftSteps ? 'reload' : null),
       label:
-        'end this run and start it again (asks first). A protocol file is loaded anew, and takes the steps of ' +
-        '--steps again',
+        'end this run and start it again (asks first). A protocol file is reloaded, and the recording of ' +
+        '--steps is replayed',
       effect: startAgain,
       whyUnavailable: mayRestartRun,
     },
