@@ -313,7 +313,7 @@ describe('an invalid run script is refused with the line number', () => {
 });
 
 test.each([
-  ['run.sh', 'for n in 1 2 3; do python3 src/main.py -r acceptor -p $n & done\n'],
+  ['run.sh', '# No hosts.txt.\nfor n in 1 2 3; do python3 src/main.py -r acceptor -p $n & done\n'],
   ['start', '#!/bin/sh\ncd src; python main.py -p "$2" --role "$1"\n'],
   ['config.json', JSON.stringify({ n: '3', clients: {}, proposers: {}, acceptors: {}, learners: {} }, null, 2)],
 ])("%s of the course's 2025 edition gets one sentence with both ways to go on", async (file, text) => {

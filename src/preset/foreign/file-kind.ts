@@ -18,8 +18,9 @@ export const hasPresetExtension = (file: string): boolean => /\.(?:ya?ml|json)$/
 
 /** Recognises a file by its content and its name. */
 export function recogniseFile(file: string, text: string): RecognisedFile {
-  const stranger = unsupportedFileReason(file, text) ?? pythonCourseReason(file, text);
+  const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return { kind: 'other', reason: stranger };
+  if (isJsonConf(text)) return { kind: 'other', reason: pythonCourseReason(file) };
   if (hasPresetExtension(file)) return { kind: 'yaml' };
   const kind = fileKindByContent(text);
   if (/\.sh$/i.test(file) || kind === 'run script') return { kind: 'run script' };
@@ -143,13 +144,7 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   ].join('\n');
 }
 
-/** The course's 2025 edition starts each node as `main.py -r ROLE`, and keeps the groups' addresses in JSON. */
-function pythonCourseReason(file: string, text: string): string | null {
-  const isScript = /\.sh$/i.test(file) || text.startsWith('#!');
-  const startsRoles = isScript && /main\.py\b.*\s(?:-r|--role)\b/.test(text) && !text.includes('hosts.txt');
-  if (!startsRoles && !isJsonConf(text)) return null;
-  return (
-    `${file}: this file belongs to your own atomic broadcast; test that with "${ownCommand} host --course FOLDER", ` +
-    `where FOLDER contains src/main.py, or watch the built-in one with "${ownCommand} multicast"`
-  );
-}
+/** For the files of the course's 2025 edition, whose nodes start as `main.py -r ROLE` and find their groups in JSON. */
+export const pythonCourseReason = (file: string): string =>
+  `${file}: this file belongs to your own atomic broadcast; test that with "${ownCommand} host --course FOLDER", ` +
+  `where FOLDER contains src/main.py, or watch the built-in one with "${ownCommand} multicast"`;

@@ -1,6 +1,7 @@
 /** Converts run.sh, hosts.txt, config.txt and paxos.conf to the data of a preset. The preset keeps their ports. */
 import type { GroupName } from '../../paxos/settings/groups.js';
 import { parseReplicasConfig } from './config-file.js';
+import { pythonCourseReason } from './file-kind.js';
 import { type HostsFile, type HostsLine, parseHostsFile } from './hosts-file.js';
 import { mistakesOfLaunches, readRunScript } from './run-script.js';
 import {
@@ -17,6 +18,8 @@ import type { PresetInput } from '../kind.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {
   const { hostsLines, launches, faults, warnings, mistakes } = readRunScript(text);
+  if (hostsLines.length === 0 && /main\.py\b.*\s(?:-r|--role)\b/.test(text))
+    return { ok: false, reason: pythonCourseReason(file) };
   // A line that was not followed may be the cause of a mistake, so it comes first.
   const invalid = (all: readonly Mistake[]): UncheckedPresetResult =>
     invalidFile(file, [...warnings.filter((each) => !all.some(({ reason }) => reason === each.reason)), ...all]);
