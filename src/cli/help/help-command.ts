@@ -88,7 +88,7 @@ ${rows('Options:', [
   ['--record FILE', 'save the run for replay'],
 ])}
 
-Commands ("paxos-tui help COMMAND" explains one, "paxos-tui help all" all):
+Commands ("paxos-tui help COMMAND" explains one, "help all" all):
 ${groups.map((group) => `  ${group.padEnd(groupWidth)} ${namesIn(group).join(', ')}`).join('\n')}
 `;
 }
