@@ -27,9 +27,9 @@ async function pack(cwd, ...words) {
 const copy = mkdtempSync(path.join(tmpdir(), 'paxos-tui-pack-'));
 try {
   for (const file of (await pack(root, '--dry-run')).files)
-    cpSync(path.join(root, file.path), path.join(copy, file.path));
+    if (!file.path.startsWith('node_modules/')) cpSync(path.join(root, file.path), path.join(copy, file.path));
   const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  for (const key of ['scripts', 'dependencies']) delete manifest[key];
+  for (const key of ['scripts', 'dependencies', 'bundleDependencies']) delete manifest[key];
   writeFileSync(path.join(copy, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   process.stdout.write(`${(await pack(copy, '--pack-destination', destination)).filename}\n`);
 } finally {

@@ -2,7 +2,7 @@
  * Builds the program when npm installs it from a clone or from a Git address. A packed file is built already, so
  * pack.mjs leaves this script out.
  */
-import { existsSync, mkdirSync, realpathSync, unlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, unlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { isBuilt, isInstalled } from './clone-state.mjs';
 import { install } from './make-ready.mjs';
@@ -17,6 +17,7 @@ if (command === 'exec' && isThisFolder(userFolder)) {
   exitIfNodeIsUnsupported();
   if (!existsSync('node_modules/esbuild')) await install({ tools: false });
   if (isGlobal === 'true' && fromGit !== undefined && prefix !== undefined) replaceGlobalLink(prefix);
+  if (fromGit !== undefined) dropDependencies();
   await import('../build.mjs');
 }
 
@@ -40,6 +41,16 @@ function replaceGlobalLink(prefix) {
   if (!isThisFolder(installed)) return;
   unlinkSync(installed);
   mkdirSync(installed);
+}
+
+/**
+ * An install from Git needs no packages, since dist contains them. `bundleDependencies` keeps npm from fetching them,
+ * which under -g would collide with the link above. This keeps it from packing those of its temporary clone instead.
+ */
+function dropDependencies() {
+  const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+  for (const key of ['dependencies', 'bundleDependencies']) delete manifest[key];
+  writeFileSync('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
 }
 
 /** @param {string | undefined} folder */
