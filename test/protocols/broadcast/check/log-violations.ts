@@ -1,4 +1,5 @@
 /** Traces that violate a rule of every replicated log. Each breaks one rule. */
+import { nodeInGroup } from '../../../../src/paxos/settings/groups.js';
 import { persist } from '../../../../src/paxos/effect.js';
 import { b } from '../../../checker/trace-script.js';
 import {
@@ -147,6 +148,34 @@ export const logViolations: readonly Case[] = [
       'It allows a decision with only 1 promise and 1 vote. ' +
       'The cluster can grow to 3 acceptors, so each quorum needs at least 2 to overlap with every other',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
+  },
+  {
+    property: 'membership',
+    rule: 'a configuration lists a learner',
+    levels: both,
+    text: 'It includes l2, but only acceptors may be listed',
+    breaks: (script) => script.founds(tableOf([a1, a2, l2], { number: 1 }), [a1, a2]),
+  },
+  {
+    property: 'membership',
+    rule: 'a configuration lists an acceptor twice',
+    levels: both,
+    text: 'One acceptor appears twice',
+    breaks: (script) => script.founds(tableOf([a1, a2, a2], { number: 1 }), [a1, a2]),
+  },
+  {
+    property: 'membership',
+    rule: 'a configuration has too many acceptors',
+    levels: both,
+    text: 'It has 4 acceptors, but the setting acceptors-max is only 3',
+    breaks: (script) => script.founds(tableOf([a1, a2, a3, nodeInGroup('acceptors', 4)], { number: 1 }), [a1, a2]),
+  },
+  {
+    property: 'membership',
+    rule: 'a configuration does not begin at the first slot',
+    levels: both,
+    text: 'Its acceptors vote only from slot 5 on',
+    breaks: (script) => script.founds({ ...founded, number: 1, from: slot(5) }, [a1, a2]),
   },
   {
     property: 'membership',

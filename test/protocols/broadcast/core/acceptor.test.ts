@@ -1,6 +1,7 @@
 /** Which slots an acceptor of a broadcast takes for decided. A leader's word holds only for votes in its own ballot. */
 import { expect, test } from 'vitest';
 import { decreeNumber } from '../../../../src/paxos/ballot.js';
+import type { Effect } from '../../../../src/paxos/effect.js';
 import { nodeInGroup } from '../../../../src/paxos/settings/groups.js';
 import {
   type Acceptor,
@@ -14,6 +15,18 @@ const [self, proposer] = [nodeInGroup('acceptors', 1), nodeInGroup('proposers', 
 const zero = decreeNumber(0);
 const members = [{ node: self, seat: self, disk: 'a' }];
 const configuration = { number: 0, from: zero, members, quorums: { phase1: 1, phase2: 1 } };
+
+function newAcceptor(): Acceptor {
+  const acceptor = createAcceptor({
+    self,
+    groupMembers: { clients: [], proposers: [], acceptors: [], learners: [] },
+    bugs: new Set(),
+    acceptorsMax: 1,
+    sizeLimits: { batchLength: 100, messageLength: 100 },
+  });
+  acceptor.disk = 'a';
+  return acceptor;
+}
 
 type Move = (acceptor: Acceptor) => void;
 
@@ -56,14 +69,20 @@ test.each<[string, boolean, readonly Move[]]>([
   ['a vote, then the word of a leader that was replaced', false, [accept(1, 0), prepare(2), heartbeat(1, 1)]],
   ['a decision, then a vote in a later ballot', true, [accept(1, 0), heartbeat(1, 1), prepare(2), accept(2, 0)]],
 ])('after %s, slot 0 is decided: %s', (_, isDecided, moves) => {
-  const acceptor = createAcceptor({
-    self,
-    groupMembers: { clients: [], proposers: [], acceptors: [], learners: [] },
-    bugs: new Set(),
-    acceptorsMax: 1,
-    sizeLimits: { batchLength: 100, messageLength: 100 },
-  });
-  acceptor.disk = 'a';
+  const acceptor = newAcceptor();
   for (const move of [prepare(1), ...moves]) move(acceptor);
   expect(acceptor.slots.get(zero)?.isDecided).toBe(isDecided);
+});
+
+test('an acceptor promises a ballot only to its owner', () => {
+  const answerTo = (from: typeof proposer): readonly Effect[] => {
+    const effects: Effect[] = [];
+    const message = { type: 'slot-prepare', ballot: ballotOf(1), from: zero, configuration } as const;
+    handlePrepare(newAcceptor(), from, 'p', message, effects);
+    return effects;
+  };
+  expect(answerTo(nodeInGroup('proposers', 2))).toEqual([]);
+  expect(answerTo(proposer).some((effect) => effect.type === 'send' && effect.message.type === 'slot-promise')).toBe(
+    true,
+  );
 });

@@ -234,3 +234,13 @@ test('an acceptor does not promise a lower ballot of the same round', () => {
   }
   expect(answers).toEqual(['slot-promise 1', 'slot-rejected 1']);
 });
+
+test('a leader does not propose a value that is too long to be reported in a promise', () => {
+  const { stage, p1, a1, a2, a3, l1 } = castOf(new Stage());
+  stage.start(p1, a1, a2, a3, l1);
+  stage.among([[p1, a1, a2, a3, l1]]);
+  stage.expire(p1, 'acceptor-probe', 4);
+  stage.expire(l1, 'learn');
+  stage.submit(p1, 'x'.repeat(70_000), 'y');
+  expect(l1.lines).toEqual(['y']);
+});

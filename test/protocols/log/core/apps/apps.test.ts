@@ -235,3 +235,15 @@ test('a put has the same effect on the fast path and on the general path, which 
     { numRuns: 3_000 },
   );
 });
+
+test.each([
+  ['kv', 'append A (none)'],
+  ['register', 'write (none)'],
+  ['register', `write ${'x'.repeat(valueLengthMax + 1)}`],
+  ['bank', `open ${'x'.repeat(1_000)}`],
+] as const)('%s refuses a missing or overlong word, and keeps its state (%#)', (name, operation) => {
+  const app = startApp(name, null);
+  const before = app.save();
+  expect(app.execute(operation)).not.toMatch(/^ok/);
+  expect(app.save()).toBe(before);
+});
