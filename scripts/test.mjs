@@ -1,11 +1,19 @@
-/** Runs vitest with the given arguments. `--long` turns on the full counts of seeds, kills and repetitions. */
+/**
+ * Runs vitest with the given arguments. `--quick` and `--slow` choose one of the two suites. `--long` turns on the full
+ * counts of seeds, kills and repetitions.
+ */
 import { execa } from 'execa';
 
+const ownOptions = new Map([
+  ['--quick', ['PAXOS_TUI_SUITE', 'quick']],
+  ['--slow', ['PAXOS_TUI_SUITE', 'slow']],
+  ['--long', ['PAXOS_TUI_LONG', '1']],
+]);
 const words = process.argv.slice(2);
-const options = { stdio: 'inherit', reject: false, env: words.includes('--long') ? { PAXOS_TUI_LONG: '1' } : {} };
-let command = ['node_modules/vitest/vitest.mjs', 'run', ...words.filter((word) => word !== '--long')];
+const env = Object.fromEntries(words.filter((word) => ownOptions.has(word)).map((word) => ownOptions.get(word)));
+let command = ['node_modules/vitest/vitest.mjs', 'run', ...words.filter((word) => !ownOptions.has(word))];
 if (process.platform === 'win32') {
   process.stderr.write('The test suite needs a POSIX system, such as WSL; on Windows, the built program is tried.\n');
   command = ['scripts/try-program.mjs', '.'];
 }
-process.exitCode = (await execa(process.execPath, command, options)).exitCode ?? 1;
+process.exitCode = (await execa(process.execPath, command, { stdio: 'inherit', reject: false, env })).exitCode ?? 1;

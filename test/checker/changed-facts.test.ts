@@ -5,6 +5,7 @@
  * Two properties are missing here, since a single fact cannot violate them: `bank-total` needs an app that creates
  * money, and `progress` needs a client that waits (log/judge.test.ts).
  */
+// @module-tag slow
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import { decreePropertyNames } from '../../src/protocols/decrees/check/property-sentences.js';

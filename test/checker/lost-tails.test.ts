@@ -2,6 +2,7 @@
  * A killed process does not send its last reports. Their absence must not make a correct run look like a violation. The
  * tests cover logs (including requests forwarded by another replica), broadcasts and hosted programs.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';

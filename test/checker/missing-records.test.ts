@@ -1,4 +1,5 @@
 /** A recording of correct code from which records were removed is never called violated. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';

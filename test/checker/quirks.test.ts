@@ -5,6 +5,7 @@
  * Any change of the protocol code changes some schedules. So a line counts as unchanged unless a property appears in
  * all seeds or disappears from all of them. `-u` rewrites the table.
  */
+// @module-tag slow
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';

@@ -39,6 +39,8 @@ const summaryOf = ({ state, violations }: Verdict): Summary => ({
 
 async function checkFile(): Promise<Summary> {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  // On a busy machine, the reading takes long enough to show its progress.
+  const progress = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   try {
     const code = await checkRecording(file, options);
     const { state, properties, trace, cutShort }: CheckReport = JSON.parse(String(write.mock.calls.at(-1)?.[0]));
@@ -46,6 +48,7 @@ async function checkFile(): Promise<Summary> {
     return { state, violated: properties.flatMap((each) => (each.state === 'violated' ? each.property : [])).sort() };
   } finally {
     write.mockRestore();
+    progress.mockRestore();
   }
 }
 
@@ -138,7 +141,7 @@ test.each([
   expect([run.verdict.holds, (await checkFile()).state === 'holds']).toEqual([holds, holds]);
 });
 
-test.runIf(process.env.PAXOS_TUI_LONG !== undefined).each(allBrokenVersions.map(({ name }) => name))(
+test.each(process.env.PAXOS_TUI_LONG === undefined ? [] : allBrokenVersions.map(({ name }) => name))(
   '%s, in every mode',
   async (bug) => {
     const name = presetNameOf(bug);

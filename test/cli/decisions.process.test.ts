@@ -1,6 +1,6 @@
 /**
- * Decisions of real processes. Every learner and client learns the same value, which a client proposed, even if
- * messages are lost and processes are killed.
+ * The five main presets on real processes. Every learner and client learns the same value, which a client proposed,
+ * even if messages are lost and processes are killed.
  */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
@@ -12,6 +12,10 @@ import { decisionsOf, recordsOf, run } from './program.js';
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const rounds = isLong ? 20 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
+/** Only `test:long` tries each case with every preset. */
+const presetsOr = (one: (typeof presets)[number]) => (isLong ? presets : [one]);
+/** A busy machine may miss the deadlines of the presets. */
+const patience = ['--set', 'expect.within=2m'];
 
 /** The seed of the random kills, and of the first run. */
 const seed = Number(process.env.PAXOS_SEED ?? 1);
@@ -26,7 +30,7 @@ function draw(from: number, round: number, max: number): number {
 }
 
 async function expectOneDecision(...words: string[]): Promise<Preset> {
-  const { code, stdout, stderr } = await run(...words, '--seed', String(seed + runs++), '--json');
+  const { code, stdout, stderr } = await run(...words, ...patience, '--seed', String(seed + runs++), '--json');
   const records = recordsOf(stdout);
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');
@@ -54,17 +58,16 @@ const unexpectedEndsIn = (records: readonly TraceRecord[]) =>
     return expected && (code === null || code === 0) ? [] : [record];
   });
 
-describe.each(presets)('%s decides one value at every learner and client', (name) => {
-  test.runIf(isLong || name === 'run2')(`${rounds} times`, async () => {
+describe(`one value is decided at every learner and client, ${rounds} times`, () => {
+  test.each(presetsOr('run2'))('%s', async (name) => {
     for (let round = 0; round < rounds; round++) await expectOneDecision(name);
   });
 
-  test.runIf(isLong || name === 'run3')(`${rounds} times with a fifth of all messages lost`, async () => {
+  test.each(presetsOr('run3'))('%s with a fifth of all messages lost', async (name) => {
     for (let round = 0; round < rounds; round++) await expectOneDecision(name, '--set', 'loss=20%');
   });
 
-  const killed = `${rounds} times with an acceptor killed at a random moment and restarted (seed ${seed})`;
-  test.runIf(isLong || name === 'run3')(killed, async () => {
+  test.each(presetsOr('run3'))(`%s with an acceptor killed at random and restarted (seed ${seed})`, async (name) => {
     const acceptors = { run: [1], run2: [3, 4, 5], run3: [1, 2, 3] }[name];
     for (let round = 0; round < rounds; round++) {
       const acceptor = acceptors[draw(seed, round, acceptors.length)] ?? 1;
@@ -78,4 +81,14 @@ describe.each(presets)('%s decides one value at every learner and client', (name
 
 test('two runs at once do not disturb each other', async () => {
   await Promise.all([expectOneDecision('run'), expectOneDecision('run')]);
+});
+
+test.each([
+  ['multicast', 'learned all 200 submitted values, in the same order'],
+  ['replicas', 'answered'],
+])('%s reaches its goal', async (name, outcome) => {
+  const { code, stdout, stderr } = await run(name, '--headless', ...patience);
+  expect(code, `${stdout.slice(-2_000)}${stderr}`).toBe(0);
+  expect(stdout).toMatch(/^safety holds/m);
+  expect(stdout).toMatch(new RegExp(`^the outcome is as expected: .*${outcome}`, 'm'));
 });

@@ -1,4 +1,5 @@
 /** Rewording the screens changes no scenario and no lecture. Here all their words are written backwards. */
+// @module-tag slow
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

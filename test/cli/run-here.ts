@@ -6,7 +6,7 @@ import { vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.js';
 import { installationAt } from '../../src/cli/basics/installation.js';
 
-const installation = installationAt(new URL('../../dist/main.js', import.meta.url).href);
+const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 
 /** Calls must not overlap, since each one captures all output of this process. */
 export async function runHere(...words: readonly string[]) {

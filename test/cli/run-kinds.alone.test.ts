@@ -2,6 +2,7 @@
  * No option is ignored in silence: each option in the definition of a command is tried with each of its kinds of run.
  * It must change what the run does, or be named on stderr. A new command or option fails until it has a row here.
  */
+// @module-tag slow
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -18,10 +18,14 @@ type Wishes = { readonly out?: string; readonly json?: true };
 
 async function shrunk(wishes: Wishes): Promise<{ readonly code: number; readonly stdout: string }> {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const warn = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const preset = { ...(await presetNamed('duel')), quirks: ['promises-any-ballot'] as const };
   const code = printShrunk(preset, { seed: 1, mode: 'swarm', ...wishes });
   const stdout = write.mock.calls.map(([text]) => String(text)).join('');
+  const stderr = warn.mock.calls.map(([text]) => String(text)).join('');
   write.mockRestore();
+  warn.mockRestore();
+  expect(stderr).toContain('broken on purpose: promises-any-ballot');
   return { code, stdout };
 }
 

@@ -37,12 +37,11 @@ test('a violated property comes with its evidence', () => {
   const quirks = ['skips-prepare'];
   const broken = { title: 'skips-prepare', ...preset, quirks, expect: { outcome: 'decided' } };
   const seeds = Array.from({ length: 30 }, (_, seed) => seed);
-  const failed = seeds
-    .map((seed) => simulate({ preset: broken, seed, faults: 'random' }))
-    .find(({ verdict }) => !verdict.holds);
-  expect(failed?.verdict.text).toContain(': ');
-  expect(failed?.verdict.violations[0]?.evidence.length).toBeGreaterThanOrEqual(2);
-  expect(failed?.verdict.violations[0]?.evidence.at(-1)?.node).toMatch(/^[palc]\d$/);
+  const runOf = (seed: number) => simulate({ preset: broken, seed, faults: 'random' });
+  const failed = runOf(seeds.find((seed) => !runOf(seed).verdict.holds) ?? expect.fail('no seed fails'));
+  expect(failed.verdict.text).toContain(': ');
+  expect(failed.verdict.violations[0]?.evidence.length).toBeGreaterThanOrEqual(2);
+  expect(failed.verdict.violations[0]?.evidence.at(-1)?.node).toMatch(/^[palc]\d$/);
 });
 
 test.each([

@@ -1,4 +1,5 @@
 /** Random faults cause every rare event that the tests rely on. A quiet run causes none of them. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/coverage.js';
 import { createMachine } from '../../src/protocols/machines.js';

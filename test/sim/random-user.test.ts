@@ -2,6 +2,7 @@
  * Random users of the five presets and the examples. `test:long` runs 10,000 of them. To run a range, or one again:
  * `PAXOS_USERS=1..500 npx vitest run test/sim/random-user.test.ts`
  */
+// @module-tag slow
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

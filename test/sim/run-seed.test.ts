@@ -2,6 +2,7 @@
  * A run of one seed with its verdict. The trace is reproducible, each failure is explained, and broken state machines
  * fail.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';

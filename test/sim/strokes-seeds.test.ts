@@ -3,6 +3,7 @@
  * rules were added after a slot got two values. With any of them turned off, a walk must fail within a thousand seeds.
  * All possible combinations of events occur.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { labOf } from '../../src/protocols/labs.js';
 import { logBugSetupOf } from '../../src/protocols/log/lab/bug-setups.js';

@@ -1,4 +1,5 @@
 /** Left and Right, in a dashboard over a simulation. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { pick } from '../../src/sim/schedules/faults.js';

@@ -1,4 +1,5 @@
 /** The things to try of the five main presets, followed word for word by keys in a simulated cluster. */
+// @module-tag slow
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { mainPresets } from '../../src/cli/basics/main-presets.js';

@@ -9,6 +9,7 @@ import { createMachine } from '../../src/protocols/machines.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { IdleFaults, idleFaultWarnings } from '../../src/views/trace/idle-faults.js';
 import { FaultyRun } from '../tui/faulty-run.js';
+import { catchWarnings } from '../caught-warnings.js';
 
 function presetWith(faults: object) {
   const cluster = { nodes: { proposers: 1, acceptors: 3, learners: 1 }, clients: [{ value: '55', after: '1s' }] };
@@ -76,6 +77,7 @@ test('a fault without a plan is watched only if a user may have typed it', () =>
 const protocol = 'examples/raft.mjs';
 
 test("the library's result names a type that a protocol never sends, and the one that was meant", () => {
+  catchWarnings();
   const { idleFaults } = simulate({ protocol, faults: timed('loss 100% of Append', 'delay 1ms of append') });
   expect(idleFaults).toEqual([
     'the fault "loss 100% of Append" at 0.1 s never acted: no message matched; did you mean append?',
@@ -83,6 +85,7 @@ test("the library's result names a type that a protocol never sends, and the one
 });
 
 test('a search names only a fault that acted in none of its seeds', () => {
+  catchWarnings();
   const faults = [{ at: '0s', do: 'delay 1ms n0 -> all of request-vote' }, ...timed('hold of nonsense')];
   const counts = [1, 2, 3, 4, 5, 6].map(
     (seed) => simulate({ protocol, faults, seed }).idleFaults?.join().match(/ at /g)?.length,

@@ -43,12 +43,20 @@ test('close() does not wait for a listener that hangs', async () => {
   const journal = new Journal(path.join(folder, 'stalled'), machineClockMs());
   journal.note('info', 'before');
   let asked = 0;
-  journal.subscribe(() => {
-    asked++;
-    return new Promise<never>(() => {});
+  let release = (): void => {};
+  const hanging = new Promise<void>((resolve) => {
+    release = resolve;
   });
+  const listener = (): Promise<void> => {
+    asked++;
+    return hanging;
+  };
+  const caughtUp = new Promise<void>((resolve) => journal.subscribe(listener, resolve));
   await journal.close();
   expect(asked).toBe(1);
+  // The journal keeps its file open for as long as the listener hangs.
+  release();
+  await caughtUp;
 });
 
 test('the journal stops writing at the limit that readers of a recording accept', async () => {

@@ -52,8 +52,12 @@ test.each([
   ['sends-a-set', starting('[{ send: new Set(), to: 0 }, { decide: 1 }]'), 0, 'does not arrive as it was sent'],
   ['misses-goal', starting('[{ decide: 1 }]', 'goal: () => false'), 1, 'VIOLATED progress'],
   ['idles', '{ nodes: 1, create: () => ({}), goal: () => false }', 1, '10.000 s: the time for the goal was up'],
-  ['floods', flooding, 4, 'limit of 300,000 messages and timers'],
-])('%s: sim, simulate and check of the recording agree', async (name, text, code, words) => {
+])('%s: sim, simulate and check of the recording agree', expectAgreement);
+
+test('sim, simulate and check of the recording agree on a flood', { tags: 'slow' }, () =>
+  expectAgreement('floods', flooding, 4, 'limit of 300,000 messages and timers'));
+
+async function expectAgreement(name: string, text: string, code: number, words: string): Promise<void> {
   const [file, recording] = [fileOf(name, text), join(folder, `${name}.ndjson`)];
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const { verdict } = simulate({ protocol: file });
@@ -62,7 +66,7 @@ test.each([
   expect(sim.stdout + sim.stderr).toContain(words);
   expect([sim.code, (await runHere('check', recording)).code]).toEqual([code, code]);
   expect([verdict.holds, verdict.violations.length > 0]).toEqual([code === 0, code === 1]);
-});
+}
 
 test('a replay names the fault that kept the nodes from their work, as sim does', async () => {
   const [file, recording] = [fileOf('hindered', starting("[{ timer: 't', afterMs: 9 }]")), join(folder, 'why.ndjson')];

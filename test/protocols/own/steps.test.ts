@@ -14,6 +14,7 @@ import { readSchedule, stepNumbersOf } from '../../../src/protocols/own/lab/sche
 import { isFailure, runInMode, searchModes, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
 import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
 import { watchdog } from '../../../src/system/watchdog.js';
+import { catchWarnings } from '../../caught-warnings.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
 import { lateSave, lock, mute, reusedBallot } from './mendable.js';
 
@@ -195,6 +196,7 @@ describe('the rule', () => {
   });
 
   test('a step reads the time and the numbers that it read, whatever earlier steps draw', () => {
+    catchWarnings();
     const drawing: Edit = { atStart: (host) => [{ ...timer, afterMs: 10 * host.random() }] };
     expect(again(drawing).log).toEqual(recorded.log);
     expect(takenAgain(offering(drawing), runProtocol(setupOf(offering()), noFaults)).notes).toEqual([
@@ -203,6 +205,7 @@ describe('the rule', () => {
   });
 
   test('a timer never fires early, nor before an earlier one', () => {
+    catchWarnings();
     const { log } = again({
       atStart: () => [
         { ...timer, afterMs: 70 },
@@ -213,6 +216,7 @@ describe('the rule', () => {
   });
 
   test('a new message comes first on an ordered link that loses nothing, and otherwise after the steps', () => {
+    catchWarnings();
     const assumptions = { orderedLinks: true, noLoss: true };
     expect(again({ offer: withHello, exports: { assumptions } }).log).toContain('n1: hello');
     expect(again({ offer: withHello }).log).not.toContain('n1: hello');

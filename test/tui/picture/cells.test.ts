@@ -1,4 +1,5 @@
 /** The painted cells of a log: they are numbered, and a larger window never shows fewer. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { pictureOf } from '../../../src/protocols/pictures.js';

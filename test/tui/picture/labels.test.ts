@@ -1,4 +1,5 @@
 /** The labels on the painted wires: verbs are whole at every size, votes are told, and a load keeps them few. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { nodeId } from '../../../src/paxos/ballot.js';

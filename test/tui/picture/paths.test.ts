@@ -1,4 +1,5 @@
 /** On the painted cells, each message runs from its sender's card to its receiver's: over seeds, faults and sizes. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';

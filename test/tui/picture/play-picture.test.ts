@@ -1,4 +1,5 @@
 /** The playground's picture, read from its painted cells. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { PlayState } from '../../../src/schema/playground.js';
 import { arrange } from '../../../src/tui/picture/arrange.js';

@@ -1,4 +1,5 @@
 /** Room goes by rank: the painted cards are compared with what the trace says about their nodes. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { noFault } from '../../../src/faults/settings.js';

@@ -2,6 +2,7 @@
  * The picture is true. At random moments of seeded runs, its cards are compared with the node table, its decisions and
  * votes with the checker's certificates, and its messages and meters with the list of messages.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { noFault } from '../../../src/faults/settings.js';

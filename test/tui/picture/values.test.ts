@@ -1,4 +1,5 @@
 /** Values on the painted picture: whole where there is room, never alike if they differ, and marked in a conflict. */
+// @module-tag slow
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';

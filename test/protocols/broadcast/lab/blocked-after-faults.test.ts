@@ -2,6 +2,7 @@
  * Atomic broadcasts after faults. Every client is answered and all values are learned, or the program reports what
  * blocks the cluster.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';

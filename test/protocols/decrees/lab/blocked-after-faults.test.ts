@@ -2,6 +2,7 @@
  * Single decrees after faults. Every waiting client learns the decision, or the program reports the missing node or
  * disk.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';

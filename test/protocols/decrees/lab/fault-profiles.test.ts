@@ -2,6 +2,7 @@
  * Random schedules reveal every bug. Each bug must violate the property listed for it, and also agreement. A bug that
  * only blocks progress needs to violate just progress. The correct protocol code passes the same seeds.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { brokenSingleDecreeVersions } from '../../../../src/protocols/decrees/lab/broken-versions.js';
 import { breaksAgreement, killOf, runExhibit } from '../../../sim/gallery/kills.js';

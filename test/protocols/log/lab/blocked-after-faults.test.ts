@@ -1,4 +1,5 @@
 /** Replicated logs after faults. Every client is answered, or the program reports the missing node or disk. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';

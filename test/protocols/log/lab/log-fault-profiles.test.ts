@@ -2,6 +2,7 @@
  * Random schedules of a replicated log reveal each bug through the property that it breaks. Bugs that need a
  * handwritten scenario are skipped. The correct protocol code passes the same seeds.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { brokenLogVersions } from '../../../../src/protocols/log/lab/broken-versions.js';
 import { killOf, runExhibit } from '../../../sim/gallery/kills.js';

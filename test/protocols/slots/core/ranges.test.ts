@@ -19,7 +19,7 @@ test('a set of ranges contains the same numbers as a Set, and merges adjacent ra
             const isWhole = Array.from({ length: to - from + 1 }, (_, index) => from + index).every((each) =>
               plain.has(each),
             );
-            expect(containsRange(ranges, from, to)).toBe(isWhole);
+            if (containsRange(ranges, from, to) !== isWhole) expect.fail(`${from}..${to} in ${ranges}: not ${isWhole}`);
           }
         }
         let mark = 0;

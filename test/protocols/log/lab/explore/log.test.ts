@@ -2,6 +2,7 @@
  * State-space exploration of the real log code. The correct version is explored completely. For each version with a
  * broken rule, the search finds the shortest violation.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../../../src/checker/verdict/verdict.js';
 import type { Input } from '../../../../../src/paxos/effect.js';
