@@ -61,7 +61,9 @@ function eventful(): TraceScript {
 }
 
 describe('order', () => {
-  test("every interleaving of the nodes' records gives the same verdict, for correct and broken runs", () => {
+  test("every interleaving of the nodes' records gives the same verdict, for correct and broken runs", {
+    tags: 'slow',
+  }, () => {
     const good = eventful();
     const bad = eventful();
     const chosen = bad.records.at(-1) as StepRecord;

@@ -1,4 +1,5 @@
 /** A verdict on a broken version of Paxos must not contradict the steps that its scenario shows. */
+// @module-tag slow
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -290,7 +290,7 @@ describe('rules for chosen values', () => {
 });
 
 describe('many decrees', () => {
-  test('agreement is still checked in an old decree whose votes were dropped', () => {
+  test('agreement is still checked in an old decree whose votes were dropped', { tags: 'slow' }, () => {
     const script = TraceScript.decided();
     const later = { ...proposal('1.0', 'x') };
     for (let number = 1; number <= 1_000; number++) {

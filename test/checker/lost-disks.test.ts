@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const wiping = (at: string, ...nodes: readonly string[]) => nodes.map((restart) => ({ at, restart, wipe: true }));
 
-test('a broadcast that is started anew says so before its violations, in every report', async () => {
+test('a broadcast that is started anew says so before its violations, in every report', { tags: 'slow' }, async () => {
   const preset = {
     ...{ title: 'anew', teaches: 'anew', transport: { type: 'multicast' }, expect: { within: '4s' } },
     nodes: { proposers: 1, acceptors: 3, learners: 1 },

@@ -72,7 +72,7 @@ describe('our protocols', () => {
     });
   });
 
-  test('a partition just after the start blocks, and is named', async () => {
+  test('a partition just after the start blocks, and is named', { tags: 'slow' }, async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nexpect: { within: 120s }');
     expect(await judged(file, 'faults=[{ at: 16ms, partition: r0 | r1 r2 }]')).toMatchObject({
       ...{ code: 3, state: 'blocked', text: expect.stringMatching(/^c3 waits for an answer: the partition lost/) },
@@ -80,13 +80,13 @@ describe('our protocols', () => {
     });
   });
 
-  test('a follower that is cut off is no stall, and needs no longer time limit', async () => {
+  test('a follower that is cut off is no stall, and needs no longer time limit', { tags: 'slow' }, async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]], after: 2s }]');
     const result = await judged(file, 'faults=[{ at: 1s, partition: r0 r1 | r2 }]');
     expect(result).toMatchObject({ code: 3, state: 'blocked', why: expect.stringContaining('{r0, r1} and {r2}') });
   });
 
-  test('a learner without a quorum of disks is blocked', async () => {
+  test('a learner without a quorum of disks is blocked', { tags: 'slow' }, async () => {
     const file = preset(`nodes: { proposers: 2, acceptors: 3, learners: 2 }
 clients: [{ values: [x] }, { values: [y], after: 50s }]
 transport: { type: multicast }
@@ -99,7 +99,7 @@ expect: { within: 45s }`);
   test.each([
     ['100s', 3, 'not judged'],
     ['140s', 1, 'violated'],
-  ])('a client without an answer on slow links: after %s, exit %i', async (within, code, state) => {
+  ])('a client without an answer on slow links: after %s, exit %i', { tags: 'slow' }, async (within, code, state) => {
     const file = preset(
       'f: 1\nquirks: [gives-up-too-soon]\nclients: [{ lanes: [[put A 1]] }]\nrules: [{ delay: 2500ms }]',
       'gives-up-too-soon',
@@ -121,7 +121,7 @@ clients: [{ values: [x] }, { values: 2, after: 2s }]
 transport: { type: multicast }
 rules: [{ to: l1, delay: 100ms }]`,
     ],
-  ])('%s whose run ends before a planned request is sent is not judged', async (_what, text) => {
+  ])('%s whose run ends before a planned request is sent is not judged', { tags: 'slow' }, async (_what, text) => {
     const file = preset(text);
     expect(await judged(file, 'expect={ within: 1s }')).toMatchObject({ code: 3, state: 'not judged' });
     expect(await judged(file, 'expect={ within: 9s }')).toMatchObject({ code: 0, state: 'holds' });
@@ -153,7 +153,7 @@ ${more}`;
     [log('faults: [{ at: 1s, pause: r2 }]'), 'r2 waits for a decision: r2 stayed paused'],
     [log('faults: [{ at: 2001ms, pause: c3 }]'), 'c3 waits for an answer: c3 stayed paused'],
     [decree('faults: [{ at: 500ms, pause: l5 }]'), 'l5 waits for a decision: l5 stayed paused'],
-  ])('blocked, case %#', async (file, text) => {
+  ])('blocked, case %#', { tags: 'slow' }, async (file, text) => {
     const result = await judged(preset(file), 'expect={ within: 4s }');
     expect(result).toMatchObject({ code: 3, state: 'blocked', text });
     expect(result.why ?? '').not.toContain('time limit');
@@ -186,7 +186,9 @@ ${more}`;
   });
 });
 
-test('a client that is never answered while others are is named, without advice to wait longer', async () => {
+test('a client that is never answered while others are is named, without advice to wait longer', {
+  tags: 'slow',
+}, async () => {
   const file = preset(
     `f: 1
 quirks: [answers-end-once]
@@ -282,7 +284,7 @@ describe("a user's protocol", () => {
     ['loss that hits nothing', never, '', 'loss=0.1%', 1, 'violated'],
     ['a fault that comes after the limit', never, '', 'faults=[{at: 30s, kill: n1}]', 1, 'violated'],
     ['a late fault after the goal', reachable, '', 'faults=[{at: 30s, restart: n1}]', 0, 'holds'],
-  ])('%s', async (_what, goal, more, setting, code, state) => {
+  ])('%s', { tags: 'slow' }, async (_what, goal, more, setting, code, state) => {
     expect(await judged(announcing(goal, more), setting)).toMatchObject({ code, state });
   });
 
@@ -291,7 +293,7 @@ describe("a user's protocol", () => {
     expect(result).toMatchObject({ code: 3, state: 'blocked', text: 'the goal is not reached: n0 stayed down' });
   });
 
-  test('Raft on links that are slower than its timeouts is blocked', async () => {
+  test('Raft on links that are slower than its timeouts is blocked', { tags: 'slow' }, async () => {
     expect(await judged('examples/raft.mjs', 'rules=[{delay: 400ms}]')).toMatchObject({ code: 3, state: 'blocked' });
   });
 
@@ -322,7 +324,7 @@ describe("a user's protocol", () => {
     expect(await judged(asking(onTimer), `rules=[{delay: ${delay}}]`)).toMatchObject({ state });
   });
 
-  test('a node that resends each second is not accused under bursts', () => {
+  test('a node that resends each second is not accused under bursts', { tags: 'slow' }, () => {
     const file = written(
       'mjs',
       `export const nodes = 2;
@@ -344,7 +346,7 @@ describe("a user's protocol", () => {
     expect(await judged(asking(''), 'loss=3%')).toMatchObject({ code: 1, state: 'violated' });
   });
 
-  test('work that takes longer than the limit is no stall while it moves forward', async () => {
+  test('work that takes longer than the limit is no stall while it moves forward', { tags: 'slow' }, async () => {
     const raft = readFileSync('examples/raft.mjs', 'utf8');
     const many = raft.replace(
       /^const clients = [^;]*/m,

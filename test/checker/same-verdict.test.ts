@@ -88,7 +88,7 @@ test.each<readonly [BugName, RunMode, seed: number]>([
   ['skips-prepare', 'swarm', 1],
   ['remembers-last-sequence', 'strokes', 3],
   ['reuses-round-of-unseated', 'strokes', 3],
-])('%s, %s, seed %i is violated', async (bug, mode, seed) => {
+])('%s, %s, seed %i is violated', { tags: 'slow' }, async (bug, mode, seed) => {
   const preset = withBugs(await presetNamed(presetNameOf(bug)), [bug]);
   let state = 'holds';
   for (let tried = seed; tried < seed + 30 && state !== 'violated'; tried++)
@@ -96,7 +96,7 @@ test.each<readonly [BugName, RunMode, seed: number]>([
   expect(state).toBe('violated');
 });
 
-test('a walk of correct code that founds a second cluster holds', async () => {
+test('a walk of correct code that founds a second cluster holds', { tags: 'slow' }, async () => {
   const preset = await presetNamed('multicast');
   const walk = (seed: number) => seedRunners.strokes({ preset, seed, createMachine, onRecord: () => {} });
   let seed = 1;

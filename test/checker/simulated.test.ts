@@ -40,7 +40,7 @@ function simulate(name: string, seed: number, make = createMachine): TraceRecord
 const isLostWithBoth = /^the recording does not show whether a client submitted /;
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {
-  test('have no violation in time order, when reordered, or when kills lose the last records', () => {
+  test('have no violation in time order, when reordered, or when kills lose the last records', { tags: 'slow' }, () => {
     for (let seed = 1; seed <= schedules; seed++) {
       const records = simulate(name, seed);
       const random = seededRandom(hashNumbers(seed, 1));
@@ -57,7 +57,7 @@ describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s'
     }
   });
 
-  test('are unknown, never violated, if records are missing in the middle', () => {
+  test('are unknown, never violated, if records are missing in the middle', { tags: 'slow' }, () => {
     for (let seed = 1; seed <= schedules; seed++) {
       const random = seededRandom(hashNumbers(seed, 2));
       const records = simulate(name, seed);

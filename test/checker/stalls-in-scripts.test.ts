@@ -177,7 +177,7 @@ describe('a fault excuses a stall only if it acts', () => {
     expect(judgedAfter(stalled({}), 100, 1, r0).state).toBe('unknown');
   });
 
-  test('a stall is withdrawn if a record of the supervisor turns out to be missing', () => {
+  test('a stall is withdrawn if a record of the supervisor turns out to be missing', { tags: 'slow' }, () => {
     const script = stalled({});
     for (let count = 0; count < 31_000; count++) script.acts(c3);
     expect(verdictOf(script.told()).state).toBe('violated');

@@ -27,7 +27,9 @@ test('a page has all records of the run', async () => {
   expect(page.ok && recordsIn(page.text).slice(0, records.length)).toEqual(JSON.parse(JSON.stringify(records)));
 });
 
-test('a run that is too long is refused, and the message suggests a time window that fits', async () => {
+test('a run that is too long is refused, and the message suggests a time window that fits', {
+  tags: 'slow',
+}, async () => {
   const [run, ...rest] = await simulatedRecords('run');
   if (run === undefined) throw new Error('no records');
   const many = Array.from({ length: 60_000 }, (_, index): TraceRecord => {

@@ -37,7 +37,7 @@ const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegE
   },
 };
 
-test.each(lectures)('%s plays to its end, and has a figure for each step', async (name) => {
+test.each(lectures)('%s plays to its end, and has a figure for each step', { tags: 'slow' }, async (name) => {
   const played = await readLecture(name, installation);
   if (!played.ok) expect.fail(played.reason);
   const { steps } = played.lecture;

@@ -38,11 +38,15 @@ test('a comment of a gallery file is a preview, after the sentence about the cur
   expect(captions[preview + 1]).toBe('a3 crashes.');
 });
 
-test.each(bugNames)('%s names its bug only once, and its captions fit in six rows of 80 columns', async (bug) => {
-  const captions = await captionsOf(bug);
-  expect(captions.join('\n')).not.toMatch(/In correct Paxos,|Coming next: (?:This|These|Here) /);
-  expect(captions.slice(1).filter((text) => text.includes('Coming next') && text.length > 400)).toEqual([]);
-});
+test.each(bugNames)(
+  '%s names its bug only once, and its captions fit in six rows of 80 columns',
+  { tags: 'slow' },
+  async (bug) => {
+    const captions = await captionsOf(bug);
+    expect(captions.join('\n')).not.toMatch(/In correct Paxos,|Coming next: (?:This|These|Here) /);
+    expect(captions.slice(1).filter((text) => text.includes('Coming next') && text.length > 400)).toEqual([]);
+  },
+);
 
 test('a challenge with a hidden bug does not begin with the output of the cluster command', () => {
   const { playedCommands } = createTourPlayground(['cluster friends=Amy,Ben,Cal'], 'forgets-promise').state();

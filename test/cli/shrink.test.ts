@@ -2,6 +2,7 @@
  * `paxos-tui sim --shrink` on a failing seed. The real protocol code never fails, so the test runs a broken version,
  * without a child process.
  */
+// @module-tag slow
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

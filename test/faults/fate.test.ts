@@ -52,7 +52,7 @@ describe('fate', () => {
     expect(countFates([], (delaysMs) => delaysMs.length === 1 && delaysMs[0] === 0)).toBe(draws);
   });
 
-  test('a loss of 20 % loses 19 to 21 % of 100,000, a loss of 100 % all, a loss of 0 none', () => {
+  test('a loss of 20 % loses 19 to 21 % of 100,000, a loss of 100 % all, a loss of 0 none', { tags: 'slow' }, () => {
     const lost = countFates([{ ...noFault, lossRatio: 0.2 }], isLost);
     expect(lost).toBeGreaterThan(19_000);
     expect(lost).toBeLessThan(21_000);

@@ -12,7 +12,7 @@ const counter: StateMachine<{ count: number }> = {
   commands: ['add', 'get'],
 };
 
-test('replicas run a custom state machine, and keep its state across crashes and snapshots', () => {
+test('replicas run a custom state machine, and keep its state across crashes and snapshots', { tags: 'slow' }, () => {
   const run = simulate({ app: counter });
   expect(run.verdict.text).toBe('no property was violated');
   expect(run.answers.map(({ request, result }) => `${request} ${result}`).sort()).toEqual([

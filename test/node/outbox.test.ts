@@ -45,7 +45,7 @@ test('many batches out of turn hold up no later record', () => {
   expect(frames).toEqual([[0]]);
 });
 
-test('the first few batches are sent quickly, and then one every 50 ms', () => {
+test('the first few batches are sent quickly, and then one every 50 ms', { tags: 'slow' }, () => {
   const { frames, outbox } = start();
   const addFor = (ms: number): void => {
     for (let passedMs = 0; passedMs < ms; passedMs++) {
@@ -90,7 +90,7 @@ test('a hub that is behind gets nothing until it has caught up, and then everyth
   expect(frames.flat()).toEqual(Array.from({ length: 1_200 }, (_zero, index) => index));
 });
 
-test('if the queue for the hub is full, new records are dropped, which leaves a sequence gap', () => {
+test('if the queue for the hub is full, new records are dropped, which leaves a sequence gap', { tags: 'slow' }, () => {
   const { frames, outbox, hub } = start();
   hub.takes = false;
   for (let sequence = 0; sequence < waitingRecordsMax + 10; sequence++) outbox.add(recordOf(sequence));

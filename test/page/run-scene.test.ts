@@ -1,4 +1,5 @@
 /** The picture on the page of a run, at its events and between them. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { type RunScene, runSceneOf, scenesBetween } from '../../src/page/run-scene.js';
 import { runStoryOf } from '../../src/page/run-story.js';

@@ -35,7 +35,7 @@ test.each([
   ['a simulated log', () => simulatedRecords('replicas')],
   ['a simulated broadcast', () => simulatedRecords('multicast')],
   ['a violated run', violatedRecords],
-])('%s has the rows of the text diagram, and the verdict of check', async (_, recordsOf) => {
+])('%s has the rows of the text diagram, and the verdict of check', { tags: 'slow' }, async (_, recordsOf) => {
   const records = await recordsOf();
   const [run] = records;
   if (run?.kind !== 'run') throw new Error('the recording does not begin with its run');

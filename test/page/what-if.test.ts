@@ -21,10 +21,14 @@ async function branchOf(whatIf: WhatIf, changes: Parameters<WhatIf['branch']>[0]
   return branch.records;
 }
 
-test.each(['run2', 'replicas', 'multicast'])('all of %s is simulated again, record for record', async (name) => {
-  const records = await simulatedRecords(name);
-  expect(whatIfIn(records).lastEvent).toBe(records.length);
-});
+test.each(['run2', 'replicas', 'multicast'])(
+  'all of %s is simulated again, record for record',
+  { tags: 'slow' },
+  async (name) => {
+    const records = await simulatedRecords(name);
+    expect(whatIfIn(records).lastEvent).toBe(records.length);
+  },
+);
 
 test('a branch equals the recording up to the change, and then applies the change', async () => {
   const records = await simulatedRecords('run2');

@@ -7,7 +7,7 @@ import { ourReading, RealBash } from './real-bash.js';
 const bash = new RealBash();
 afterAll(bash.close);
 
-test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn', () => {
+test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn', { tags: 'slow' }, () => {
   const count = process.env.PAXOS_TUI_LONG === undefined ? 30 : 9_000;
   let compared = 0;
   for (let seed = 1; seed <= count; seed++) {

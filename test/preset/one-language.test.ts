@@ -58,7 +58,7 @@ const networkCommands = [
 ];
 const withRule = { ...decrees, rules: [{ loss: '10%', delay: '5ms' }] };
 
-test('any commands about the network leave the same faults at the prompt and in a preset', () => {
+test('any commands about the network leave the same faults at the prompt and in a preset', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...networkCommands), { maxLength: 6 }), (commands) => {
       const typed = networkFaultSettings(typeAll(presetWith(withRule), commands).facts);
@@ -69,7 +69,7 @@ test('any commands about the network leave the same faults at the prompt and in 
   );
 });
 
-test('whatever was typed or undone is saved as faults that lead to the same network', () => {
+test('whatever was typed or undone is saved as faults that lead to the same network', { tags: 'slow' }, () => {
   const command = fc.oneof(fc.constantFrom(...networkCommands), fc.constant('undo'));
   fc.assert(
     fc.property(fc.array(command, { maxLength: 10 }), (commands) => {

@@ -297,7 +297,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
 ];
 
 describe('an invalid run script is refused with the line number', () => {
-  test.each(scriptRefusals)('%s', async (_, from, to, reason) => {
+  test.each(scriptRefusals)('%s', { tags: 'slow' }, async (_, from, to, reason) => {
     const text = script.replace(from, () => to);
     expect(text).not.toBe(script);
     expect(await load('run.sh', text)).toEqual({ ok: false, reason: `run.sh${reason}` });

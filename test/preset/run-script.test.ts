@@ -90,7 +90,7 @@ test.each(cases)('%s', (script, events, warnedLines = []) => {
   }).toEqual({ events, warnedLines, mistakes: [] });
 });
 
-test('any text is read to its end, and a problem names one of its lines', () => {
+test('any text is read to its end, and a problem names one of its lines', { tags: 'slow' }, () => {
   const parts = cases.flatMap(([script]) => script.split(/(\W)/));
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 40, size: 'max' }), (words) => {

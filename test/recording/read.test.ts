@@ -57,7 +57,7 @@ test('multi-byte characters are read correctly across the boundaries of chunks',
 });
 
 describe('a recording that is cut short', () => {
-  test('opens wherever it was cut after its first line', async () => {
+  test('opens wherever it was cut after its first line', { tags: 'slow' }, async () => {
     const text = `${lines.slice(0, 4).join('\n')}\n`;
     const first = lines[0]?.length ?? 0;
     for (let length = first; length <= text.length; length += 3) {

@@ -44,27 +44,35 @@ const codesOf = async (file: string) => [(await runHere('check', file)).code, (a
 
 const runs = ['run3', 'replicas', 'replicas --set trace=decisions', 'multicast --set values=5', 'examples/raft.mjs'];
 
-test.each(runs)('%s holds when it is saved, and is unknown if the file is then cut', async (words) => {
-  const records = await recordsOf(words);
-  const file = await save(records.slice(0, Math.floor(0.8 * records.length)));
-  expect(await codesOf(file)).toEqual([0, 0]);
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/.*\n$/, ''));
-  expect(await codesOf(file)).toEqual([4, 4]);
-});
+test.each(runs)(
+  '%s holds when it is saved, and is unknown if the file is then cut',
+  { tags: 'slow' },
+  async (words) => {
+    const records = await recordsOf(words);
+    const file = await save(records.slice(0, Math.floor(0.8 * records.length)));
+    expect(await codesOf(file)).toEqual([0, 0]);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/.*\n$/, ''));
+    expect(await codesOf(file)).toEqual([4, 4]);
+  },
+);
 
-test.each(runs)('%s is never accused, whichever records were still on their way at the save', async (words) => {
-  const random = seededRandom(1);
-  const records = interleave(await recordsOf(words), (max) => random.next() % (max + 1));
-  for (let count = 1; count <= records.length; count += Math.ceil(records.length / 25)) {
-    const [judge, saved] = [createJudge(), records.slice(0, count)];
-    for (const record of saved) judge.fold(record);
-    const { state } = judge.verdict();
-    judge.fold(createSavedRecord(saved.filter(({ node }) => node === null).length, 0));
-    expect([count, judge.verdict().state, judge.verdict().violations]).toEqual([count, state, []]);
-  }
-});
+test.each(runs)(
+  '%s is never accused, whichever records were still on their way at the save',
+  { tags: 'slow' },
+  async (words) => {
+    const random = seededRandom(1);
+    const records = interleave(await recordsOf(words), (max) => random.next() % (max + 1));
+    for (let count = 1; count <= records.length; count += Math.ceil(records.length / 25)) {
+      const [judge, saved] = [createJudge(), records.slice(0, count)];
+      for (const record of saved) judge.fold(record);
+      const { state } = judge.verdict();
+      judge.fold(createSavedRecord(saved.filter(({ node }) => node === null).length, 0));
+      expect([count, judge.verdict().state, judge.verdict().violations]).toEqual([count, state, []]);
+    }
+  },
+);
 
-test('a violation before the save stays one', async () => {
+test('a violation before the save stays one', { tags: 'slow' }, async () => {
   const records = await recordsOf('run2 --seed 1 --swarm --quirk skips-prepare');
   expect(await codesOf(await save(records))).toEqual([1, 1]);
 });

@@ -2,6 +2,7 @@
  * Messages and disk records keep the order of their fields when they are encoded and decoded. So a trace is the same
  * with and without encoding.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';

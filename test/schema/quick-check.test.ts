@@ -92,7 +92,7 @@ test('the records of simulated runs pass the fast check', () => {
   expect(slow.filter((record) => !JSON.stringify(record).includes('"crash-planned"'))).toEqual([]);
 });
 
-test('a changed record passes the fast check exactly if the schema returns it unchanged', () => {
+test('a changed record passes the fast check exactly if the schema returns it unchanged', { tags: 'slow' }, () => {
   const counts = { yes: 0, no: 0 };
   const anyRecord = fc
     .constantFrom(...records)

@@ -60,7 +60,7 @@ const presetOfLog: Partial<Preset> = {
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 
-test('every record of a simulated run is parsed unchanged', async () => {
+test('every record of a simulated run is parsed unchanged', { tags: 'slow' }, async () => {
   const loaded = await loadPreset('run2', { presetsFolder, overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);
   const records: TraceRecord[] = [];

@@ -62,18 +62,22 @@ test('the workload writes checkpoints, accepted values, promises and rounds', ()
   );
 });
 
-test.each([1, 2, 3])('node %i is killed at each of its writes in turn: nothing acknowledged is lost', (victim) => {
-  for (const keepsUnsynced of [false, true]) {
-    let nth = 1;
-    for (;;) {
-      const isThere = run(victim, nth, keepsUnsynced);
-      if (!isThere) break;
-      // By default the test crashes once per write. The pending batch is lost at odd writes, and kept at even ones.
-      nth += isLong ? 1 : 2;
+test.each([1, 2, 3])(
+  'node %i is killed at each of its writes in turn: nothing acknowledged is lost',
+  { tags: 'slow' },
+  (victim) => {
+    for (const keepsUnsynced of [false, true]) {
+      let nth = 1;
+      for (;;) {
+        const isThere = run(victim, nth, keepsUnsynced);
+        if (!isThere) break;
+        // By default the test crashes once per write. The pending batch is lost at odd writes, and kept at even ones.
+        nth += isLong ? 1 : 2;
+      }
+      expect(nth).toBeGreaterThan(15);
     }
-    expect(nth).toBeGreaterThan(15);
-  }
-});
+  },
+);
 
 function run(victim: number, nth: number, keepsUnsynced: boolean): boolean {
   const at = isLong || !keepsUnsynced ? nth : nth + 1;

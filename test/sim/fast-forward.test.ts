@@ -53,11 +53,15 @@ const seeds = [1, 2, 3];
 const median = (samples: readonly number[]) => samples.toSorted((a, b) => a - b)[samples.length >> 1];
 
 describe('a healthy cluster keeps its pace', () => {
-  test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('%s, once it has done its work', async (name) => {
-    const { pass } = await open(name, 1);
-    pass(40_000);
-    expect(pass(60_000).fastMs).toBe(0);
-  });
+  test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
+    '%s, once it has done its work',
+    { tags: 'slow' },
+    async (name) => {
+      const { pass } = await open(name, 1);
+      pass(40_000);
+      expect(pass(60_000).fastMs).toBe(0);
+    },
+  );
 
   test('while a log answers writes and reads', async () => {
     for (const seed of seeds) {
@@ -81,7 +85,7 @@ describe('a silence passes quickly', () => {
     ['replicas', 'kill'],
     ['replicas', 'pause'],
     ['multicast', 'kill'],
-  ] as const)('%s has a new leader within 6 s of a %s', async (name, type) => {
+  ] as const)('%s has a new leader within 6 s of a %s', { tags: 'slow' }, async (name, type) => {
     const waitsMs = [];
     for (const seed of seeds) {
       const { session, cluster, pass } = await open(name, seed);
@@ -93,19 +97,23 @@ describe('a silence passes quickly', () => {
     expect(median(waitsMs)).toBeLessThan(6_000);
   });
 
-  test.each(['replicas', 'multicast'])('but the election that follows in %s runs in slow motion', async (name) => {
-    for (const seed of seeds) {
-      const { session, cluster, seen, pass } = await open(name, seed);
-      pass(30_000);
-      const node = cluster.leader ?? expect.fail('no leader');
-      await session.request({ type: 'kill', node });
-      const killedAt = seen.length;
-      expect(pass(60_000, () => cluster.leader !== null && cluster.leader !== node).fastMs).toBeGreaterThan(0);
-      const speeds = travelSpeedsOf(seen.slice(killedAt));
-      expect(speeds.length).toBeGreaterThanOrEqual(2);
-      expect(Math.max(...speeds)).toBeLessThan(1.05);
-    }
-  });
+  test.each(['replicas', 'multicast'])(
+    'but the election that follows in %s runs in slow motion',
+    { tags: 'slow' },
+    async (name) => {
+      for (const seed of seeds) {
+        const { session, cluster, seen, pass } = await open(name, seed);
+        pass(30_000);
+        const node = cluster.leader ?? expect.fail('no leader');
+        await session.request({ type: 'kill', node });
+        const killedAt = seen.length;
+        expect(pass(60_000, () => cluster.leader !== null && cluster.leader !== node).fastMs).toBeGreaterThan(0);
+        const speeds = travelSpeedsOf(seen.slice(killedAt));
+        expect(speeds.length).toBeGreaterThanOrEqual(2);
+        expect(Math.max(...speeds)).toBeLessThan(1.05);
+      }
+    },
+  );
 
   test('if the leader is cut off', async () => {
     const { session, cluster, pass } = await open('replicas', 1);
@@ -133,7 +141,9 @@ describe('a silence passes quickly', () => {
 });
 
 describe.each(['run2', 'replicas', 'multicast'])('%s with loss', (name) => {
-  test('has the same trace as a run that is stepped by hand, and its messages stay in slow motion', async () => {
+  test('has the same trace as a run that is stepped by hand, and its messages stay in slow motion', {
+    tags: 'slow',
+  }, async () => {
     const [played, stepped] = [await open(name, 2, ['loss=30%']), await open(name, 2, ['loss=30%'], false)];
     expect(played.pass(30_000).fastMs).toBeGreaterThan(0);
     while (stepped.seen.length < played.seen.length) stepped.session.clock.step();

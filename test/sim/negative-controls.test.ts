@@ -1,4 +1,5 @@
 /** Broken state machines, which the checker must catch in random schedules. They prove that other tests can fail. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import { logBugSetupOf } from '../../src/protocols/log/lab/bug-setups.js';

@@ -19,7 +19,7 @@ const seeds = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name);
 
 describe('presets', () => {
-  test.each(names)('%s meets its expectation and violates no property', async (name) => {
+  test.each(names)('%s meets its expectation and violates no property', { tags: 'slow' }, async (name) => {
     const preset = await presetNamed(name);
     for (const seed of seeds) {
       const judge = createJudge();

@@ -29,7 +29,9 @@ function forgetsToPersistVotes(options: MachineOptions): Machine {
 }
 
 describe('a trace', () => {
-  test('of the correct code, under random faults, is replayed with the same effects in every step', async () => {
+  test('of the correct code, under random faults, is replayed with the same effects in every step', {
+    tags: 'slow',
+  }, async () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const records = await recorded(seed, createMachine);
       const steps = records.filter(({ kind }) => kind === 'step').length;

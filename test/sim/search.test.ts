@@ -53,7 +53,7 @@ test('by default the first seed and every 50th after it are repeated', () => {
   expect([repeated(), repeated(60), repeated(1), repeated(0)]).toEqual([[3, 53, 103], [60, 120], seeds, []]);
 });
 
-test('a search that ends early never holds, and says how many seeds ran', () => {
+test('a search that ends early never holds, and says how many seeds ran', { tags: 'slow' }, () => {
   expect(simulate({ protocol: rarelySplit, seed: 1, faults: 'random' }).verdict.holds).toBe(true);
   expect(simulate({ protocol: rarelySplit, seeds: '1..10000' })).toMatchObject({
     seeds: { asked: 10_000, ran: 1, failed: 1 },

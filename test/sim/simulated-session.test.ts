@@ -262,6 +262,7 @@ describe('a branch from a past event', () => {
 
   test.each(['run2', 'replicas', 'multicast'])(
     'has the same past, despite changes of pace and faults: %s',
+    { tags: 'slow' },
     async (name) => {
       const run = open(await presetNamed(name), 'fast');
       run.clock.pass(900);
@@ -286,7 +287,7 @@ describe('a branch from a past event', () => {
     },
   );
 
-  test('repeats the original run without new requests, and diverges after a kill', async () => {
+  test('repeats the original run without new requests, and diverges after a kill', { tags: 'slow' }, async () => {
     const run = open(run2, 'fast');
     run.clock.pass(4_000);
     const whole = recordsOf(run);

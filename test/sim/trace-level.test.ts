@@ -56,7 +56,7 @@ test('`counters` records only counts', async () => {
 });
 
 describe.each(['decisions', 'counters'] as const)('at `%s` a correct run meets its expectation', (trace) => {
-  test.each(['replicas', 'multicast'])('%s, as written and under a random schedule', async (name) => {
+  test.each(['replicas', 'multicast'])('%s, as written and under a random schedule', { tags: 'slow' }, async (name) => {
     const loaded = await loadPreset(name, { presetsFolder, overrides: [] });
     if (!loaded.ok) throw new Error(loaded.reason);
     const preset = { ...(name === 'replicas' ? smallPresetOf(loaded.preset) : loaded.preset), trace };

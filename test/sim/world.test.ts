@@ -49,7 +49,7 @@ function traceHash(preset: Preset, seed: number): number {
 }
 
 describe('determinism', () => {
-  test('the trace depends on the seed of the run, and not on the seed in the preset', () => {
+  test('the trace depends on the seed of the run, and not on the seed in the preset', { tags: 'slow' }, () => {
     const hashes = [1, 2, 3, 4, 5].map((seed) => traceHash(run3, seed));
     expect([1, 2, 3, 4, 5].map((seed) => traceHash({ ...run3, seed: run3.seed + 1 }, seed))).toEqual(hashes);
     expect(new Set(hashes).size).toBe(5);

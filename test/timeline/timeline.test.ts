@@ -109,7 +109,7 @@ beforeAll(async () => {
 });
 
 describe('the state after an event', () => {
-  test('equals a fresh computation, in any order of jumps', () => {
+  test('equals a fresh computation, in any order of jumps', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10_000 }),
@@ -128,7 +128,7 @@ describe('the state after an event', () => {
     );
   });
 
-  test('has a violation from the violating event on, and not before', () => {
+  test('has a violation from the violating event on, and not before', { tags: 'slow' }, () => {
     const broken = troubled.map(breakDecision);
     const timeline = timelineOf(broken, 50);
     const judge = createJudge();
@@ -144,14 +144,14 @@ describe('the state after an event', () => {
     expect(plain(timeline.momentAt(first + 300))).toEqual(plain(freshAt(broken, first + 300)));
   });
 
-  test('is correct when stepping forward and back', () => {
+  test('is correct when stepping forward and back', { tags: 'slow' }, () => {
     const timeline = timelineOf(troubled, 1_000);
     for (const event of [1_500, 1_501, 1_502, 1_503, 1_502, 1_501, 1_400, 1_399, 0, 1]) {
       expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));
     }
   });
 
-  test('marks the first log line that the event added', () => {
+  test('marks the first log line that the event added', { tags: 'slow' }, () => {
     const timeline = timelineOf(troubled, 300);
     for (let event = 1; event < 400; event += 7) {
       const { firstLineId } = timeline.momentAt(event);
@@ -184,16 +184,20 @@ describe('memory limits', () => {
     ['plain', () => null],
     ['packed', () => pack],
     ['partly packed', () => (turn++ % 2 === 0 ? pack : null)],
-  ])('a bounded, %s timeline drops its oldest events, and is exact for the remaining ones', (_, currentPack) => {
-    const timeline = timelineOf(troubled, 100, 500, currentPack);
-    expect(timeline.total).toBe(troubled.length);
-    expect(timeline.first).toBeGreaterThan(troubled.length - 700);
-    for (const event of [timeline.first, timeline.first + 1, timeline.first + 333, timeline.total]) {
-      expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));
-    }
-    expect(timeline.momentAt(3).event).toBe(timeline.first);
-    expect(timeline.nextMilestone(0, 1)).toBeGreaterThan(timeline.first);
-  });
+  ])(
+    'a bounded, %s timeline drops its oldest events, and is exact for the remaining ones',
+    { tags: 'slow' },
+    (_, currentPack) => {
+      const timeline = timelineOf(troubled, 100, 500, currentPack);
+      expect(timeline.total).toBe(troubled.length);
+      expect(timeline.first).toBeGreaterThan(troubled.length - 700);
+      for (const event of [timeline.first, timeline.first + 1, timeline.first + 333, timeline.total]) {
+        expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));
+      }
+      expect(timeline.momentAt(3).event).toBe(timeline.first);
+      expect(timeline.nextMilestone(0, 1)).toBeGreaterThan(timeline.first);
+    },
+  );
 
   test('packed records answer like a plain list, wherever the oldest are dropped', () => {
     const records = swarm(9).slice(0, 300);
@@ -224,7 +228,7 @@ describe('memory limits', () => {
     expect(kept.recordAt(1)).not.toBe(first);
   });
 
-  test('the state stays correct when excess checkpoints are thinned out', () => {
+  test('the state stays correct when excess checkpoints are thinned out', { tags: 'slow' }, () => {
     const timeline = timelineOf(troubled, 1);
     for (const event of [5, 1_000, troubled.length - 1]) {
       expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));

@@ -64,7 +64,7 @@ async function open(recordsMin: number) {
   return { store, feed, press, steps: () => steps, done: () => work };
 }
 
-test('a single step first processes all pending records', async () => {
+test('a single step first processes all pending records', { tags: 'slow' }, async () => {
   const { store, feed, press, steps, done } = await open(6_000);
   const { receivedCount } = feed;
   expect(feed.timeline.total).toBeLessThan(receivedCount);

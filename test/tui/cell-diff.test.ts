@@ -35,7 +35,7 @@ const row = fc.array(piece, { maxLength: 12 });
 /** Each frame changes one piece of one row, or replaces the row. */
 const edit = fc.record({ y: fc.nat(rows - 1), at: fc.nat(11), piece, whole: fc.option(row, { freq: 2 }) });
 
-test('after any changes the terminal shows what a frame drawn on an empty screen shows', async () => {
+test('after any changes the terminal shows what a frame drawn on an empty screen shows', { tags: 'slow' }, async () => {
   const property = fc.asyncProperty(fc.array(edit, { minLength: 2, maxLength: 12 }), async (edits) => {
     const painted = new PaintedCells();
     const frame: string[][] = [[], [], []];

@@ -185,7 +185,7 @@ describe('the screen after an event', () => {
     [80, 24],
     [160, 48],
     [40, 10],
-  ])('fits %i x %i, and shows the number of the event', (columns, rows) => {
+  ])('fits %i x %i, and shows the number of the event', { tags: 'slow' }, (columns, rows) => {
     for (const event of [1, 2, 60, 130, total - 5]) {
       const state = { ...stateAt(columns, rows), atEvent: event };
       const screen = pastScreenOf(state, feed, seen(state));
@@ -209,7 +209,7 @@ describe('the screen after an event', () => {
     expect(seen(run, running).viewedEvent).toBeNull();
   });
 
-  test('the message that the event received is visible, however long it was in flight', () => {
+  test('the message that the event received is visible, however long it was in flight', { tags: 'slow' }, () => {
     for (let event = 100; event < total; event += 9) {
       const { record, messages } = feed.timeline.momentAt(event);
       if (record?.kind !== 'step' || record.cause === null || record.cause.from === record.node) continue;
@@ -225,7 +225,7 @@ describe('the screen after an event', () => {
     }
   });
 
-  test('an event without a log line is still shown in the log pane', () => {
+  test('an event without a log line is still shown in the log pane', { tags: 'slow' }, () => {
     for (let event = 1; event < 200; event++) {
       const { viewedEvent } = seen(at(event));
       expect(viewedEvent?.text).not.toBe('');

@@ -68,6 +68,7 @@ describe('the dashboard', () => {
 
   test.each(pages)(
     '%s opens the page "%s" in a frame over the picture of a large screen: %s',
+    { tags: 'slow' },
     (keys, title, isFramed) => {
       for (const [columns, rows] of [
         [96, 28],

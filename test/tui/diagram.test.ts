@@ -72,7 +72,7 @@ function framedPaneOf(store: Store): readonly string[] {
 describe.each(['run2', 'replicas', 'multicast'])('the diagram of %s', (name) => {
   const { run, records } = runOf(name);
 
-  test('the dashboard draws what export prints, whose times are in seconds', () => {
+  test('the dashboard draws what export prints, whose times are in seconds', { tags: 'slow' }, () => {
     for (const width of [80, 132]) {
       const store = press(open(records, width + 2, 2_000), '5');
       const [, ...rows] = paneOf(store);
@@ -88,7 +88,7 @@ describe.each(['run2', 'replicas', 'multicast'])('the diagram of %s', (name) => 
     }
   });
 
-  test('every row of the screen is as wide as the screen, at each size and with a row chosen', () => {
+  test('every row of the screen is as wide as the screen, at each size and with a row chosen', { tags: 'slow' }, () => {
     for (const [width, height] of [
       [40, 10],
       [80, 24],
@@ -146,7 +146,7 @@ describe('keys on the diagram', () => {
     ['1.p1 a4', /\b1\.p1\b/],
     ['decree 0', /[●═]/],
     ['rejected', /rejects/],
-  ])('filter by %s', (words, fits) => {
+  ])('filter by %s', { tags: 'slow' }, (words, fits) => {
     const filtered = press(open(records, 260, 400), '5', 'f', ...words, 'enter');
     const rows = (store: Store): readonly string[] => paneOf(store).filter((row) => /^ *\d:\d\d\.\d{3} /.test(row));
     expect(rows(filtered).length).toBeGreaterThan(2);

@@ -105,34 +105,38 @@ describe('the list of faults to add', () => {
     expect(examples[0]).toBe('loss 20% p0 -> a3');
   });
 
-  test.each(['run2', 'replicas', 'multicast'])('a run of %s accepts every example', async (preset) => {
-    const facts = factsOf(await feedAt(preset, 3_000));
-    const configuration = facts.cluster.preset?.configuration ?? expect.fail('no run');
-    for (const node of nodesOf(facts)) {
-      for (const kind of faultKinds) {
-        const example = faultCommandExample(kind, node.node, facts);
-        const parsed = parseCommand(example, stateAt(80, 24), facts);
-        if (!parsed.ok) expect.fail(`${node.label}: ${example}: ${parsed.reason}`);
-        const problems = parsed.commands.map((command) => {
-          if (command.type !== 'request') return null;
-          const { request } = command;
-          if (request.type === 'faults') {
-            return problemOfRules(configuration, request.rules) ?? problemOfGroups(configuration, request.groups);
-          }
-          if (request.type !== 'plan-crash' || request.crash === null) return null;
-          return problemOfCrash(configuration, request.node, request.crash);
-        });
-        expect({ example, problems }).toEqual({ example, problems: problems.map(() => null) });
-        expect(example).not.toMatch(/\ball\b/);
+  test.each(['run2', 'replicas', 'multicast'])(
+    'a run of %s accepts every example',
+    { tags: 'slow' },
+    async (preset) => {
+      const facts = factsOf(await feedAt(preset, 3_000));
+      const configuration = facts.cluster.preset?.configuration ?? expect.fail('no run');
+      for (const node of nodesOf(facts)) {
+        for (const kind of faultKinds) {
+          const example = faultCommandExample(kind, node.node, facts);
+          const parsed = parseCommand(example, stateAt(80, 24), facts);
+          if (!parsed.ok) expect.fail(`${node.label}: ${example}: ${parsed.reason}`);
+          const problems = parsed.commands.map((command) => {
+            if (command.type !== 'request') return null;
+            const { request } = command;
+            if (request.type === 'faults') {
+              return problemOfRules(configuration, request.rules) ?? problemOfGroups(configuration, request.groups);
+            }
+            if (request.type !== 'plan-crash' || request.crash === null) return null;
+            return problemOfCrash(configuration, request.node, request.crash);
+          });
+          expect({ example, problems }).toEqual({ example, problems: problems.map(() => null) });
+          expect(example).not.toMatch(/\ball\b/);
+        }
       }
-    }
-  });
+    },
+  );
 
   test('no row is truncated at 80 columns', () => {
     expect(textOf(new FaultyRun().press('B'))).not.toContain('…');
   });
 
-  test('fits and keeps the selected line visible, at every size and cursor position', () => {
+  test('fits and keeps the selected line visible, at every size and cursor position', { tags: 'slow' }, () => {
     const run = new FaultyRun();
     run.command('burst 5% acceptors -> learners').command('cut p0 -> a3').command('crash a4 torn accept').press('B');
     const count = faultItems(run.facts).length;

@@ -22,7 +22,7 @@ test.each([
   ['3', 'heartbeat'],
   ['4', 'append'],
   ['5', 'heartbeat'],
-])('in the pane of key %s, !%s hides those lines and keeps others', (key, word) => {
+])('in the pane of key %s, !%s hides those lines and keeps others', { tags: 'slow' }, (key, word) => {
   const start = stateAt(140, 60);
   const state = { ...start, eventLog: { ...start.eventLog, level: word === 'heartbeat' ? 'debug' : 'info' } } as const;
   const linesAfter = (...keys: readonly string[]): readonly string[] => {

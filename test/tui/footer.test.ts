@@ -19,6 +19,7 @@ const facts = factsOf(await feedAt('run', 15_000));
 describe('propose, kill, restart and loss', () => {
   test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
     'begin the footer of %s from 60 columns on',
+    { tags: 'slow' },
     async (preset) => {
       for (const atMs of [1_000, 10_000]) {
         const feed = await feedAt(preset, atMs);
@@ -99,14 +100,18 @@ test.each(['[', ']', 'S', 'P'])('%s asks before it throws a simulation away', (k
 });
 
 describe('at 80x24, the footer ends with the key that quits', () => {
-  test.each(['run2', 'run3', 'replicas', 'multicast'])('in %s, running and paused', async (preset) => {
-    const feed = await feedAt(preset, 12_000);
-    for (const isPaused of [false, true]) {
-      const cluster = Object.create(feed.cluster, { isPaused: { value: isPaused } });
-      const [row] = rowsOf(stateAt(80, 24, { selected: nodeId(1) }), factsOf(feed, { cluster }));
-      expect(row).toMatch(/q quit {2}\? help$/);
-    }
-  });
+  test.each(['run2', 'run3', 'replicas', 'multicast'])(
+    'in %s, running and paused',
+    { tags: 'slow' },
+    async (preset) => {
+      const feed = await feedAt(preset, 12_000);
+      for (const isPaused of [false, true]) {
+        const cluster = Object.create(feed.cluster, { isPaused: { value: isPaused } });
+        const [row] = rowsOf(stateAt(80, 24, { selected: nodeId(1) }), factsOf(feed, { cluster }));
+        expect(row).toMatch(/q quit {2}\? help$/);
+      }
+    },
+  );
 });
 
 test('under load, the footer offers to stop it', async () => {

@@ -55,7 +55,7 @@ test('a short run is searched at once, and a text that is not found stays in the
   expect(store.state.overlay).toMatchObject({ text: 'goto 漢字', problem: expect.stringContaining('Nothing in') });
 });
 
-test('a long run is searched in the background, and a miss is reported', async () => {
+test('a long run is searched in the background, and a miss is reported', { tags: 'slow' }, async () => {
   const { store, enter, done } = open(3_000);
   enter('goto 漢字');
   expect(store.state).toMatchObject({ overlay: null, backgroundSearch: { text: 'Searching for "漢字"' } });
@@ -68,7 +68,7 @@ test.for([
   { moment: 'decides', shown: 2_500 },
   { moment: 'decides', shown: 3_000 },
   { moment: 'slot 3', shown: 2_500 },
-])('"$moment" is found after event $shown, or else from the start', async ({ moment, shown }) => {
+])('"$moment" is found after event $shown, or else from the start', { tags: 'slow' }, async ({ moment, shown }) => {
   const { store, enter, done } = open(3_000);
   enter(`event ${shown}`);
   enter(`goto ${moment}`);
@@ -77,7 +77,7 @@ test.for([
   expect(store.state.atEvent).toBe(findMoment(run, moment, shown) ?? findMoment(run, moment) ?? 'no match');
 });
 
-test('Esc ends a search, also if the next one starts at once', async () => {
+test('Esc ends a search, also if the next one starts at once', { tags: 'slow' }, async () => {
   const { store, press, enter, done } = open(3_000);
   enter('event 2500');
   enter('goto decides');
@@ -88,7 +88,7 @@ test('Esc ends a search, also if the next one starts at once', async () => {
   expect(store.state.notice?.text).toContain('"qwertz"');
 });
 
-test('words are found although the start of the run is no longer in memory', async () => {
+test('words are found although the start of the run is no longer in memory', { tags: 'slow' }, async () => {
   const { store, timeline, enter, done } = open(3_000, { recordsMax: 1_000, checkpointSpacing: 500 });
   expect(timeline.discarded).toBeGreaterThan(0);
   enter('goto decides');

@@ -119,7 +119,7 @@ describe('the help', () => {
     ['run', []],
     ['run', ['evidence']],
     ['run', ['guide']],
-  ] as const)('lists each key of the %s screen once, with %j first', (screen, first) => {
+  ] as const)('lists each key of the %s screen once, with %j first', { tags: 'slow' }, (screen, first) => {
     const labels = keyBindings.flatMap(({ label }) => label ?? []);
     const keys = helpLines('', screen, first).flatMap((line) =>
       labels.some((label) => endsWithLabel(line.text, label)) ? line.keys.replaceAll('"', '').split(/, | or /) : [],

@@ -13,7 +13,7 @@ const run2 = {
 };
 
 describe('the layout', () => {
-  test('assigns every row exactly once, at every size and for any number of nodes', () => {
+  test('assigns every row exactly once, at every size and for any number of nodes', { tags: 'slow' }, () => {
     for (let columns = 40; columns <= 200; columns += 5) {
       for (let rows = 10; rows <= 60; rows++) {
         for (const [nodeCount, isDiagramShown] of [0, 4, 9, 19, 60].flatMap((some) => [

@@ -85,7 +85,7 @@ test('an empty log pane names the level or filter that hides its lines', async (
   expect(said({})).not.toMatch(/; (?:press e to change|Esc clears)/);
 });
 
-test('typed text with wide characters fits beside its prompt, wherever the cursor is', async () => {
+test('typed text with wide characters fits beside its prompt, wherever the cursor is', { tags: 'slow' }, async () => {
   const facts = factsOf(await feedAt('run', 100));
   const text = 'goto 漢字👩‍👩‍👧 '.repeat(8);
   const { state } = press(stateAt(40, 10), facts, ':');
@@ -135,14 +135,18 @@ test.each([160, 99])('the outcomes of all messages are aligned at %i columns', a
   expect(new Set(rows.map((row) => row.search(/ (?:late|delivered|in flight)\b/))).size).toBe(1);
 });
 
-test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the faults in force', async (preset) => {
-  const loss = { atMs: 12_000, request: { type: 'loss', node: null, lossRatio: 0.2 } } as const;
-  const facts = factsOf(await feedAt(preset, 13_000, [loss]));
-  expect(headerRows(stateAt(80, 24), facts, 3)[0]).toContain('loss 20 % (press B)');
-  expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
-  const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
-  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[0]).toMatch(/loss 20 %.*, 1 other fault \(press B\)/);
-});
+test.each(['replicas', 'multicast', 'run2'])(
+  'the header of %s never hides the faults in force',
+  { tags: 'slow' },
+  async (preset) => {
+    const loss = { atMs: 12_000, request: { type: 'loss', node: null, lossRatio: 0.2 } } as const;
+    const facts = factsOf(await feedAt(preset, 13_000, [loss]));
+    expect(headerRows(stateAt(80, 24), facts, 3)[0]).toContain('loss 20 % (press B)');
+    expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
+    const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
+    expect(headerRows(stateAt(80, 24), factsOf(more), 3)[0]).toMatch(/loss 20 %.*, 1 other fault \(press B\)/);
+  },
+);
 
 test.each([
   ['16 at a time, 64 bytes each (b stops it)', 40, '16 at a time, 64 bytes each (b stops it)'],
@@ -156,7 +160,7 @@ test.each([
   expect(shorten(text, width)).toBe(shortened);
 });
 
-test('the header and the titles of panes end with whole words at 80x24', async () => {
+test('the header and the titles of panes end with whole words at 80x24', { tags: 'slow' }, async () => {
   const feed = await feedAt('multicast', 12_000);
   expect(screenOf(stateAt(100, 24), feed)[0]).toMatch(/ with two clients {2,}9 of 9 up/);
   expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ run2 {2,}19 of 19 up/);
@@ -177,21 +181,27 @@ test('clients and learners have column titles of their own at 80x24', async () =
   ]);
 });
 
-test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48, 100x30 or 80x24', async (preset) => {
-  for (const atMs of [4_000, 9_000]) {
-    const feed = await feedAt(preset, atMs);
-    for (const state of [
-      stateAt(160, 48, { focus: 'messages' }),
-      stateAt(100, 30, { focus: 'messages' }),
-      stateAt(80, 24, { focus: 'messages' }),
-    ]) {
-      const rows = screenOf(state, feed);
-      const pane = rows.slice(rows.findIndex((row) => row.includes('Messages'))).map((row) => row.split(/│|╮╭/).at(-1));
-      expect(pane.join('\n')).toContain('→');
-      expect(pane.join('\n')).not.toContain('…');
+test.each(['replicas', 'multicast', 'run2'])(
+  'no message of %s is cut at 160x48, 100x30 or 80x24',
+  { tags: 'slow' },
+  async (preset) => {
+    for (const atMs of [4_000, 9_000]) {
+      const feed = await feedAt(preset, atMs);
+      for (const state of [
+        stateAt(160, 48, { focus: 'messages' }),
+        stateAt(100, 30, { focus: 'messages' }),
+        stateAt(80, 24, { focus: 'messages' }),
+      ]) {
+        const rows = screenOf(state, feed);
+        const pane = rows
+          .slice(rows.findIndex((row) => row.includes('Messages')))
+          .map((row) => row.split(/│|╮╭/).at(-1));
+        expect(pane.join('\n')).toContain('→');
+        expect(pane.join('\n')).not.toContain('…');
+      }
     }
-  }
-});
+  },
+);
 
 test('a delayed message says "delayed" once', async () => {
   const feed = await feedAt('replicas', 1_000);

@@ -51,6 +51,7 @@ test.each([
 
 test.each(['run2', 'replicas', 'multicast'])(
   'random keys with pauses keep %s safe, and a pause still',
+  { tags: 'slow' },
   async (name) => {
     const keys = [...'ZZZXrs.,Ed', 'right', 'right', 'right', 'left', 'up', 'down', 'enter', 'backspace', 'esc', 'esc'];
     let pausedMoments = 0;

@@ -104,7 +104,9 @@ class Hand {
 const freely = (...commands: readonly string[]): Hand => new Hand(playedFreely(fiveFriends, ...commands));
 const walking = (columns = 80, rows = 24): Hand => new Hand(playgroundOf(case1, 'play case-1'), columns, rows);
 
-test('the first row shows the chosen value even after a violation, and both if two are chosen', () => {
+test('the first row shows the chosen value even after a violation, and both if two are chosen', {
+  tags: 'slow',
+}, () => {
   const friends = 'cluster friends=Amy,Ben,Cal quirk=skips-prepare';
   const hand = new Hand(playedFreely(friends, 'propose Amy value=Casablanca', 'deliver Amy->Amy accept'));
   expect(hand.rows()[0]).toBe('  VIOLATED safe-at  ·  OPEN  · play');
@@ -232,15 +234,19 @@ describe('keys', () => {
     expect(walking().press(' \t\r').commands.at(-1)).toMatch(/^timer Amy/);
   });
 
-  test.each([1, 2, 3])('at 80 x 24, case %i opens with its subject, and no step of its story is cut', (number) => {
-    const text = readFileSync(join(import.meta.dirname, `../../scenarios/playground/case-${number}.txt`), 'utf8');
-    const hand = new Hand(playgroundOf(text, 'play')).press('0'); // Any key ends the notice about the mouse.
-    const story = (): string => hand.rows().slice(-8, -2).join('\n');
-    expect(story()).toContain(`Case ${number}: `);
-    for (; hand.playground.state().scenarioProgress?.nextCommand != null; hand.press(' '))
+  test.each([1, 2, 3])(
+    'at 80 x 24, case %i opens with its subject, and no step of its story is cut',
+    { tags: 'slow' },
+    (number) => {
+      const text = readFileSync(join(import.meta.dirname, `../../scenarios/playground/case-${number}.txt`), 'utf8');
+      const hand = new Hand(playgroundOf(text, 'play')).press('0'); // Any key ends the notice about the mouse.
+      const story = (): string => hand.rows().slice(-8, -2).join('\n');
+      expect(story()).toContain(`Case ${number}: `);
+      for (; hand.playground.state().scenarioProgress?.nextCommand != null; hand.press(' '))
+        expect(story()).not.toContain('…');
       expect(story()).not.toContain('…');
-    expect(story()).not.toContain('…');
-  });
+    },
+  );
 
   test('free play continues after the end of the scenario', () => {
     const hand = walking().press(' '.repeat(40));
@@ -385,7 +391,7 @@ describe('the mouse', () => {
 });
 
 describe.each(sizes)('%i x %i', (columns, rows) => {
-  test('a scenario in progress fills the screen, and no row is too wide', async () => {
+  test('a scenario in progress fills the screen, and no row is too wide', { tags: 'slow' }, async () => {
     const hand = walking(columns, rows).press(' '.repeat(23));
     const frame = hand.frame();
     expect(frame).toHaveLength(rows);
@@ -393,7 +399,7 @@ describe.each(sizes)('%i x %i', (columns, rows) => {
     await expect(`${hand.rows().join('\n')}\n`).toMatchFileSnapshot(`golden/play-${columns}x${rows}.txt`);
   });
 
-  test('the screen fits with any prompt, page or selection', () => {
+  test('the screen fits with any prompt, page or selection', { tags: 'slow' }, () => {
     const fits = (hand: Hand): void => {
       const frame = hand.frame(asciiGlyphs);
       expect(frame).toHaveLength(rows);

@@ -163,37 +163,45 @@ test('in a log, an operation is followed to its slot and its answer, and a read 
   });
 });
 
-test.each(['hello', 'grüße'])('in a broadcast, %s is followed to its place in the order', async (value) => {
-  const run = await openRun('multicast', 5_000);
-  await run.enter(['p'], value);
-  run.wait(10_000);
-  const learner = nodesOf(run.facts()).find(({ roles }) => roles.includes('learner'))?.node;
-  const printed = run.records
-    .flatMap((record) => (record.kind === 'step' && record.node === learner ? record.effects : []))
-    .flatMap((effect) => (effect.type === 'chat-log' ? effect.lines : []));
-  const place = printed.indexOf(Buffer.from(value).toString('latin1')) + 1;
-  expect(place).toBeGreaterThan(0);
-  expect(run.facts().cluster.typedCommand?.place).toBe(place);
-  expect(run.sentence()).toContain(`"${value}" is number ${place} `);
-});
+test.each(['hello', 'grüße'])(
+  'in a broadcast, %s is followed to its place in the order',
+  { tags: 'slow' },
+  async (value) => {
+    const run = await openRun('multicast', 5_000);
+    await run.enter(['p'], value);
+    run.wait(10_000);
+    const learner = nodesOf(run.facts()).find(({ roles }) => roles.includes('learner'))?.node;
+    const printed = run.records
+      .flatMap((record) => (record.kind === 'step' && record.node === learner ? record.effects : []))
+      .flatMap((effect) => (effect.type === 'chat-log' ? effect.lines : []));
+    const place = printed.indexOf(Buffer.from(value).toString('latin1')) + 1;
+    expect(place).toBeGreaterThan(0);
+    expect(run.facts().cluster.typedCommand?.place).toBe(place);
+    expect(run.sentence()).toContain(`"${value}" is number ${place} `);
+  },
+);
 
 test.each([
   ['replicas', 'put k 1'],
   ['replicas', 'get A'],
   ['multicast', 'hello'],
-])('in %s, "%s" is followed although its client reports before or after all others', async (preset, text) => {
-  const run = await openRun(preset, 30_000);
-  const earlier = [...run.records];
-  await run.enter(['p'], text);
-  run.wait(10_000);
-  const { typedCommand } = run.facts().cluster;
-  expect(typedCommand?.answer).toBeTypeOf('string');
-  const later = run.records.slice(earlier.length);
-  const own = later.filter(({ node }) => node === typedCommand?.client);
-  const others = later.filter((record) => !own.includes(record));
-  expect(feedOf([...earlier, ...own, ...others]).cluster.typedCommand).toEqual(typedCommand);
-  expect(feedOf([...earlier, ...others, ...own]).cluster.typedCommand).toEqual(typedCommand);
-});
+])(
+  'in %s, "%s" is followed although its client reports before or after all others',
+  { tags: 'slow' },
+  async (preset, text) => {
+    const run = await openRun(preset, 30_000);
+    const earlier = [...run.records];
+    await run.enter(['p'], text);
+    run.wait(10_000);
+    const { typedCommand } = run.facts().cluster;
+    expect(typedCommand?.answer).toBeTypeOf('string');
+    const later = run.records.slice(earlier.length);
+    const own = later.filter(({ node }) => node === typedCommand?.client);
+    const others = later.filter((record) => !own.includes(record));
+    expect(feedOf([...earlier, ...own, ...others]).cluster.typedCommand).toEqual(typedCommand);
+    expect(feedOf([...earlier, ...others, ...own]).cluster.typedCommand).toEqual(typedCommand);
+  },
+);
 
 test('the answer to a command stays until the next fault, unless that came while it was under way', async () => {
   const run = await openRun('replicas', 15_000);
@@ -221,13 +229,17 @@ describe('a value that cannot get through', () => {
     ['replicas', 'partition c3 r0 | c4 r1 r2', 'put a 1', 'c4'],
     ['multicast', 'cut c1', 'x', 'c2'],
     ['run3', 'loss 100% c5 -> all of request', '99', 'c6'],
-  ])('in %s, after "%s", goes to a client on the side of the quorum', async (preset, fault, value, client) => {
-    const run = await openRun(preset, 60_000);
-    await run.enter([':'], fault);
-    await run.enter(['p'], value);
-    const { typedValue, typedCommand } = run.facts().cluster;
-    expect((typedValue ?? typedCommand)?.client).toBe(run.node(client));
-  });
+  ])(
+    'in %s, after "%s", goes to a client on the side of the quorum',
+    { tags: 'slow' },
+    async (preset, fault, value, client) => {
+      const run = await openRun(preset, 60_000);
+      await run.enter([':'], fault);
+      await run.enter(['p'], value);
+      const { typedValue, typedCommand } = run.facts().cluster;
+      expect((typedValue ?? typedCommand)?.client).toBe(run.node(client));
+    },
+  );
 
   test('is called stuck while its only client is cut off, and decided after the repair', async () => {
     const run = await openRun('run', 15_000);
@@ -246,7 +258,7 @@ describe('a value that cannot get through', () => {
     expect(run.sentence()).toBe('OPEN  c5 asks p0 for 99');
   });
 
-  test('is called stuck in a log whose clients are apart from the leader', async () => {
+  test('is called stuck in a log whose clients are apart from the leader', { tags: 'slow' }, async () => {
     const run = await openRun('replicas', 60_000);
     await run.enter([':'], 'partition clients | replicas');
     await run.enter(['p'], 'put a 1');

@@ -36,7 +36,7 @@ const violated = {
 };
 
 describe('a screen', () => {
-  test('has the exact number of rows, and no row that is too wide', async () => {
+  test('has the exact number of rows, and no row that is too wide', { tags: 'slow' }, async () => {
     const keys = [[], ['p'], ['q'], ['tab'], ['w'], ['G', 'f', 'a', 'enter'], ['F', 'tab', 'tab']];
     expect(misfitsOf(await feedAt('run2', 12_000), nodeId(3), keys)).toEqual([]);
   });
@@ -154,7 +154,7 @@ describe('pages', () => {
     expect(text).toContain('reported by l6 at 0:01.500');
   });
 
-  test('the help fits and scrolls at 40x10', () => {
+  test('the help fits and scrolls at 40x10', { tags: 'slow' }, () => {
     for (const offset of [0, 10, 1_000]) {
       const rows = helpRows(offset, 40, 9);
       expect(rows.length).toBe(9);
@@ -163,7 +163,7 @@ describe('pages', () => {
     expect(helpRows(1_000, 80, 23).at(-1)).toBe(helpRows(1, 80, 1_000).findLast((row) => row.trim() !== ''));
   });
 
-  test.each([40, 160])('the help cuts no key, term or command at %i columns', (columns) => {
+  test.each([40, 160])('the help cuts no key, term or command at %i columns', { tags: 'slow' }, (columns) => {
     const text = helpRows(1, columns, 2_500).join('\n');
     expect(text).toContain('all learned');
     expect(text).toContain('accept-respects-promise');
@@ -182,7 +182,9 @@ test('a sentence with control characters loses no letter', async () => {
   expect(rows[1]?.trim()).toBe(`VIOLATED  ${printable(text)}`);
 });
 
-test('the winner of the ring election has a mark of its own, and the leader of a log has L', async () => {
+test('the winner of the ring election has a mark of its own, and the leader of a log has L', {
+  tags: 'slow',
+}, async () => {
   const marksOf = async (preset: string): Promise<readonly string[]> => {
     const rows = screenOf(stateAt(120, 48), await feedAt(preset, 12_000)).map(stripVTControlCharacters);
     return rows.flatMap((row) => /^[› ]([EL]) (\w+) /.exec(row)?.[1] ?? []);

@@ -58,7 +58,7 @@ test.each([
   [80, 24],
   [120, 36],
   [160, 48],
-])('a lecture fills %ix%i in each view', async (columns, rows) => {
+])('a lecture fills %ix%i in each view', { tags: 'slow' }, async (columns, rows) => {
   const { screen, press } = await guided(openLecture('leader', 0, installation), columns, rows);
   for (const key of ['space', '5', 'space', '5', '1', '2', '3', '4', '0', 'f', 'esc', 'P', 'page-down', 'esc']) {
     press(key);

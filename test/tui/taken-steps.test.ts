@@ -63,7 +63,7 @@ const openLock = (options: Partial<RunOptions> = {}) => openSteps(file, { steps:
 const stepsIn = (records: readonly TraceRecord[]) =>
   records.flatMap((record) => (record.kind === 'step' ? [[record.atMs, record.node, record.effects]] : []));
 
-test('the dashboard opens before the first step, and each Right takes one', async () => {
+test('the dashboard opens before the first step, and each Right takes one', { tags: 'slow' }, async () => {
   const { header, story, type } = await openLock();
   expect(header()).toContain('step 0 of 6');
   await type('right');
@@ -122,7 +122,7 @@ test.each([
   ['a drop', ['down', 'down', 'backspace'], /^Dropped n0 to n1/],
   ['a kill', ['down', 'X'], /^n0 is killed/],
   ['A', ['A'], /^You/],
-])('%s leaves the steps, and says so', async (_name, keys, done) => {
+])('%s leaves the steps, and says so', { tags: 'slow' }, async (_name, keys, done) => {
   const { notice, store, type } = await openLock();
   await type('right', 'right', ...keys);
   expect(notice()).toMatch(done);
@@ -206,7 +206,7 @@ test('the time that the steps took is not held against the goal', async () => {
   expect(store.facts.verdict.violations).toEqual([]);
 });
 
-test('at each step of a Raft with crashes, the simulation begins as the steps did', async () => {
+test('at each step of a Raft with crashes, the simulation begins as the steps did', { tags: 'slow' }, async () => {
   const [raft, steps] = [writeBrokenRaft(folder, 'unsaved-vote'), join(folder, 'raft.ndjson')];
   await runHere('sim', raft, '--seed', '237', '--strokes', '--shrink', '--record', steps);
   const found = await openFile(raft, { steps });
@@ -250,7 +250,7 @@ test.each([
     [file, '--steps', recording, '--headless'],
     ['sim', file, '--steps', recording],
   ],
-])('without the dashboard, case %# prints what sim prints', async (words, ofSim) => {
+])('without the dashboard, case %# prints what sim prints', { tags: 'slow' }, async (words, ofSim) => {
   const [{ code, stdout }, expected] = [await runHere(...words), await runHere(...ofSim)];
   expect(stdout).toBe(expected.stdout);
   expect(code).toBe(expected.code);

@@ -19,6 +19,7 @@ test.each([
   [120, 36, 2],
 ])(
   'at %ix%i the header keeps its %i rows at every event, and the second begins with the state',
+  { tags: 'slow' },
   (columns, height, headerRows) => {
     const tableAt = new Set([
       plain(pastScreenOf(stateAt(columns, height), feed, facts)).findIndex((row) => row.includes('node role')),

@@ -41,7 +41,7 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   expect(run.press('U').notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
-test('undoing any sequence of fault changes restores the initial faults', () => {
+test('undoing any sequence of fault changes restores the initial faults', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(fault, { maxLength: 6 }), fc.array(fc.nat(10), { maxLength: 3 }), (faults, lifts) => {
       const run = new FaultyRun();

@@ -16,7 +16,7 @@ test('replicas say for whom they wait at the start', async () => {
   expect(await textAt('replicas', 300)).toMatch(/r0 +member +waits for r1, r2/);
 });
 
-test('followers of a dead leader do not catch up, and hold an election', async () => {
+test('followers of a dead leader do not catch up, and hold an election', { tags: 'slow' }, async () => {
   const kill = [{ atMs: 11_000, request: { type: 'kill', node: nodeId(0) } }] as const;
   const texts = [];
   for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill, 200));

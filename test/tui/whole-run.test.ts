@@ -107,7 +107,9 @@ function open() {
   return { store, feed, press, onDraw };
 }
 
-test('a search goes back past the lines in memory to the first match, and forward again', async () => {
+test('a search goes back past the lines in memory to the first match, and forward again', {
+  tags: 'slow',
+}, async () => {
   const { store, feed, press } = open();
   expect(feed.eventLog.dropped).toBeGreaterThan(500);
   const expected = allLines().filter(({ text, level }) => level !== 'debug' && text.includes('pre-empted'));
@@ -128,7 +130,7 @@ test('a search goes back past the lines in memory to the first match, and forwar
   expect(store.panes.eventLog.chosen?.id).toBe(expected[1]?.id);
 });
 
-test('a filter shows the matching lines of the whole run', async () => {
+test('a filter shows the matching lines of the whole run', { tags: 'slow' }, async () => {
   const { store, press, onDraw } = open();
   const expected = allLines().filter(({ text, level }) => level !== 'debug' && text.includes('pre-empted'));
   const isWhole = new Promise<void>((resolve) => {
@@ -152,7 +154,7 @@ describe.each([
 ] as const)('messages by %s', (_, words, isWanted) => {
   const isOlder = ({ id }: MessageView): boolean => id < allMessages().length - 2 * messagesMax;
 
-  test('a search finds every match in the whole run, backward and forward', async () => {
+  test('a search finds every match in the whole run, backward and forward', { tags: 'slow' }, async () => {
     const { store, feed, press } = open();
     expect(feed.messages.dropped).toBeGreaterThan(500);
     const expected = allMessages().filter(isWanted);

@@ -180,7 +180,7 @@ beforeAll(async () => {
 });
 
 describe('a fork continues independently of its original', () => {
-  test.each(Object.entries(checks))('for %s', (_, check) => {
+  test.each(Object.entries(checks))('for %s', { tags: 'slow' }, (_, check) => {
     fc.assert(
       fc.property(fc.constantFrom(...runs), fc.nat(), fc.boolean(), (records, place, isTelling) => {
         const telling = records.flatMap((record, index) => (tells(record) ? index + 1 : []));

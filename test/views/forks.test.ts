@@ -1,4 +1,5 @@
 /** A forked view continues in the same way as its original. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
 import { createMachine } from '../../src/protocols/machines.js';

@@ -84,7 +84,7 @@ test("the library's result names a type that a protocol never sends, and the one
   ]);
 });
 
-test('a search names only a fault that acted in none of its seeds', () => {
+test('a search names only a fault that acted in none of its seeds', { tags: 'slow' }, () => {
   catchWarnings();
   const faults = [{ at: '0s', do: 'delay 1ms n0 -> all of request-vote' }, ...timed('hold of nonsense')];
   const counts = [1, 2, 3, 4, 5, 6].map(

@@ -30,27 +30,33 @@ const listedStates: { readonly [state: string]: readonly MessageState[] } = {
   lost: ['lost', 'refused', 'no receiver'],
 };
 
-test.each(['run2', 'run3', 'replicas', 'multicast'])('picture and list agree on the messages of %s', async (preset) => {
-  const seen = new Set<string>();
-  for (let seed = 1; seed <= (isLong ? 100 : 4); seed++) {
-    const cluster = createClusterView(new Activity());
-    const list = createMessagesView(100_000);
-    const records = await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' });
-    for (const [index, record] of records.entries()) {
-      cluster.fold(record);
-      list.fold(record);
-      if (index % 23 !== 0) continue;
-      const flights = new Map([...(cluster.activity?.flights() ?? [])].map((each) => [messageKeyText(each.key), each]));
-      const disagreeing = list.messages.filter(({ key, message, state, fate }) => {
-        if (isRoutineMessage(message) || message.type === 'token') return false;
-        const flight = flights.get(messageKeyText(key));
-        if (flight === undefined) return copiesOf(fate) > 0;
-        seen.add(flight.state);
-        if (flight.copies !== copiesOf(fate)) return true;
-        return fate.end !== 'arrived' && listedStates[flight.state]?.includes(state) !== true;
-      });
-      expect(disagreeing, `seed ${seed}, record ${index}`).toEqual([]);
+test.each(['run2', 'run3', 'replicas', 'multicast'])(
+  'picture and list agree on the messages of %s',
+  { tags: 'slow' },
+  async (preset) => {
+    const seen = new Set<string>();
+    for (let seed = 1; seed <= (isLong ? 100 : 4); seed++) {
+      const cluster = createClusterView(new Activity());
+      const list = createMessagesView(100_000);
+      const records = await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' });
+      for (const [index, record] of records.entries()) {
+        cluster.fold(record);
+        list.fold(record);
+        if (index % 23 !== 0) continue;
+        const flights = new Map(
+          [...(cluster.activity?.flights() ?? [])].map((each) => [messageKeyText(each.key), each]),
+        );
+        const disagreeing = list.messages.filter(({ key, message, state, fate }) => {
+          if (isRoutineMessage(message) || message.type === 'token') return false;
+          const flight = flights.get(messageKeyText(key));
+          if (flight === undefined) return copiesOf(fate) > 0;
+          seen.add(flight.state);
+          if (flight.copies !== copiesOf(fate)) return true;
+          return fate.end !== 'arrived' && listedStates[flight.state]?.includes(state) !== true;
+        });
+        expect(disagreeing, `seed ${seed}, record ${index}`).toEqual([]);
+      }
     }
-  }
-  expect([...seen]).toEqual(expect.arrayContaining(['flying', 'lost']));
-});
+    expect([...seen]).toEqual(expect.arrayContaining(['flying', 'lost']));
+  },
+);

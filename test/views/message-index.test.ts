@@ -1,4 +1,5 @@
 /** The index that finds a message by its key, compared with a linear search. */
+// @module-tag slow
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';

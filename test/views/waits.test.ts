@@ -27,30 +27,34 @@ test.each([
   ['duel', null, ['p0 resends in', 'p1 backs off', 'c6 retries in', 'c6 asks p1 in', 'c7 asks in', 'c7 asks p0 in']],
   ['replicas', 0, ['r0 resends in', 'r1 election in', 'c3 retries in']],
   ['multicast', 1, ['p2 asks in', 'c1 retries in']],
-] as const)('%s with node %s killed: each wait ends within its time', async (name, killed, expected) => {
-  const session = await sessionOf(name);
-  session.advanceTo(12_000);
-  if (killed !== null) await session.request({ type: 'kill', node: nodeId(killed) });
-  session.advanceTo(runMs);
+] as const)(
+  '%s with node %s killed: each wait ends within its time',
+  { tags: 'slow' },
+  async (name, killed, expected) => {
+    const session = await sessionOf(name);
+    session.advanceTo(12_000);
+    if (killed !== null) await session.request({ type: 'kill', node: nodeId(killed) });
+    session.advanceTo(runMs);
 
-  const cluster = createClusterView();
-  const seen = new Set<string>();
-  for (const record of recordsOf(session)) {
-    cluster.fold(record);
-    const elapsedMs = cluster.lastRecordAtMs;
-    for (const [text, { nodes }] of waitingNodes({ cluster, elapsedMs, endReason: null }))
-      for (const node of nodes) seen.add(`${cluster.nodes.get(node)?.label} ${text.replace(/ [\d.]+ s$/, '')}`);
-    for (const { label, waits } of cluster.nodes.values())
-      for (const { countdown, setAtMs, maxMs } of waits)
-        expect(
-          setAtMs + maxMs * paces.normal.timeScale,
-          `${label} ${countdownWords(countdown)}`,
-        ).toBeGreaterThanOrEqual(elapsedMs - 1);
-  }
-  expect([...seen]).toEqual(expect.arrayContaining([...expected]));
-  // All is decided and answered.
-  expect([...waitingNodes({ cluster, elapsedMs: cluster.lastRecordAtMs, endReason: null })]).toEqual([]);
-});
+    const cluster = createClusterView();
+    const seen = new Set<string>();
+    for (const record of recordsOf(session)) {
+      cluster.fold(record);
+      const elapsedMs = cluster.lastRecordAtMs;
+      for (const [text, { nodes }] of waitingNodes({ cluster, elapsedMs, endReason: null }))
+        for (const node of nodes) seen.add(`${cluster.nodes.get(node)?.label} ${text.replace(/ [\d.]+ s$/, '')}`);
+      for (const { label, waits } of cluster.nodes.values())
+        for (const { countdown, setAtMs, maxMs } of waits)
+          expect(
+            setAtMs + maxMs * paces.normal.timeScale,
+            `${label} ${countdownWords(countdown)}`,
+          ).toBeGreaterThanOrEqual(elapsedMs - 1);
+    }
+    expect([...seen]).toEqual(expect.arrayContaining([...expected]));
+    // All is decided and answered.
+    expect([...waitingNodes({ cluster, elapsedMs: cluster.lastRecordAtMs, endReason: null })]).toEqual([]);
+  },
+);
 
 test('a faster pace shortens what remains of a wait', async () => {
   const session = await sessionOf('duel');

@@ -157,7 +157,7 @@ describe('records sent to viewers', () => {
     expect(await first).toEqual(await second);
   });
 
-  test('a viewer that is behind at the end gets everything that it missed', async () => {
+  test('a viewer that is behind at the end gets everything that it missed', { tags: 'slow' }, async () => {
     const megabyte = 'x'.repeat(1024 * 1024);
     for (let each = 0; each < 40; each++) journal.note('info', megabyte);
     const socket = open(hub.viewUrl, {});
@@ -208,7 +208,7 @@ describe('records sent to viewers', () => {
     expect(await closeWithBacklog((_, check) => Array.from({ length: 11 }, check))).toBeLessThan(20);
   });
 
-  test('a viewer that stops reading is disconnected and blocks no other viewer', async () => {
+  test('a viewer that stops reading is disconnected and blocks no other viewer', { tags: 'slow' }, async () => {
     // The viewer first receives two records one by one, which shows that it has caught up. Then it stops reading.
     const deaf = open(hub.viewUrl, {});
     for (let each = 0; each < 2; each++) {

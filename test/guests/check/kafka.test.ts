@@ -140,7 +140,7 @@ describe('wrong answers', () => {
   });
 });
 
-test('finds a skipped message exactly if comparing each message with each poll finds one', () => {
+test('finds a skipped message exactly if comparing each message with each poll finds one', { tags: 'slow' }, () => {
   const random = seededRandom(5);
   let lossCount = 0;
   for (let round = 0; round < 1_000; round++) {

@@ -149,7 +149,7 @@ describe('other histories are reported with their shortest counterexample', () =
   });
 });
 
-test('judgeRegister() agrees with trying all orders, on small random histories', () => {
+test('judgeRegister() agrees with trying all orders, on small random histories', { tags: 'slow' }, () => {
   const random = seededRandom(7);
   const counts = { fits: 0, not: 0 };
   for (let round = 0; round < 2_000 * times; round++) {
@@ -161,7 +161,9 @@ test('judgeRegister() agrees with trying all orders, on small random histories',
   expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(200 * times);
 });
 
-test('checkLinearizable() agrees with trying all orders, on histories with unique values and pending writes', () => {
+test('checkLinearizable() agrees with trying all orders, on histories with unique values and pending writes', {
+  tags: 'slow',
+}, () => {
   const random = seededRandom(8);
   const counts = { fits: 0, not: 0 };
   for (let round = 0; round < 8_000 * times; round++) {
@@ -174,7 +176,9 @@ test('checkLinearizable() agrees with trying all orders, on histories with uniqu
   expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(800 * times);
 });
 
-test('pruning a history with relevantAccesses() does not change the verdict on later operations', () => {
+test('pruning a history with relevantAccesses() does not change the verdict on later operations', {
+  tags: 'slow',
+}, () => {
   const random = seededRandom(9);
   const counts = { fits: 0, not: 0, shorter: 0 };
   for (let round = 0; round < 3_000 * times; round++) {

@@ -378,30 +378,34 @@ describe.each([
   ['lists', true],
   ['registers', false],
 ] as const)('%s', (_name, hasLists) => {
-  test.each(consistencyModels)('%s: no false alarm, and nothing is missed in lists that were read in full', (model) => {
-    const random = seededRandom(11);
-    const counts = { possible: 0, violated: 0, missed: 0 };
-    const rounds = isLong ? 20_000 : 1_500;
-    for (let round = 0; round < rounds; round++) {
-      const history = randomHistory(random, hasLists);
-      const [violation] = violationsOf(history, model, hasLists);
-      // A value was read before its write began. No model allows that, in any order.
-      if (violation?.property === 'nothing-invented') continue;
-      const found = consistencyModels.find((each) => each === violation?.property);
-      const context = `round ${round}: ${violation?.text}\n${history.map((each) => JSON.stringify(each)).join('\n')}`;
-      if (found !== undefined) {
-        counts.violated++;
-        expect(isPossible(history, found, hasLists), context).toBe(false);
-      } else if (isPossible(history, model, hasLists)) counts.possible++;
-      else {
-        counts.missed++;
-        expect(hasLists && isAllRead(history), context).toBe(false);
+  test.each(consistencyModels)(
+    '%s: no false alarm, and nothing is missed in lists that were read in full',
+    { tags: 'slow' },
+    (model) => {
+      const random = seededRandom(11);
+      const counts = { possible: 0, violated: 0, missed: 0 };
+      const rounds = isLong ? 20_000 : 1_500;
+      for (let round = 0; round < rounds; round++) {
+        const history = randomHistory(random, hasLists);
+        const [violation] = violationsOf(history, model, hasLists);
+        // A value was read before its write began. No model allows that, in any order.
+        if (violation?.property === 'nothing-invented') continue;
+        const found = consistencyModels.find((each) => each === violation?.property);
+        const context = `round ${round}: ${violation?.text}\n${history.map((each) => JSON.stringify(each)).join('\n')}`;
+        if (found !== undefined) {
+          counts.violated++;
+          expect(isPossible(history, found, hasLists), context).toBe(false);
+        } else if (isPossible(history, model, hasLists)) counts.possible++;
+        else {
+          counts.missed++;
+          expect(hasLists && isAllRead(history), context).toBe(false);
+        }
       }
-    }
-    expect(counts.possible).toBeGreaterThan(rounds / 2);
-    // Registers never show a dirty write.
-    const canShow = hasLists || model !== 'read-uncommitted';
-    expect(counts.violated > rounds / 100).toBe(canShow);
-    expect(counts.missed).toBeLessThan(rounds / 100);
-  });
+      expect(counts.possible).toBeGreaterThan(rounds / 2);
+      // Registers never show a dirty write.
+      const canShow = hasLists || model !== 'read-uncommitted';
+      expect(counts.violated > rounds / 100).toBe(canShow);
+      expect(counts.missed).toBeLessThan(rounds / 100);
+    },
+  );
 });

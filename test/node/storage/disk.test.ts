@@ -141,7 +141,7 @@ describe('a disk', () => {
 });
 
 describe('a torn write', () => {
-  test('is removed at any length, with a note, and later appends work', async () => {
+  test('is removed at any length, with a note, and later appends work', { tags: 'slow' }, async () => {
     const lengths = await writeThreeBatches();
     const [, , second = 0, third = 0] = lengths;
     const whole = readFileSync(file);

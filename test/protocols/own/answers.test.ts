@@ -14,13 +14,14 @@ import { serviceOf } from './services.js';
 const services = ['counter', 'queue', 'lock'] as const;
 const bugs = ['twice', 'forgets', 'each-its-own'] as const;
 
-test.each(services)('a correct %s passes the search', (service) => {
+test.each(services)('a correct %s passes the search', { tags: 'slow' }, (service) => {
   const { verdict } = simulate({ protocol: serviceOf(service, null), seeds: 30 });
   expect([verdict.holds, verdict.text]).toEqual([true, 'no property was violated']);
 });
 
 test.each(services.flatMap((service) => bugs.map((bug) => [service, bug] as const)))(
   'the search finds a %s with the bug %s',
+  { tags: 'slow' },
   (service, bug) => {
     const { violations } = simulate({ protocol: serviceOf(service, bug), seeds: 300 }).verdict;
     expect(violations.map(({ property }) => property)).toEqual(['linearizability']);
@@ -87,7 +88,7 @@ test('of a long history that is all needed, the end is shown', () => {
   expect(findingOf(history, counter)).toMatchObject({ earlierCount: 12, allowed: ['20'] });
 });
 
-test('a search with too many orders gives no pass', () => {
+test('a search with too many orders gives no pass', { tags: 'slow' }, () => {
   const list: ProtocolModel<unknown[]> = { create: () => [], apply: (items, item) => items.push(item) };
   const open = Array.from({ length: 10 }, (_, at) => ({ atMs: 0, id: 100 + at, client: 2, request: `${at}` }));
   expect(findingOf([...open, ...inTurn(['last', 11])], list)).toBeNull();

@@ -43,22 +43,26 @@ test.each<[Flaw, Assumptions, Assumptions]>([
   ['gap', { orderedLinks: true, noLoss: true, noRestarts: true }, { ...tcp, noLoss: false }],
   ['copy', { noDuplicates: true, nodesDownMax: 0 }, { ...tcp, noDuplicates: false }],
   ['restart', { noRestarts: true }, { ...tcp, noRestarts: false, nodesDownMax: 1 }],
-])('%s: no run has it if it is ruled out; otherwise both kinds find it, and shrink it', (flaw, enough, tooLittle) => {
-  for (const mode of searchModes) {
-    const runs = (assumptions: Assumptions) =>
-      Array.from({ length: 12 }, (_, seed) => {
-        const setup = { protocol: marked(assumptions, counting(flaw)), name: 't', seed, watchdog };
-        return { setup, run: runInMode(setup, mode, noFaults) };
-      });
-    const [right, wrong] = [runs(enough), runs(tooLittle)];
-    expect(right.flatMap(({ run }) => run.verdict.violations)).toEqual([]);
-    expect([...right, ...wrong].flatMap(({ run }) => run.verdict.leftAssumptions ?? [])).toEqual([]);
-    const found = wrong.find(({ run }) => run.verdict.state === 'violated');
-    const shrunk = found && shrinkFailure(found.setup, mode, found.run);
-    expect([shrunk?.run.verdict.violations[0]?.text, shrunk?.run.verdict.leftAssumptions]).toEqual([flaw, undefined]);
-    expect(shrunk?.run.events).toBeLessThanOrEqual(4);
-  }
-});
+])(
+  '%s: no run has it if it is ruled out; otherwise both kinds find it, and shrink it',
+  { tags: 'slow' },
+  (flaw, enough, tooLittle) => {
+    for (const mode of searchModes) {
+      const runs = (assumptions: Assumptions) =>
+        Array.from({ length: 12 }, (_, seed) => {
+          const setup = { protocol: marked(assumptions, counting(flaw)), name: 't', seed, watchdog };
+          return { setup, run: runInMode(setup, mode, noFaults) };
+        });
+      const [right, wrong] = [runs(enough), runs(tooLittle)];
+      expect(right.flatMap(({ run }) => run.verdict.violations)).toEqual([]);
+      expect([...right, ...wrong].flatMap(({ run }) => run.verdict.leftAssumptions ?? [])).toEqual([]);
+      const found = wrong.find(({ run }) => run.verdict.state === 'violated');
+      const shrunk = found && shrinkFailure(found.setup, mode, found.run);
+      expect([shrunk?.run.verdict.violations[0]?.text, shrunk?.run.verdict.leftAssumptions]).toEqual([flaw, undefined]);
+      expect(shrunk?.run.events).toBeLessThanOrEqual(4);
+    }
+  },
+);
 
 /** n0 greets all once. With `relays`, so does each node that hears it for the first time. */
 const greeting = (relays: boolean) => ({
@@ -83,7 +87,7 @@ test('without loss, a broadcast needs no resending, but a crash of its sender st
   expect([holds(false, 0), holds(true, 1), holds(false, 1)]).toEqual([true, true, false]);
 });
 
-test('nodes that crash in turn must stay safe, but owe no progress', () => {
+test('nodes that crash in turn must stay safe, but owe no progress', { tags: 'slow' }, () => {
   const create = (_id: number, _to: unknown, disk: unknown) => ({
     isFresh: disk === undefined,
     start: () => [{ save: 1 }, { timer: 'tick', afterMs: 500 }],

@@ -23,7 +23,7 @@ test.each<[string, Protocol]>([
   ['Paxos', paxos],
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
-])('%s is safe, and reaches its goal after faults that end', (_name, protocol) => {
+])('%s is safe, and reaches its goal after faults that end', { tags: 'slow' }, (_name, protocol) => {
   for (let seed = 1; seed <= 10; seed++) {
     const { verdict, expectation } = simulate({ protocol, seed, faults: 'random' });
     expect([seed, verdict.violations, verdict.holds, expectation.holds]).toEqual([seed, [], true, true]);
@@ -46,7 +46,7 @@ test('Raft elects a leader and answers with one node', () => {
   expect([verdict.holds, expectation.holds]).toEqual([true, true]);
 });
 
-test("a Raft that reads from the leader's store gives a stale answer", () => {
+test("a Raft that reads from the leader's store gives a stale answer", { tags: 'slow' }, () => {
   const early = 'if (this.results.has(id)) return';
   const read =
     "if (this.role === 'leader' && command === 'get a') return [{ answer: execute(this.store, command), to: id }];";
@@ -71,7 +71,7 @@ test('the command in the comment of two-phase commit shows who is blocked, and w
   expect(stdout).toMatch(/n0: down\n {2}n1: .*blocked="voted yes/);
 });
 
-test('faults of --set outlast the random ones, and a wrong one is refused', async () => {
+test('faults of --set outlast the random ones, and a wrong one is refused', { tags: 'slow' }, async () => {
   const file = fileURLToPath(new URL('../../../examples/paxos.mjs', import.meta.url));
   const split = await runHere('sim', file, '--swarm', '--set', 'loss=100%');
   expect([split.code, split.stdout]).toEqual([3, expect.stringContaining('why: messages were lost')]);

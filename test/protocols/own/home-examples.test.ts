@@ -49,7 +49,7 @@ async function simulateRaft(overrides: readonly string[] = []) {
   return { session, recordsUpTo };
 }
 
-test('at full speed, the dashboard takes the steps that `sim` takes with the same seed', async () => {
+test('at full speed, the dashboard takes the steps that `sim` takes with the same seed', { tags: 'slow' }, async () => {
   const { recordsUpTo } = await simulateRaft(['pace=full']);
   const protocol = requireUserModule(`${installation.examplesFolder}/raft.mjs`, () => {}).main as UserProtocol;
   const { records } = runProtocol({ protocol, name: 'raft', seed: 1, watchdog }, noFaults);
@@ -57,7 +57,9 @@ test('at full speed, the dashboard takes the steps that `sim` takes with the sam
   expect(firstSteps(recordsUpTo(200))).toEqual(firstSteps(records));
 });
 
-test('a simulation that goes back in time takes the same steps again, and finds the same', async () => {
+test('a simulation that goes back in time takes the same steps again, and finds the same', {
+  tags: 'slow',
+}, async () => {
   const { session, recordsUpTo } = await simulateRaft();
   const first = recordsUpTo(250);
   expect(first).toContainEqual(expect.objectContaining({ finding: { type: 'goal-reached' } }));

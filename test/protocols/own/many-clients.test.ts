@@ -27,7 +27,7 @@ test('a right counter holds', () => {
   expect(simulate({ protocol: counter((count) => count) }).verdict.holds).toBe(true);
 });
 
-test('a counter that stops at 30 is violated', () => {
+test('a counter that stops at 30 is violated', { tags: 'slow' }, () => {
   expect(simulate({ protocol: counter((count) => Math.min(count, 30)) }).verdict.text).toContain('got 30 for "add"');
 });
 

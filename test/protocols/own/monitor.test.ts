@@ -200,7 +200,7 @@ test('without invariants, a run does not count as safe before its first decision
   ]);
 });
 
-test('a flood cuts the run off', () => {
+test('a flood cuts the run off', { tags: 'slow' }, () => {
   const flooding: UserProtocol = {
     nodes: 60,
     create: (_, to) => ({ start: () => [{ send: 1, to }], message: () => [{ send: 1, to }] }),

@@ -129,36 +129,40 @@ function hasOrder(model: ProtocolModel<State, string>, events: readonly Event[])
 
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 150 : 20_000;
 
-test.each(Object.entries<Service>(services))('a %s is accused exactly when no order is left', (_, service) => {
-  const counts = { right: 0, wrong: 0 };
-  for (let seed = 1; seed <= seeds; seed++) {
-    const random = seededRandom(seed);
-    const shape = { clients: random.between(1, 5), requests: 8, stuckPercent: 10, sentPercent: 50, lateMsMax: 8 };
-    const events = historyOf(service, random, shape).map((event): Event => {
-      if (random.between(1, 100) > 15) return event;
-      return 'request' in event ? event : { ...event, ['sent' in event ? 'sent' : 'answer']: random.between(0, 4) };
-    });
-    // Here a call may be late too, as long as it comes before its own answer.
-    for (let at = 0; at + 1 < events.length; at++) {
-      const [one, next] = events.slice(at, at + 2) as [Event, Event];
-      if (one.id !== next.id && random.between(0, 3) === 0) events.splice(at, 2, next, one);
-    }
-    const wrongAt = events.findIndex((_, at) => !hasOrder(service.model, events.slice(0, at + 1)));
-    const { finding, place } = judged(service.model, events);
-    expect(place, `seed ${seed}`).toBe(wrongAt);
-    counts[finding === null ? 'right' : 'wrong']++;
-    if (finding === null) continue;
-    if (finding.type !== 'answer-wrong') throw new Error(`seed ${seed} gives ${JSON.stringify(finding)}`);
+test.each(Object.entries<Service>(services))(
+  'a %s is accused exactly when no order is left',
+  { tags: 'slow' },
+  (_, service) => {
+    const counts = { right: 0, wrong: 0 };
+    for (let seed = 1; seed <= seeds; seed++) {
+      const random = seededRandom(seed);
+      const shape = { clients: random.between(1, 5), requests: 8, stuckPercent: 10, sentPercent: 50, lateMsMax: 8 };
+      const events = historyOf(service, random, shape).map((event): Event => {
+        if (random.between(1, 100) > 15) return event;
+        return 'request' in event ? event : { ...event, ['sent' in event ? 'sent' : 'answer']: random.between(0, 4) };
+      });
+      // Here a call may be late too, as long as it comes before its own answer.
+      for (let at = 0; at + 1 < events.length; at++) {
+        const [one, next] = events.slice(at, at + 2) as [Event, Event];
+        if (one.id !== next.id && random.between(0, 3) === 0) events.splice(at, 2, next, one);
+      }
+      const wrongAt = events.findIndex((_, at) => !hasOrder(service.model, events.slice(0, at + 1)));
+      const { finding, place } = judged(service.model, events);
+      expect(place, `seed ${seed}`).toBe(wrongAt);
+      counts[finding === null ? 'right' : 'wrong']++;
+      if (finding === null) continue;
+      if (finding.type !== 'answer-wrong') throw new Error(`seed ${seed} gives ${JSON.stringify(finding)}`);
 
-    const wrongMs = finding.operations.at(-1)?.answer?.step.atMs ?? 0;
-    const before = events.slice(0, place + 1).filter(({ atMs }) => atMs <= wrongMs);
-    const withAnswer = (answer: number) => before.map((each) => (each.atMs === wrongMs ? { ...each, answer } : each));
-    const allowed = [-1, 0, 1, 2, 3, 4, 5, 6, 7, 8].filter((answer) => hasOrder(service.model, withAnswer(answer)));
-    expect(finding.allowed, `seed ${seed}`).toEqual(allowed.slice(0, 5).map(String));
-  }
-  expect(counts.right).toBeGreaterThan(seeds / 5);
-  expect(counts.wrong).toBeGreaterThan(seeds / 5);
-});
+      const wrongMs = finding.operations.at(-1)?.answer?.step.atMs ?? 0;
+      const before = events.slice(0, place + 1).filter(({ atMs }) => atMs <= wrongMs);
+      const withAnswer = (answer: number) => before.map((each) => (each.atMs === wrongMs ? { ...each, answer } : each));
+      const allowed = [-1, 0, 1, 2, 3, 4, 5, 6, 7, 8].filter((answer) => hasOrder(service.model, withAnswer(answer)));
+      expect(finding.allowed, `seed ${seed}`).toEqual(allowed.slice(0, 5).map(String));
+    }
+    expect(counts.right).toBeGreaterThan(seeds / 5);
+    expect(counts.wrong).toBeGreaterThan(seeds / 5);
+  },
+);
 
 const busy = { clients: 16, stuckPercent: 0, lateMsMax: 100 };
 
@@ -168,6 +172,7 @@ test.each([
   ['store', 100],
 ] as const)(
   'ten times the requests to a %s take ten times the steps, if %i % of the answers are seen leaving',
+  { tags: 'slow' },
   (name, sentPercent) => {
     const stepsFor = (requests: number): number => {
       const events = historyOf(services[name], seededRandom(1), { ...busy, requests, sentPercent });
@@ -179,13 +184,17 @@ test.each([
   },
 );
 
-test.each([1, 2, 3])('among 16 clients, a count that is given twice is found and explained, with seed %i', (seed) => {
-  const right = historyOf(services.counter, seededRandom(seed), { ...busy, requests: 120, sentPercent: 100 });
-  const events = right.map((event) => ('answer' in event && event.answer === 81 ? { ...event, answer: 80 } : event));
-  const { finding } = judged(services.counter.model, events);
-  expect(finding).toMatchObject({ type: 'answer-wrong', allowed: expect.not.arrayContaining(['80']) });
-  expect(finding).not.toMatchObject({ allowedCount: 0 });
-});
+test.each([1, 2, 3])(
+  'among 16 clients, a count that is given twice is found and explained, with seed %i',
+  { tags: 'slow' },
+  (seed) => {
+    const right = historyOf(services.counter, seededRandom(seed), { ...busy, requests: 120, sentPercent: 100 });
+    const events = right.map((event) => ('answer' in event && event.answer === 81 ? { ...event, answer: 80 } : event));
+    const { finding } = judged(services.counter.model, events);
+    expect(finding).toMatchObject({ type: 'answer-wrong', allowed: expect.not.arrayContaining(['80']) });
+    expect(finding).not.toMatchObject({ allowedCount: 0 });
+  },
+);
 
 test('a step of the search runs the model at most twice, also while it explains a wrong answer', () => {
   const { create, apply } = services.counter.model as Service['model'];

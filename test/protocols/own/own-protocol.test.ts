@@ -55,7 +55,8 @@ test.each([
 ])('%s: sim, simulate and check of the recording agree', expectAgreement);
 
 test('sim, simulate and check of the recording agree on a flood', { tags: 'slow' }, () =>
-  expectAgreement('floods', flooding, 4, 'limit of 300,000 messages and timers'));
+  expectAgreement('floods', flooding, 4, 'limit of 300,000 messages and timers'),
+);
 
 async function expectAgreement(name: string, text: string, code: number, words: string): Promise<void> {
   const [file, recording] = [fileOf(name, text), join(folder, `${name}.ndjson`)];

@@ -41,7 +41,7 @@ const voting = (quorum: number): Protocol<Voter> => ({
   create: (id, nodes) => new Voter(id, nodes, quorum),
 });
 
-test('nodes decide the same under every fault, and one seed gives one run', () => {
+test('nodes decide the same under every fault, and one seed gives one run', { tags: 'slow' }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   const recordings = [1, 2].map((attempt) => {
     const run = simulate({ protocol: voting(3), seed: 7, faults: 'random' });

@@ -27,26 +27,30 @@ test.each<[string, object]>([
   expect(JSON.stringify(change).length).toBeLessThan(300);
 });
 
-test.each([1, 2, 3, 4, 5])('seed %i: after any saves and restarts, the disk gives back the last save', (seed) => {
-  const random = seededRandom(seed);
-  const list: string[] = [];
-  let records: readonly PersistRecord[] = [];
-  let saved = new SavedData();
-  let changes = 0;
-  for (let step = 0; step < 300; step++) {
-    const item = ['😀', '😁', 'é"\\', `${step}`][random.between(0, 3)]?.repeat(random.between(1, 30)) ?? '';
-    list.splice(random.between(0, list.length), random.between(0, 1), item);
-    const effect = saved.write(wholeSave(JSON.stringify(list)));
-    if (effect.type !== 'persist') throw new Error(`a save became ${effect.type}`);
-    const write = diskWriteOf([effect.record]);
-    const read = write.records.map(encodeDiskRecord).map(decodeDiskRecord);
-    records = [...(write.replacesAllRecords ? [] : records), ...read.flatMap((each) => (each.ok ? each.record : []))];
-    changes += Number(!write.replacesAllRecords);
-    expect(new SavedData(records).read()).toEqual(list);
-    if (random.between(0, 9) === 0) saved = new SavedData(records);
-  }
-  expect(changes).toBeGreaterThan(200);
-});
+test.each([1, 2, 3, 4, 5])(
+  'seed %i: after any saves and restarts, the disk gives back the last save',
+  { tags: 'slow' },
+  (seed) => {
+    const random = seededRandom(seed);
+    const list: string[] = [];
+    let records: readonly PersistRecord[] = [];
+    let saved = new SavedData();
+    let changes = 0;
+    for (let step = 0; step < 300; step++) {
+      const item = ['😀', '😁', 'é"\\', `${step}`][random.between(0, 3)]?.repeat(random.between(1, 30)) ?? '';
+      list.splice(random.between(0, list.length), random.between(0, 1), item);
+      const effect = saved.write(wholeSave(JSON.stringify(list)));
+      if (effect.type !== 'persist') throw new Error(`a save became ${effect.type}`);
+      const write = diskWriteOf([effect.record]);
+      const read = write.records.map(encodeDiskRecord).map(decodeDiskRecord);
+      records = [...(write.replacesAllRecords ? [] : records), ...read.flatMap((each) => (each.ok ? each.record : []))];
+      changes += Number(!write.replacesAllRecords);
+      expect(new SavedData(records).read()).toEqual(list);
+      if (random.between(0, 9) === 0) saved = new SavedData(records);
+    }
+    expect(changes).toBeGreaterThan(200);
+  },
+);
 
 test('small data is written whole', () => {
   const saved = new SavedData();
@@ -54,7 +58,7 @@ test('small data is written whole', () => {
   expect(written).toEqual(['{"term":1}', '{"term":2}']);
 });
 
-test('ten times the requests give about ten times the recording, also across a restart', () => {
+test('ten times the requests give about ten times the recording, also across a restart', { tags: 'slow' }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   const bytesOf = (count: number): number => {
     const create = (_id: number, _nodes: unknown, saved: unknown) => ({

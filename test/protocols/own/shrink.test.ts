@@ -1,4 +1,5 @@
 /** A violation is shrunk to its steps also if it needs a kill during a write, which leaves no record of the step. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';

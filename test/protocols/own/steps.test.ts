@@ -54,7 +54,7 @@ describe('from a search to its fix', () => {
       mended: /no longer|is gone/,
     },
     { name: 'mute', wrong: mute(false), right: mute(true), seed: 2, mended: /the stall is gone/ },
-  ])('$name', ({ wrong, right, seed, mended }) => {
+  ])('$name', { tags: 'slow' }, ({ wrong, right, seed, mended }) => {
     const steps = saved(simulate({ protocol: wrong, seeds: `${seed}..${seed}` }));
     const [before, after] = [simulate({ protocol: wrong, steps }), simulate({ protocol: right, steps })];
     expect(before.steps?.ending).toBe('still there');
@@ -68,24 +68,28 @@ describe('from a search to its fix', () => {
 test.each([
   ['lock', lock(false), 6],
   ['mute', mute(false), 6],
-])('each failure of %s comes again with the same numbers, shrunk or not', (_name, protocol, seeds) => {
-  let failures = 0;
-  for (let seed = 1; seed <= (isLong ? 500 : seeds); seed++)
-    for (const mode of searchModes) {
-      const setup = setupOf(protocol, seed);
-      const run = runInMode(setup, mode, noFaults);
-      if (!isFailure(setup, mode, run)) continue;
-      failures++;
-      const shrunk = shrinkFailure(setup, mode, run)?.run;
-      expect(shrunk, `${mode} ${seed}`).toBeDefined();
-      for (const recorded of [run, shrunk ?? run]) {
-        const { ending, numbers } = takenAgain(protocol, recorded);
-        expect(ending, `${mode} ${seed}`).toBe('still there');
-        expect([...numbers.values()], `${mode} ${seed}`).toEqual([...stepNumbersOf(recorded.records).values()]);
+])(
+  'each failure of %s comes again with the same numbers, shrunk or not',
+  { tags: 'slow' },
+  (_name, protocol, seeds) => {
+    let failures = 0;
+    for (let seed = 1; seed <= (isLong ? 500 : seeds); seed++)
+      for (const mode of searchModes) {
+        const setup = setupOf(protocol, seed);
+        const run = runInMode(setup, mode, noFaults);
+        if (!isFailure(setup, mode, run)) continue;
+        failures++;
+        const shrunk = shrinkFailure(setup, mode, run)?.run;
+        expect(shrunk, `${mode} ${seed}`).toBeDefined();
+        for (const recorded of [run, shrunk ?? run]) {
+          const { ending, numbers } = takenAgain(protocol, recorded);
+          expect(ending, `${mode} ${seed}`).toBe('still there');
+          expect([...numbers.values()], `${mode} ${seed}`).toEqual([...stepNumbersOf(recorded.records).values()]);
+        }
       }
-    }
-  expect(failures).toBeGreaterThan(0);
-});
+    expect(failures).toBeGreaterThan(0);
+  },
+);
 
 test('a node that is killed again while it starts has crashed once', () => {
   const protocol = mute(false);

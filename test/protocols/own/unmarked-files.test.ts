@@ -83,7 +83,7 @@ test('an invariant that returns null is violated, and the verdict says why', () 
   expect(verdict.text).toContain('it returned null, which counts as false');
 });
 
-test('what nodes and checks print becomes the log, and does not make a search differ', () => {
+test('what nodes and checks print becomes the log, and does not make a search differ', { tags: 'slow' }, () => {
   let count = 0;
   const print = (method: 'log' | 'error', text: string, ...numbers: number[]): boolean => {
     Reflect.apply(Reflect.get(console, method), console, [text, ...numbers]);

@@ -114,20 +114,24 @@ describe('a log and a broadcast', () => {
   test.each([
     ['replicas', 'c3,r0,r1,r2', /^ {2}Note over r0: proposes slot 0#58; put A 9 in 1\.r0$/m],
     ['multicast', 'c1,c2,p1,p2,a1,a2,a3,l1,l2', /^ {2}Note over l1: learns slot 0#58; \d+, \d+/m],
-  ])('%s: every node has a lifeline, and batches are shown as readable operations', async (name, nodes, line) => {
-    const { run, records } = await simulated(name, 1, 10_000);
-    const diagram = diagramOf(run, records, all);
-    expect(diagram.lifelines.map(({ label }) => label).join(',')).toBe(nodes);
-    const text = mermaidOf(diagram);
-    expect(text).toMatch(line);
-    expect(text).not.toMatch(/\bn\d+\b|[0-9a-z]+\.[0-9a-z]+\.[0-9a-z]+#58;/);
-    // These status messages cause nothing, so they are not drawn. Still, no moment of the diagram may be empty.
-    expect(diagram.arrows.filter(({ message }) => message.type === 'replica-status')).toEqual([]);
-    const touched = new Set(
-      diagram.arrows.flatMap(({ sentMomentIndex, endMomentIndex }) => [sentMomentIndex, endMomentIndex]),
-    );
-    expect(diagram.moments.every(({ marks }, index) => marks.length > 0 || touched.has(index))).toBe(true);
-  });
+  ])(
+    '%s: every node has a lifeline, and batches are shown as readable operations',
+    { tags: 'slow' },
+    async (name, nodes, line) => {
+      const { run, records } = await simulated(name, 1, 10_000);
+      const diagram = diagramOf(run, records, all);
+      expect(diagram.lifelines.map(({ label }) => label).join(',')).toBe(nodes);
+      const text = mermaidOf(diagram);
+      expect(text).toMatch(line);
+      expect(text).not.toMatch(/\bn\d+\b|[0-9a-z]+\.[0-9a-z]+\.[0-9a-z]+#58;/);
+      // These status messages cause nothing, so they are not drawn. Still, no moment of the diagram may be empty.
+      expect(diagram.arrows.filter(({ message }) => message.type === 'replica-status')).toEqual([]);
+      const touched = new Set(
+        diagram.arrows.flatMap(({ sentMomentIndex, endMomentIndex }) => [sentMomentIndex, endMomentIndex]),
+      );
+      expect(diagram.moments.every(({ marks }, index) => marks.length > 0 || touched.has(index))).toBe(true);
+    },
+  );
 });
 
 describe('a diagram with a time window or a selection of nodes', () => {

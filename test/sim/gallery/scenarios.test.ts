@@ -44,6 +44,7 @@ describe('the gallery', () => {
 
   test.each([...brokenLogVersions, ...brokenBroadcastVersions])(
     '$name: its scenario breaks $breaks',
+    { tags: 'slow' },
     async ({ name, breaks }) => {
       const path = join(folder, `${name}.txt`);
       const replay = replayScenario(readFileSync(path, 'utf8'), createMachine);
@@ -57,7 +58,7 @@ describe('the gallery', () => {
     },
   );
 
-  test.each(bugNames)('%s: the same commands violate nothing without the bug', (name) => {
+  test.each(bugNames)('%s: the same commands violate nothing without the bug', { tags: 'slow' }, (name) => {
     const text = readFileSync(join(folder, `${name}.txt`), 'utf8').replace(` quirk=${name}`, '');
     const replay = replayScenario(text, createMachine, 'all');
     if (!replay.ok) throw new Error(`${name}:${replay.line}: ${replay.reason}`);

@@ -25,6 +25,7 @@ const shrinkable = allBrokenVersions.filter((each) => isSearchedFor(each) && eac
 
 test.each(isLong ? shrinkable : [brokenVersionOf('accepts-below-promise')])(
   '$name: the first failing seed gives a scenario that fails in the same way',
+  { tags: 'slow' },
   (exhibit) => {
     const { inner: seed } = killOf(exhibit, 1, seedsMax);
     if (seed === null) throw new Error(`none of ${seedsMax} seeds fails`);

@@ -65,7 +65,7 @@ describe.each(stalls)('$name', ({ name, waiter, others, idleType, idleLink }) =>
   test.each([
     ['touch nothing', idle],
     ['have ended', ended],
-  ])('stays violated with faults that %s', (_, faults) => {
+  ])('stays violated with faults that %s', { tags: 'slow' }, (_, faults) => {
     const lines = textOf(name).split('\n');
     const expected = propertiesIn(lines.slice(lines.lastIndexOf('verdict')));
     // The faults come before the first wait in which the stall could be found.

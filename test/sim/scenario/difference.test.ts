@@ -31,7 +31,7 @@ test.each([
   ['progress is violated: nodes=r2,c3', 0],
   ['progress is violated: nodes=c4', 1],
   ['progress is violated: slot=7 nodes=c3', 1],
-])('a stall of c3 differs from "%s" in %i places', (expected, count) => {
+])('a stall of c3 differs from "%s" in %i places', { tags: 'slow' }, (expected, count) => {
   const text = readFileSync('gallery/answers-end-once.txt', 'utf8').replace(/^progress is violated.*$/m, expected);
   expect(differencesOf(text)).toHaveLength(count);
 });

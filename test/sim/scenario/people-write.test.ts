@@ -36,7 +36,7 @@ const old = [
   'agreement is violated: x and y',
 ];
 
-test('a replay keeps all commands and comments, and a second replay changes nothing', () => {
+test('a replay keeps all commands and comments, and a second replay changes nothing', { tags: 'slow' }, () => {
   const entries = fc.array(fc.tuple(fc.constantFrom(...written), answers), { maxLength: 8 });
   const property = fc.property(entries, answers, (rest, first) => {
     const commands = [begin, ...rest.map(([line]) => line)];

@@ -20,11 +20,15 @@ const differences = (...lines: readonly string[]) => compared(...lines).differen
 const folder = join(import.meta.dirname, 'released-files');
 const fileText = (name: string): string => readFileSync(join(folder, name), 'utf8');
 
-test.each(readdirSync(folder))('%s plays to its end, and is exact once it is brought up to date', (name) => {
-  const updated = replayed(upToDateText(replayed(fileText(name)), createMachine));
-  expect(updated.statesFormat).toBe(true);
-  expect(compareReplay(updated)).toMatchObject({ passes: true, differences: [], skipped: [] });
-});
+test.each(readdirSync(folder))(
+  '%s plays to its end, and is exact once it is brought up to date',
+  { tags: 'slow' },
+  (name) => {
+    const updated = replayed(upToDateText(replayed(fileText(name)), createMachine));
+    expect(updated.statesFormat).toBe(true);
+    expect(compareReplay(updated)).toMatchObject({ passes: true, differences: [], skipped: [] });
+  },
+);
 
 test.each([
   'b3d8d7b-a-doubled-vote-counts-once.txt',
@@ -36,6 +40,7 @@ test.each([
 
 test.each(readdirSync(folder).filter((name) => name.startsWith('31cd1346f-')))(
   '%s passes although it goes differently, but not with a wrong answer',
+  { tags: 'slow' },
   (name) => {
     const text = fileText(name);
     expect(differences(text)).not.toEqual([]);

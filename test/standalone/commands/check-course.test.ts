@@ -89,7 +89,7 @@ test('--json prints the report as JSON', async () => {
   expect(report.checks[0].findings[0]).toMatchObject({ file: 'swapped', line: 1, value: '"5"' });
 });
 
-test('ten megabytes of binary data are checked to the end', async () => {
+test('ten megabytes of binary data are checked to the end', { tags: 'slow' }, async () => {
   const noise = new Uint8Array(10_000_000).map((_, index) => (index * index * 31 + index * 7) % 251);
   noise[noise.length - 1] = 10;
   const [one, other] = [write('noise', noise), write('noise2', noise)];

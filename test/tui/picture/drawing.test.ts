@@ -135,7 +135,7 @@ describe('without colours, the picture shows', () => {
       { untilMs: 12_000, overrides: ['trace=decisions'] },
       /\d\/s ▶[\s\S]*trace=decisions/,
     ],
-  ])('%s', async (_, preset, plan, pattern) => {
+  ])('%s', { tags: 'slow' }, async (_, preset, plan, pattern) => {
     const text = await textOf(preset, plan);
     expect(text).toMatch(pattern);
     expect(asciiRow(text)).not.toMatch(/\?\?/);
@@ -155,7 +155,7 @@ test.each<[string, Plan['requests'], readonly string[]]>([
   ['run3', [1, 2].map((id) => [1_000, { type: 'kill', node: nodeId(id) }]), ['1 of 3 can vote, 2 needed']],
   ['run3', [[9_000, { type: 'loss', node: null, lossRatio: 0.3 }]], ['all links lose 30 %']],
   ['run3', [[9_000, { type: 'faults', rules: [], groups: [[nodeId(1)], [a2, nodeId(3)]] }]], ['partition a1 | a2 a3']],
-])('after %s with %j, the frame says %j', async (preset, requests = [], words) => {
+])('after %s with %j, the frame says %j', { tags: 'slow' }, async (preset, requests = [], words) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs: 23_000, requests })));
   expect(hindrances(facts)).toEqual(words);
 });
@@ -167,7 +167,7 @@ test.each([
   ['replicas', []],
   ['replicas', ['f=4']],
   ['multicast', []],
-])('at any size, each node of %s %j has a place of its own', async (preset, overrides) => {
+])('at any size, each node of %s %j has a place of its own', { tags: 'slow' }, async (preset, overrides) => {
   const feed = feedOf(
     await recordsOf(preset, { untilMs: overrides.length > 0 ? 600 : 12_000, overrides, requests: 'random' }),
   );
@@ -243,6 +243,7 @@ test('0 and 1 show the nodes, also from the diagram; without room, the table sta
 
 test.each(['run2', 'replicas', 'multicast'])(
   'random keys, clicks and sizes keep %s within the screen',
+  { tags: 'slow' },
   async (preset) => {
     const feed = feedOf(await recordsOf(preset, { untilMs: 12_000, requests: 'random' }));
     const store = open(feed, 80, 24);

@@ -105,7 +105,7 @@ const sizes = [
 ] as const;
 
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('under a random user of %s', (preset) => {
-  test('the state is that of the checker, and the values are those of the step', async () => {
+  test('the state is that of the checker, and the values are those of the step', { tags: 'slow' }, async () => {
     const seen = { words: new Set<string>(), values: 0 };
     for (const seed of isLong ? [1, 2, 3, 4, 5, 6] : [3]) {
       const untilMs = isLong ? 40_000 : preset.startsWith('run') ? 14_000 : 28_000;

@@ -33,7 +33,7 @@ function momentsOf(protocol: unknown, mode: 'plain' | 'swarm') {
 const lastPicture = (protocol: unknown, width = 80, height = 14): string =>
   textOf(paintedOf(momentsOf(protocol, 'plain').at(-1)?.facts ?? expect.fail('no moment'), width, height));
 
-test('fixed roles group the cards, also on a small screen', () => {
+test('fixed roles group the cards, also on a small screen', { tags: 'slow' }, () => {
   expect(lastPicture(relay)).toMatch(/PROPOSERS +ACCEPTORS[\s\S]*LEARNERS[\s\S]*n5[\s\S]*plum/);
   expect(lastPicture(relay, 160, 40)).toMatch(/\[… [^\]]*é29\]/);
   expect(lastPicture(twoPhaseCommit, 160, 40)).toMatch(/COORDINATOR[\s\S]*PARTICIPANTS/);
@@ -56,7 +56,7 @@ test.each([
   expect(pictures.join('\n')).toMatch(pattern);
 });
 
-test('roles that change group nothing', () => {
+test('roles that change group nothing', { tags: 'slow' }, () => {
   expect(lastPicture(raft, 160, 40)).not.toContain('FOLLOWERS');
 });
 
@@ -69,7 +69,7 @@ test.each([
   ['Paxos', paxos],
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
-])('%s: every node is painted, and messages have true ends', (_name, protocol) => {
+])('%s: every node is painted, and messages have true ends', { tags: 'slow' }, (_name, protocol) => {
   const seen = new Set<string>();
   for (const moment of momentsOf(protocol, 'swarm').filter((_, event) => event % 3 === 0)) {
     const { facts } = moment;

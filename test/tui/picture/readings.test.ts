@@ -29,7 +29,7 @@ const partition = (...groups: readonly (readonly number[])[]): Plan => ({
 test.each([
   ['like messages share one label', 78, /◀ ?accepted(?: \d+)? ×3/],
   ["a learner's meter names its ballot", 118, /votes +(?:[●○] ){3}in 1\.p0/],
-])('while the votes of run3 travel, %s', async (_, width, pattern) => {
+])('while the votes of run3 travel, %s', { tags: 'slow' }, async (_, width, pattern) => {
   const records = await recordsOf('run3', { untilMs: 9_000 });
   const feed = feedOf(records);
   const pictures = records
@@ -42,7 +42,7 @@ test.each<[string, string, Plan, number, RegExp]>([
   ['a wall tells of voters without a proposer', 'run3', partition([0, 1], [2, 3]), 118, /2 of 3 voters, no proposer/],
   ['a wall tells of a quorum with a proposer', 'run3', partition([1], [0, 2, 3]), 118, /2 of 3 voters, quorum/],
   ['a single executed slot is named', 'replicas', { untilMs: 8_000 }, 118, /executed slot 0/],
-])('%s', async (_, preset, plan, width, pattern) => {
+])('%s', { tags: 'slow' }, async (_, preset, plan, width, pattern) => {
   const pictures = (await momentsOf(preset, plan)).map((facts) => paintedOf(facts, width, width < 100 ? 14 : 24));
   expect(pictures.map(textOf).join('\n')).toMatch(pattern);
 });

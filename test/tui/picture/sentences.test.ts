@@ -55,10 +55,14 @@ test('each step of a log whose leader dies has its reason, whole at 80 columns',
   for (const flaw of [/receives? "/, /…/, /(slot \d+) .*\1/]) expect(rows.filter((row) => flaw.test(row))).toEqual([]);
 });
 
-test.each(['replicas', 'multicast'])('under faults, no sentence of %s only names a message', async (preset) => {
-  const records = await recordsOf(preset, { seed: 3, untilMs: 20_000, requests: 'random' });
-  expect(rowsOf(records.slice(0, 900)).filter((row) => /receives? "/.test(row))).toEqual([]);
-});
+test.each(['replicas', 'multicast'])(
+  'under faults, no sentence of %s only names a message',
+  { tags: 'slow' },
+  async (preset) => {
+    const records = await recordsOf(preset, { seed: 3, untilMs: 20_000, requests: 'random' });
+    expect(rowsOf(records.slice(0, 900)).filter((row) => /receives? "/.test(row))).toEqual([]);
+  },
+);
 
 test('no note follows a sentence that is cut', async () => {
   const cut = rowsOf(await recordsOf('replicas', { untilMs: 5_000 }), 50).filter((row) => row.includes('…'));

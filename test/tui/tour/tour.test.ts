@@ -135,7 +135,7 @@ function play(playground: Playground, commands: readonly string[]): void {
 }
 
 describe('a step in the playground', () => {
-  test.each(Object.keys(played))('%s is completed by the right commands, and not before', (name) => {
+  test.each(Object.keys(played))('%s is completed by the right commands, and not before', { tags: 'slow' }, (name) => {
     const step = findStep(name);
     if (step === null) throw new Error(`no step ${name}`);
     const playground = tableOf(step);
@@ -241,14 +241,14 @@ describe('a step on a cluster', () => {
     return findStep(name)?.isDone({ playState: null, facts, selectedSlot: 0, answer: '', film: 'Alien' }) === true;
   };
 
-  test('one-dies requires a decision while an acceptor is down', async () => {
+  test('one-dies requires a decision while an acceptor is down', { tags: 'slow' }, async () => {
     expect(await isDone('one-dies', 'run3', ...next)).toBe(false);
     expect(await isDone('one-dies', 'run3', kill(acceptors[0]))).toBe(false);
     expect(await isDone('one-dies', 'run3', kill(acceptors[0]), ...next)).toBe(true);
     expect(await isDone('one-dies', 'run3', ...next, { ...kill(acceptors[0]), atMs: 40_000 })).toBe(false);
   });
 
-  test('two-die requires a decree that is blocked because two acceptors are down', async () => {
+  test('two-die requires a decree that is blocked because two acceptors are down', { tags: 'slow' }, async () => {
     expect(await isDone('two-die', 'run3', kill(acceptors[0]), ...next)).toBe(false);
     expect(await isDone('two-die', 'run3', kill(acceptors[0]), kill(acceptors[1]), ...next)).toBe(true);
   });
@@ -259,19 +259,19 @@ describe('a step on a cluster', () => {
     request: { type: 'propose', value, proposer: null, client: null } as const,
   });
 
-  test('new-leader requires that the leader is killed, not another replica', async () => {
+  test('new-leader requires that the leader is killed, not another replica', { tags: 'slow' }, async () => {
     expect(await isDone('new-leader', 'replicas')).toBe(false);
     expect(await isDone('new-leader', 'replicas', replica(2))).toBe(false);
     expect(await isDone('new-leader', 'replicas', replica(0))).toBe(true);
   });
 
-  test('new-seat requires the membership change, not only the wiped disk', async () => {
+  test('new-seat requires the membership change, not only the wiped disk', { tags: 'slow' }, async () => {
     const wiped = { atMs: 15_500, request: { type: 'restart', node: nodeId(2), wipe: true } as const };
     expect(await isDone('new-seat', 'replicas', replica(2), wiped)).toBe(false);
     expect(await isDone('new-seat', 'replicas', replica(2), wiped, say('members remove 2 add 2', 18_000))).toBe(true);
   });
 
-  test('one-order requires that all learners learn a line that the user submitted', async () => {
+  test('one-order requires that all learners learn a line that the user submitted', { tags: 'slow' }, async () => {
     expect(await isDone('one-order', 'multicast-loss')).toBe(false);
     expect(await isDone('one-order', 'multicast-loss', say('hello', 20_000))).toBe(true);
   });

@@ -70,7 +70,7 @@ async function randomRun(name: string, seed: number): Promise<readonly TraceReco
 }
 
 describe.each(['run3', 'replicas', 'multicast'])('every message of a random run of %s', (name) => {
-  test('is drawn once, from its sender to its receiver, and nothing else is', async () => {
+  test('is drawn once, from its sender to its receiver, and nothing else is', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 0, max: 100_000 }), fc.integer({ min: 1, max: 400 }), async (seed, piece) => {
         const records = await randomRun(name, seed);
@@ -114,6 +114,7 @@ test('countedIn notices that a drawing lacks a message', async () => {
 
 test.each(['run3', 'replicas', 'multicast'])(
   'in %s a turning point marks each chosen value before any node decides it',
+  { tags: 'slow' },
   async (name) => {
     for (const seed of isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2]) {
       const records = await randomRun(name, seed);
@@ -214,7 +215,9 @@ describe('the diagram at level info', () => {
   });
 });
 
-test("a proposer that relays a client's requests is described as forwarding, not submitting", async () => {
+test("a proposer that relays a client's requests is described as forwarding, not submitting", {
+  tags: 'slow',
+}, async () => {
   const preset = await presetNamed('multicast');
   const cut = { ...noFault, from: nodeInGroup('clients', 1), to: nodeInGroup('proposers', 1), lossRatio: 1 };
   const records: TraceRecord[] = [];

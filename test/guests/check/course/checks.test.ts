@@ -249,7 +249,7 @@ describe('unusual files', () => {
     ]);
   });
 
-  test('with a million wrong lines, the first 8 are listed and all are counted', () => {
+  test('with a million wrong lines, the first 8 are listed and all are counted', { tags: 'slow' }, () => {
     const [, onlyProposed] = judge({ learn1: '1\n'.repeat(1_000_000) }, undefined, { prop1: '' });
     expect(onlyProposed?.findings).toHaveLength(8);
     expect(onlyProposed?.findingCount).toBe(1_000_000);

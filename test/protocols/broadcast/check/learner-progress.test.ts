@@ -1,4 +1,5 @@
 /** A fault of the network excuses a learner that stays behind only if it acts on a message. */
+// @module-tag slow
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../../src/protocols/machines.js';

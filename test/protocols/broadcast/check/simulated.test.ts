@@ -23,7 +23,9 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 const isLost =
   /the recording does not show|may have voted in steps that are missing|This may be a false alarm, since some steps/;
 
-test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', () => {
+test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', {
+  tags: 'slow',
+}, () => {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const { records } = runSchedule(seed).cluster;
     const random = seededRandom(hashNumbers(seed, 1));

@@ -15,7 +15,7 @@ describe('a bad network', () => {
     ['every second datagram comes twice', { duplicateRatio: 0.5 }],
     ['datagrams overtake each other', { delayMaxMs: 60, reorderRatio: 0.3 }],
     ['all of it at once', { lossRatio: 0.2, duplicateRatio: 0.3, delayMaxMs: 30, reorderRatio: 0.2 }],
-  ])('%s', (_name, rule) => {
+  ])('%s', { tags: 'slow' }, (_name, rule) => {
     const cluster = startCluster({ count: 500, rules: [{ ...noFault, ...rule }], log: { batchMax: 20 } });
     expect(runToLearned(cluster, both)).toBeLessThan(5_000);
   });
@@ -27,25 +27,29 @@ describe('a bad network', () => {
     }
   });
 
-  test.each([600, 1_000, 5_000])('every datagram takes %i ms', (delayMs) => {
+  test.each([600, 1_000, 5_000])('every datagram takes %i ms', { tags: 'slow' }, (delayMs) => {
     const rules = [{ ...noFault, delayMinMs: delayMs, delayMaxMs: delayMs }];
     const cluster = startCluster({ rules });
     // Discovery, the configuration, phase 1 and a batch of values each take a round trip.
     expect(runToLearned(cluster, both, 200_000)).toBeLessThan(16 * delayMs);
   });
 
-  test.each([1, 2, 3, 4])('values are learned if one direction between client and leader is cut: seed %i', (seed) => {
-    for (const [from, to] of [
-      [client(1), proposer(1)],
-      [proposer(1), client(1)],
-    ] as const) {
-      const cluster = startCluster({ seed, count: 200, rules: [{ ...noFault, from, to, lossRatio: 1 }] });
-      runToLearned(cluster, both, 20_000);
-      runFor(cluster, 10_000);
-      const waiting = cluster.nodes.get(client(1));
-      expect(waiting?.role === 'client' && waiting.state.inFlight).toEqual([]);
-    }
-  });
+  test.each([1, 2, 3, 4])(
+    'values are learned if one direction between client and leader is cut: seed %i',
+    { tags: 'slow' },
+    (seed) => {
+      for (const [from, to] of [
+        [client(1), proposer(1)],
+        [proposer(1), client(1)],
+      ] as const) {
+        const cluster = startCluster({ seed, count: 200, rules: [{ ...noFault, from, to, lossRatio: 1 }] });
+        runToLearned(cluster, both, 20_000);
+        runFor(cluster, 10_000);
+        const waiting = cluster.nodes.get(client(1));
+        expect(waiting?.role === 'client' && waiting.state.inFlight).toEqual([]);
+      }
+    },
+  );
 
   test('every disk takes up to five seconds to write', () => {
     for (let seed = 1; seed <= 3; seed++) {

@@ -3,6 +3,7 @@
  * exactly the values that some acceptor knows as decided. If all three acceptors have stored the configuration, the
  * test also wipes one disk.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import { type Process, Stage } from './stage.js';

@@ -2,6 +2,7 @@
  * Two separate broadcasts on the same multicast groups. Their nodes have the same ids and config file, but the
  * acceptors have different disks.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { learner, runFor, runToLearned, startCluster } from './broadcast-cluster.js';
 import { strays, straysOf } from './strays.js';

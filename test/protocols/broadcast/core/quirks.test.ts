@@ -2,6 +2,7 @@
  * Versions of the atomic broadcast with one broken rule each. The independent check (broadcast-opinion.ts) passes
  * correct nodes, and must catch each bug within a limited number of seeds. The faults are tailored to the bug.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { type FaultRule, noFault } from '../../../../src/faults/settings.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';

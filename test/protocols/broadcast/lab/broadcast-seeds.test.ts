@@ -13,7 +13,9 @@ const isLong = process.env.PAXOS_TUI_LONG === '1';
 const preset = await presetNamed('multicast');
 const seeds = Array.from({ length: isLong ? 500 : 6 }, (_, index) => index + 1);
 
-test('with every seed, all values are learned, no property is violated, and a second run is identical', () => {
+test('with every seed, all values are learned, no property is violated, and a second run is identical', {
+  tags: 'slow',
+}, () => {
   for (const seed of seeds) {
     const { failures, events } = runSeed({ preset, seed, createMachine }, 'fails');
     expect({ seed, failures }).toEqual({ seed, failures: [] });
@@ -65,7 +67,7 @@ describe('broken learners are caught', () => {
     expect(checks?.find(({ name }) => name === 'same order')).toMatchObject({ state: 'Failed' });
   });
 
-  test('both learners print values that no client submitted', () => {
+  test('both learners print values that no client submitted', { tags: 'slow' }, () => {
     const { outcome, checks } = outcomeOf(printing((lines) => lines.map((line) => `${line}!`)));
     expect(outcome.state).toBe('failed');
     expect(checks?.map(({ name, state }) => [name, state])).toEqual([

@@ -18,7 +18,7 @@ import { verdictAlone } from '../../../sim/judged.js';
 const quirk = 'founds-alone';
 const seedsMax = 10;
 
-test('a failing seed of founds-alone shrinks to a minimal scenario that violates membership', () => {
+test('a failing seed of founds-alone shrinks to a minimal scenario that violates membership', { tags: 'slow' }, () => {
   const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
   for (let seed = 1; seed <= seedsMax; seed++) {
     const outcome = shrinkSeed({ preset, seed, createMachine }, (options) =>

@@ -1,4 +1,5 @@
 /** Random schedules of an atomic broadcast find those bugs that need no rare event. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { brokenBroadcastVersions } from '../../../../src/protocols/broadcast/lab/broken-versions.js';
 import { hardlyShown } from './broadcast-swarms.js';

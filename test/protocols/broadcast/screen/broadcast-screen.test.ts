@@ -33,7 +33,7 @@ function submitted(text: string, state: State = stateAt(100, 30)): unknown {
 }
 
 describe('a screen of an atomic broadcast', () => {
-  test('has the exact number of rows, and no row that is too wide', () => {
+  test('has the exact number of rows, and no row that is too wide', { tags: 'slow' }, () => {
     const keys = [[], ['4'], ['4', 'k', 'k'], ['p'], ['tab', 'tab'], ['enter'], ['4', 'enter']];
     expect(misfitsOf(whole, l1, keys)).toEqual([]);
   });
@@ -148,7 +148,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     );
   });
 
-  test('does not appear if all three are members, until one of them is wiped', async () => {
+  test('does not appear if all three are members, until one of them is wiped', { tags: 'slow' }, async () => {
     expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
     expect(pageText(a1)).not.toContain('if one more acceptor loses its data');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));

@@ -54,7 +54,9 @@ const blames = new RegExp(
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;
 
 describe('any sequence of commands', () => {
-  test('can be undone and redone to any point, and the state equals that of playing only the kept commands', () => {
+  test('can be undone and redone to any point, and the state equals that of playing only the kept commands', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(clusters, sequences, fc.nat(40), (cluster, numbers, back) => {
         const playground = playedFreely(cluster);
@@ -74,7 +76,7 @@ describe('any sequence of commands', () => {
     );
   });
 
-  test('violates no property, and is saved as a scenario that leads to the same state', () => {
+  test('violates no property, and is saved as a scenario that leads to the same state', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(clusters, sequences, (cluster, numbers) => {
         const playground = playedFreely(cluster);

@@ -26,7 +26,7 @@ function verdictWithLateVotes(count: number) {
   return verdictOf([...records.filter((record) => !isLate(record)), ...records.filter(isLate)]);
 }
 
-test('the checker waits for late votes', () => {
+test('the checker waits for late votes', { tags: 'slow' }, () => {
   expect(verdictWithLateVotes(pendingQuorumsMax)).toMatchObject({ state: 'holds', unknown: [], violations: [] });
 });
 

@@ -77,7 +77,7 @@ describe('an operation that began after another ended, but is earlier in the log
 });
 
 /** Sequential operations have rising log positions. A final one goes last (correct), or before the last two (wrong). */
-test('an operation that is too early in the log is found even after thousands of operations', () => {
+test('an operation that is too early in the log is found even after thousands of operations', { tags: 'slow' }, () => {
   for (const count of [100, 4_097, 6_000, 10_000]) {
     const row = Array.from({ length: count }, (_, index): Told => {
       const at = index * 2;

@@ -2,6 +2,7 @@
  * The checker on random schedules of replicated logs with all kinds of faults. It must never report a violation, at
  * either trace level or with the records reordered.
  */
+// @module-tag slow
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../../src/checker/verdict/verdict.js';

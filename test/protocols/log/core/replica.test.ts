@@ -18,20 +18,24 @@ test('three replicas elect one leader, answer all operations, and apply the same
   expect(adopted.filter(({ type }) => type === 'adopted')).toHaveLength(1);
 });
 
-test.each([1, 2, 3, 4, 5])('a leader that is killed under load is replaced within two seconds (seed %i)', (seed) => {
-  const lanes = appends(2, 40);
-  const events: TimedEvent[] = [{ atMs: 200, action: { type: 'kill', node: nodeId(1) } }];
-  const cluster = startCluster({ lanes: [lanes], seed, events });
-  runToAnswers(cluster, 80, 4000);
-  const [died, led] = cluster.records.flatMap((record): number[] => {
-    if (record.kind !== 'step' || !record.effects.some(({ type }) => type === 'adopted')) return [];
-    return [record.atMs];
-  });
-  expect(died).toBeLessThan(200);
-  expect(led).toBeLessThan(2200);
-  expectAllThere(cluster, lanes);
-  expectConverged(cluster, [2, 3]);
-});
+test.each([1, 2, 3, 4, 5])(
+  'a leader that is killed under load is replaced within two seconds (seed %i)',
+  { tags: 'slow' },
+  (seed) => {
+    const lanes = appends(2, 40);
+    const events: TimedEvent[] = [{ atMs: 200, action: { type: 'kill', node: nodeId(1) } }];
+    const cluster = startCluster({ lanes: [lanes], seed, events });
+    runToAnswers(cluster, 80, 4000);
+    const [died, led] = cluster.records.flatMap((record): number[] => {
+      if (record.kind !== 'step' || !record.effects.some(({ type }) => type === 'adopted')) return [];
+      return [record.atMs];
+    });
+    expect(died).toBeLessThan(200);
+    expect(led).toBeLessThan(2200);
+    expectAllThere(cluster, lanes);
+    expectConverged(cluster, [2, 3]);
+  },
+);
 
 /** Schedules random faults before `healMs`, plus the events that end all faults at `healMs`. */
 function troubles(seed: number, healMs: number): TimedEvent[] {
@@ -67,24 +71,28 @@ function troubles(seed: number, healMs: number): TimedEvent[] {
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 12 : 2000;
 
 describe('loss, kills, restarts, pauses, partitions and one-way cuts', () => {
-  test.each([0, 1, 2, 3])('leave one history, with no operation lost or executed twice (%i)', (part) => {
-    for (let seed = part; seed < seeds; seed += 4) {
-      const lanes = appends(3, 12);
-      const lossRatio = (seed % 5) / 12;
-      const rules = [{ ...noFault, lossRatio, duplicateRatio: 0.1, reorderRatio: 0.1 }];
-      const log = { window: 4 + (seed % 3) * 6, snapshotEvery: [5, 20, 1000][seed % 3] ?? 20 };
-      const cluster = startCluster({ lanes: [lanes], seed, rules, log, pauseMs: 80, events: troubles(seed, 3000) });
-      try {
-        runToAnswers(cluster, 36, 30_000);
-        // Runs at least until all faults have ended.
-        cluster.world.runUntil(() => false, { atMs: Math.max(cluster.world.nowMs(), 3500), events: 3_000_000 });
-        expectAllThere(cluster, lanes);
-        cluster.world.propose(nodeId(10), 'put last 1', null);
-        runToAnswers(cluster, cluster.opinion.answers.size + 1, 10_000);
-        expectConverged(cluster, replicas);
-      } catch (error) {
-        throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+  test.each([0, 1, 2, 3])(
+    'leave one history, with no operation lost or executed twice (%i)',
+    { tags: 'slow' },
+    (part) => {
+      for (let seed = part; seed < seeds; seed += 4) {
+        const lanes = appends(3, 12);
+        const lossRatio = (seed % 5) / 12;
+        const rules = [{ ...noFault, lossRatio, duplicateRatio: 0.1, reorderRatio: 0.1 }];
+        const log = { window: 4 + (seed % 3) * 6, snapshotEvery: [5, 20, 1000][seed % 3] ?? 20 };
+        const cluster = startCluster({ lanes: [lanes], seed, rules, log, pauseMs: 80, events: troubles(seed, 3000) });
+        try {
+          runToAnswers(cluster, 36, 30_000);
+          // Runs at least until all faults have ended.
+          cluster.world.runUntil(() => false, { atMs: Math.max(cluster.world.nowMs(), 3500), events: 3_000_000 });
+          expectAllThere(cluster, lanes);
+          cluster.world.propose(nodeId(10), 'put last 1', null);
+          runToAnswers(cluster, cluster.opinion.answers.size + 1, 10_000);
+          expectConverged(cluster, replicas);
+        } catch (error) {
+          throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+        }
       }
-    }
-  });
+    },
+  );
 });

@@ -2,6 +2,7 @@
  * Random schedules of replicas that are started by hand. No supervisor tells a replica whether its empty disk is its
  * first, so it must ask the others whether a log exists.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../../src/checker/judge.js';
 import { createMachine } from '../../../../src/protocols/machines.js';

@@ -3,6 +3,7 @@
  * steps into fewer messages. The checker compares each step with its messages, so it catches a joined message that
  * claims more than the step did.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../../src/checker/verdict/verdict.js';
 import type { Effect } from '../../../../src/paxos/effect.js';

@@ -1,4 +1,5 @@
 /** Clients of a log in a simulation with the real replicas. Each operation is answered once and executed once. */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { seededRandom } from '../../../../src/faults/random.js';

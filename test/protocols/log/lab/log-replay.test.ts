@@ -53,7 +53,7 @@ test.each([
   expect(text).toContain('membership is violated: ');
 });
 
-test('the founding is left out of a scenario that fails without it', () => {
+test('the founding is left out of a scenario that fails without it', { tags: 'slow' }, () => {
   const first = repeated(foundedAfter(['restart r0']));
   expect(first.script.clusterWords).toContain('late=r0');
   expect(minimiseScript(first, runner, logShrinker).playedScript.script.clusterWords).not.toContain('late=r0');

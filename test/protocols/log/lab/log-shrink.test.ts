@@ -59,7 +59,7 @@ describe('failing seeds of a log shrink to minimal scenarios, and one of the fir
     // Three members, one joining node and one client.
     ['joiner-votes', 5],
     ...(isLong ? longer : []),
-  ])('%s', (quirk, nodes) => {
+  ])('%s', { tags: 'slow' }, (quirk, nodes) => {
     const sizes: ShrunkSeed['after'][] = [];
     for (const shrunk of shrunkSeeds(quirk)) {
       expectMinimalScenario(quirk, shrunk);

@@ -3,6 +3,7 @@
  * Then all faults end, and every request must be answered. No disk is lost, since a cluster of this size might not
  * survive that.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../../src/checker/judge.js';
 import { seededRandom } from '../../../../src/faults/random.js';

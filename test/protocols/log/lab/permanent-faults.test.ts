@@ -19,20 +19,26 @@ import { presetNamed } from '../../../sim/judged.js';
 import { appends, runToAnswers, startCluster } from './log-cluster.js';
 import { logSwarmPreset } from './log-swarm-preset.js';
 
-test.each([60, 150, 400])('with a message delay of %i ms, replicas elect leaders and change members', (delay) => {
-  const rules = [{ ...noFault, delayMinMs: delay, delayMaxMs: delay }];
-  const cluster = startCluster({ lanes: [appends(1, 3)], log: { joiners: [nodeId(4)] }, rules });
-  runToAnswers(cluster, 3);
-  const { world, opinion } = cluster;
-  world.propose(nodeId(10), 'members add 4 remove 2', null);
-  runToAnswers(cluster, 4);
-  expect([...opinion.answers.values()].at(-1)?.result).toMatch(/^members 1, 3, 4 from/);
-  world.act({ type: 'kill', node: nodeId(1) });
-  world.propose(nodeId(10), 'put a 1', null);
-  runToAnswers(cluster, 5);
-});
+test.each([60, 150, 400])(
+  'with a message delay of %i ms, replicas elect leaders and change members',
+  { tags: 'slow' },
+  (delay) => {
+    const rules = [{ ...noFault, delayMinMs: delay, delayMaxMs: delay }];
+    const cluster = startCluster({ lanes: [appends(1, 3)], log: { joiners: [nodeId(4)] }, rules });
+    runToAnswers(cluster, 3);
+    const { world, opinion } = cluster;
+    world.propose(nodeId(10), 'members add 4 remove 2', null);
+    runToAnswers(cluster, 4);
+    expect([...opinion.answers.values()].at(-1)?.result).toMatch(/^members 1, 3, 4 from/);
+    world.act({ type: 'kill', node: nodeId(1) });
+    world.propose(nodeId(10), 'put a 1', null);
+    runToAnswers(cluster, 5);
+  },
+);
 
-test('the only replica that reaches all others leads, although a phase-1 quorum is a single member', () => {
+test('the only replica that reaches all others leads, although a phase-1 quorum is a single member', {
+  tags: 'slow',
+}, () => {
   for (let seed = 1; seed <= 10; seed++) {
     const log = { quorums: { phase1: 1, phase2: 3 } };
     const cluster = startCluster({ lanes: [appends(1, 2)], log, seed });
@@ -76,9 +82,13 @@ async function stuckIn(
   return stuck;
 }
 
-test.each(['replicas', 'stress'])('%s: no work stays unfinished under permanent faults', async (name) => {
-  expect(await stuckIn(name, createMachine, soundSeeds)).toEqual([]);
-});
+test.each(['replicas', 'stress'])(
+  '%s: no work stays unfinished under permanent faults',
+  { tags: 'slow' },
+  async (name) => {
+    expect(await stuckIn(name, createMachine, soundSeeds)).toEqual([]);
+  },
+);
 
 test.each([
   ['a node that lost its disk has no vote', 'stress', 900_264, { phase1: 3, phase2: 3 }],
@@ -150,6 +160,6 @@ test('a leader that counts heartbeat replies from before it was paused is caught
   expect(await stuckIn('replicas', createCredulous, seeds, 1)).toHaveLength(1);
 });
 
-test('replicas that wait only a fixed time for pre-vote replies are caught', async () => {
+test('replicas that wait only a fixed time for pre-vote replies are caught', { tags: 'slow' }, async () => {
   expect(await stuckIn('replicas', createHasty, seeds, 1)).toHaveLength(1);
 });

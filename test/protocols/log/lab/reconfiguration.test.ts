@@ -45,16 +45,20 @@ const nodesOf = (cluster: Cluster): readonly number[] => newest(cluster)?.member
 const inForce = (cluster: Cluster): boolean =>
   Math.max(...cluster.opinion.applied.values()) > (newest(cluster)?.from ?? Number.POSITIVE_INFINITY);
 
-test.each(seeds)('a node joins under load and becomes a member, and no answer is lost (seed %i)', (seed) => {
-  const lanes = appends(3, 40);
-  const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)] }, rules: lossy, seed });
-  runToAnswers(cluster, 20);
-  expect(ask(cluster, 'members add 4')).toMatch(/^members 1, 2, 3, 4 from slot \d+ on$/);
-  runToAnswers(cluster, 121);
-  expect(newest(cluster)?.quorums).toEqual({ phase1: 3, phase2: 3 });
-  expectAllThere(cluster, lanes);
-  expectConverged(cluster, [1, 2, 3, 4]);
-});
+test.each(seeds)(
+  'a node joins under load and becomes a member, and no answer is lost (seed %i)',
+  { tags: 'slow' },
+  (seed) => {
+    const lanes = appends(3, 40);
+    const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)] }, rules: lossy, seed });
+    runToAnswers(cluster, 20);
+    expect(ask(cluster, 'members add 4')).toMatch(/^members 1, 2, 3, 4 from slot \d+ on$/);
+    runToAnswers(cluster, 121);
+    expect(newest(cluster)?.quorums).toEqual({ phase1: 3, phase2: 3 });
+    expectAllThere(cluster, lanes);
+    expectConverged(cluster, [1, 2, 3, 4]);
+  },
+);
 
 test('the cluster continues after it adds a member that does not exist', () => {
   const cluster = startCluster({ lanes: [[['members add 77:0123456789abcdef', 'append k0 0,']]] });
@@ -113,7 +117,7 @@ test('an elected leader needs only a phase-2 quorum, even if it was removed from
   }
 });
 
-test('a joining node can replace the member that answered its join and then died', () => {
+test('a joining node can replace the member that answered its join and then died', { tags: 'slow' }, () => {
   for (let seed = 1; seed <= 2 * draws; seed++) {
     const random = seededRandom(seed);
     const members = [1, 2, 3].map(nodeId);
@@ -286,6 +290,7 @@ test.each(seeds)('a joining node that is far behind installs a snapshot (seed %i
 
 test.each(seeds)(
   'a snapshot of many parts arrives while the cluster continues and takes more snapshots (seed %i)',
+  { tags: 'slow' },
   (seed) => {
     const big = Array.from({ length: 40 }, (_, index) => `put big${index} ${'x'.repeat(3000)}`);
     const lanes = [big, ...appends(2, 80)];

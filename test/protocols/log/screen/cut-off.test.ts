@@ -1,4 +1,5 @@
 /** What the table, the picture and the header call a leader on the small side of a partition. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import { paintedOf, textOf } from '../../../tui/picture/painted.js';

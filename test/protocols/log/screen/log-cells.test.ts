@@ -2,6 +2,7 @@
  * The node table must match the replicas' actual state, in simulated runs with membership changes. The table is
  * computed from the trace alone, so this test looks inside the nodes to compare.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import { noFault } from '../../../../src/faults/settings.js';

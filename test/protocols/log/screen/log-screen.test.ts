@@ -42,7 +42,7 @@ function commanded(text: string): unknown {
 }
 
 describe('a screen of a log', () => {
-  test('has the exact number of rows, and no row that is too wide', () => {
+  test('has the exact number of rows, and no row that is too wide', { tags: 'slow' }, () => {
     const keys = [[], ['4'], ['4', 'k', 'k'], ['4', 'f', 'z', 'enter'], ['p'], ['tab', 'tab'], ['b']];
     expect(misfitsOf(whole, nodeId(1), keys)).toEqual([]);
   });
@@ -163,7 +163,7 @@ describe('the slot view', () => {
     expect(press(stateAt(80, 24), single, '4').state.notice?.text).toContain('There are no slots here');
   });
 
-  test('says how many older slots were dropped', () => {
+  test('says how many older slots were dropped', { tags: 'slow' }, () => {
     const script = new LogScript();
     for (let slot = 0; slot < 5_200; slot++) script.votes(r0, '1.0', slot, '');
     const feed = feedOf(script.records);

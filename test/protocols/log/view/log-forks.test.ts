@@ -74,7 +74,7 @@ test.each([
   ['the node table', tableFold],
   ['slots', slotsFold],
   ['traffic', trafficFold],
-] as const)('a fork of %s continues independently of its original', (_, fresh) => {
+] as const)('a fork of %s continues independently of its original', { tags: 'slow' }, (_, fresh) => {
   const after = (records: readonly TraceRecord[]): Fold => {
     const fold = fresh();
     for (const record of records) fold.fold(record);

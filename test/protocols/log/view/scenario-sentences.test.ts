@@ -1,4 +1,5 @@
 /** The event log of a replicated log or a broadcast says what really happens in a scenario. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { runHere } from '../../../cli/run-here.js';
 

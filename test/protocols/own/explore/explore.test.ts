@@ -15,7 +15,7 @@ const noCrashes = { assumptions: { nodesDownMax: 0 } };
 test.each([
   [3, 288],
   [5, 8_832],
-])('two-phase commit with %i managers has the published %i states', (managers, states) => {
+])('two-phase commit with %i managers has the published %i states', { tags: 'slow' }, (managers, states) => {
   const { end, search } = exploreProtocol(twoPhaseOf(managers) as UserProtocol);
   expect(end).toBe('complete');
   expect(search.largestBounds()).toEqual([{ crashes: 0, timeouts: Infinity, states }]);
@@ -346,7 +346,7 @@ describe('random numbers', () => {
   });
 });
 
-test('a bug above a bound whose states never end is found', () => {
+test('a bug above a bound whose states never end is found', { tags: 'slow' }, () => {
   const create = () => ({
     copies: 0,
     start: () => [{ decide: 1 }, { send: 0, to: 0 }, { timer: 'late', afterMs: 1 }],

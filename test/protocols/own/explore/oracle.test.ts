@@ -42,28 +42,32 @@ function statesOf(table: TableProtocol, bounds: Bounds, keepsTimerOrder: boolean
 }
 
 describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assumptions', ({ assumptions, row }) => {
-  test.each(isLong ? kinds : kinds.filter(({ first }) => first === row % kinds.length))('$kind', ({ first }) => {
-    let compared = 0;
-    for (let seed = row * 1_000 + first; compared < seedsEach; seed += 4) {
-      expect(seed, 'too few protocols are small enough').toBeLessThan((row + 1) * 1_000);
-      const table = tableProtocolOf(seed, assumptions);
-      // Clients bring many states of their own.
-      const limit = table.clients.length > 0 ? 2 : 3;
-      const bounds = {
-        timeouts: (seed >> 2) % (table.hasRivalTimers ? 4 : limit),
-        crashes: Math.floor(seed / 28) % limit,
-      };
-      const slow = searchSlowly(table, bounds, slowStatesMax);
-      if (slow === null) continue;
-      compared++;
-      expect(statesOf(table, bounds, table.hasRivalTimers), `seed ${seed}`).toEqual([...slow.seen].sort());
-      const { end, text } = exploreProtocol(
-        userProtocolOf(table, () => {}),
-        bounds,
-      );
-      expect(end, `seed ${seed}: ${text}`).toBe(slow.isViolated ? 'violated' : 'complete');
-    }
-  });
+  test.each(isLong ? kinds : kinds.filter(({ first }) => first === row % kinds.length))(
+    '$kind',
+    { tags: 'slow' },
+    ({ first }) => {
+      let compared = 0;
+      for (let seed = row * 1_000 + first; compared < seedsEach; seed += 4) {
+        expect(seed, 'too few protocols are small enough').toBeLessThan((row + 1) * 1_000);
+        const table = tableProtocolOf(seed, assumptions);
+        // Clients bring many states of their own.
+        const limit = table.clients.length > 0 ? 2 : 3;
+        const bounds = {
+          timeouts: (seed >> 2) % (table.hasRivalTimers ? 4 : limit),
+          crashes: Math.floor(seed / 28) % limit,
+        };
+        const slow = searchSlowly(table, bounds, slowStatesMax);
+        if (slow === null) continue;
+        compared++;
+        expect(statesOf(table, bounds, table.hasRivalTimers), `seed ${seed}`).toEqual([...slow.seen].sort());
+        const { end, text } = exploreProtocol(
+          userProtocolOf(table, () => {}),
+          bounds,
+        );
+        expect(end, `seed ${seed}: ${text}`).toBe(slow.isViolated ? 'violated' : 'complete');
+      }
+    },
+  );
 });
 
 test('the comparison tells one assumption from another', () => {

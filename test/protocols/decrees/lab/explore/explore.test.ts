@@ -1,6 +1,7 @@
 /**
  * Small but complete explorations of the shipped protocol code. For broken versions they find the shortest violation.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { singleDecreeFunctions } from '../../../../../src/protocols/decrees/core/machine.js';
 import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';

@@ -26,7 +26,7 @@ import { brokenCores, small } from './broken-cores.js';
 
 const published: Sizes = { acceptors: 3, values: 2, ballots: 2 };
 
-test('the oracle reaches the 3,921 states of the specification, at depth 17', () => {
+test('the oracle reaches the 3,921 states of the specification, at depth 17', { tags: 'slow' }, () => {
   const { keys, depth } = reachable(published);
   expect({ states: keys.size, depth }).toEqual({ states: 3921, depth: 17 });
 });
@@ -131,7 +131,7 @@ test.each<[string, SingleDecreeBounds, pairs: number | null]>([
   ['two proposers on two acceptors, two rounds', { ...small, acceptors: 2, rounds: 2 }, pairsMax],
   ['two proposers on three acceptors', small, pairsMax],
   ['two proposers, a crash and a duplicate', { ...small, duplicates: 1, crashes: 1 }, pairsMax],
-])('%s: the model allows every step', (_name, bounds, pairs) => {
+])('%s: the model allows every step', { tags: 'slow' }, (_name, bounds, pairs) => {
   const followed = follow({ core: singleDecreeFunctions, bounds }, pairs);
   expect(followed.stray).toBeNull();
   expect(followed.pairs).toBeGreaterThan(500);

@@ -51,7 +51,7 @@ describe('symmetry reduction of acceptors', () => {
     ['four acceptors', { ...small, proposers: 1, acceptors: 4, duplicates: 'any' }],
     ['a duel on two acceptors', { ...small, acceptors: 2 }],
     ['timers', { ...small, proposers: 1, acceptors: 2, timers: 1 }],
-  ])('%s: the permutations add up to the number of states without the reduction', (_name, bounds) => {
+  ])('%s: the permutations add up to the number of states without the reduction', { tags: 'slow' }, (_name, bounds) => {
     const symmetric = allStates(
       createSingleDecreeWorld({
         core: singleDecreeFunctions,
@@ -74,6 +74,7 @@ describe('symmetry reduction of acceptors', () => {
 
   test.each(brokenCores.filter(({ property }) => ['safe-at', 'chosen-means-quorum'].includes(property)))(
     '$name is found at the same depth',
+    { tags: 'slow' },
     async ({ core: wrong, bounds, property }) => {
       const options = { core: wrong, bounds: { ...bounds, acceptors: 3 }, checkedProperties: [property] };
       const symmetric = await exploreHere({ ...options, usesSymmetryReduction: true }, 1, toTheEnd);
@@ -87,7 +88,7 @@ describe('symmetry reduction of acceptors', () => {
 });
 
 describe('an exploration with several shards', () => {
-  test('gives the same counts with three shards as with one', async () => {
+  test('gives the same counts with three shards as with one', { tags: 'slow' }, async () => {
     const options: SingleDecreeWorldOptions = {
       core: singleDecreeFunctions,
       bounds: { ...small, acceptors: 2, learners: 1 },
@@ -132,7 +133,7 @@ describe('an exploration with several shards', () => {
     expect(shared).toMatchObject({ end: { state: 'complete' }, states: 913, depth: 18 });
   });
 
-  test('finds the same violation with four shards as with one', async () => {
+  test('finds the same violation with four shards as with one', { tags: 'slow' }, async () => {
     const [broken] = brokenCores.filter(({ property }) => property === 'agreement');
     if (broken === undefined) throw new Error('no such core');
     const options: SingleDecreeWorldOptions = {
@@ -150,7 +151,9 @@ describe('an exploration with several shards', () => {
 });
 
 describe('an exploration ends early', () => {
-  test('at its limit of states or when it is stopped, and then does not report that it is complete', async () => {
+  test('at its limit of states or when it is stopped, and then does not report that it is complete', {
+    tags: 'slow',
+  }, async () => {
     const options: SingleDecreeWorldOptions = {
       core: singleDecreeFunctions,
       bounds: small,

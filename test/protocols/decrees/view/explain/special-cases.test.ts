@@ -71,7 +71,7 @@ test.each<[file: string, present: string, absent?: string]>([
     'Repeated lines are left out.',
     'saved answer. r1 gets an already executed command from c3, so it just sends the saved answer. c3 sends',
   ],
-])('the printout of %s says "%s"', async (file, present, absent) => {
+])('the printout of %s says "%s"', { tags: 'slow' }, async (file, present, absent) => {
   const root = join(import.meta.dirname, '../../../../..');
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());

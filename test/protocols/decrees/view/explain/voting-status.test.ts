@@ -2,6 +2,7 @@
  * The explanation of an acceptor's reply must match the message that it sent, not the content of its disk. Broken nodes
  * may send one thing and write another, so the test searches random schedules of every broken version.
  */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { SingleDecreeBugName } from '../../../../../src/paxos/bugs.js';
 import { labelOf, wordingOf } from '../../../../../src/paxos/configuration.js';

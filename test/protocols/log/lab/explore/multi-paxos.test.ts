@@ -61,6 +61,7 @@ const astray: readonly LogBugName[] = [
 describe('each step of a random run of the log is a step of the model', () => {
   test.each<LogBugName>(['adopts-lowest-pvalue', 'decides-across-ballots', 'counts-refusals'])(
     'under the faults that reveal %s',
+    { tags: 'slow' },
     (shape) => {
       for (let seed = 1; seed <= seeds; seed++) {
         const { stray, taken } = follow(shape, [], seed);
@@ -78,7 +79,7 @@ describe('each step of a random run of the log is a step of the model', () => {
     }
   });
 
-  test.each(astray)('but not with the bug %s', (quirk) => {
+  test.each(astray)('but not with the bug %s', { tags: 'slow' }, (quirk) => {
     let seed = 1;
     while (seed < 100 && follow(quirk, [quirk], seed).stray === null) seed++;
     expect(seed).toBeLessThan(100);
