@@ -50,10 +50,7 @@ describe('routine messages', () => {
     const lines = added((script) => {
       for (const from of [5, 5, 5, 8]) script.acts(r2, ask(from));
     });
-    expect(lines).toEqual([
-      'r2 asks r0 for decisions from slot 5 on',
-      'r2 asks r0 for decisions from slot 8 on',
-    ]);
+    expect(lines).toEqual(['r2 asks r0 for decisions from slot 5 on', 'r2 asks r0 for decisions from slot 8 on']);
   });
 });
 
