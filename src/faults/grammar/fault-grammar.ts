@@ -248,7 +248,7 @@ export function nodesText(nodes: readonly NodeId[], names: NamedNodes): string {
 // Delays, as users type them.
 
 const delayPattern = /^(\d+(?:\.\d+)?)(ms|s|m)?(?:-(\d+(?:\.\d+)?)(ms|s|m)?)?$/;
-export const msPerUnit: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000 };
+const msPerUnit: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000 };
 
 /** Parses "90ms", "2s" or a range such as "80-120ms". Returns null if the text is invalid, or the range is reversed. */
 export function parseDelayRange(text: string): { readonly minMs: number; readonly maxMs: number } | null {

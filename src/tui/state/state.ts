@@ -18,7 +18,7 @@ import type { PlannedAction } from '../../schema/preset.js';
 
 /** The slots are shown in the pane of the event log. */
 export type ListPane = 'eventLog' | 'messages';
-export type Pane = 'nodes' | ListPane;
+type Pane = 'nodes' | ListPane;
 /** The panes that show events while the run continues. */
 export type LivePane = 'eventLog' | 'messages' | 'diagram' | 'slots';
 
