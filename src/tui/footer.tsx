@@ -169,11 +169,14 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly PlacedHint[] {
   const isCrowded = kept.length > 0 && hintsWidth([...standing, ...first, ...kept, help]) > state.columns;
   const idle = standing.findLast(({ name, isFaint }) => isFaint && nodeNamingKeys.includes(name));
   const shown = standing.filter((each) => !isCrowded || each !== idle);
+  // Everybody knows what "?" does, so its word goes if that makes room for all the first keys.
+  const fits = (end: KeyHint): boolean => hintsWidth([...shown, ...first, ...kept, end]) <= state.columns;
+  const last = standing.length === 0 ? help : ([help, { ...help, hint: '' }].find(fits) ?? help);
   for (const each of new Set([...first, ...named(mode.next), ...all])) {
     if (each === help || kept.includes(each)) continue;
-    if (hintsWidth([...shown, each, ...kept, help]) <= state.columns) shown.push(each);
+    if (hintsWidth([...shown, each, ...kept, last]) <= state.columns) shown.push(each);
   }
-  const row = [...shown, ...kept, help];
+  const row = [...shown, ...kept, last];
   const rightFrom = row.length - (row.at(-2)?.name === 'q' ? 2 : 1);
   return [...placed(row.slice(0, rightFrom), 1), ...placedAtEnd(row.slice(rightFrom), state.columns)];
 }
@@ -203,7 +206,7 @@ type KeyHint = { readonly name: string; readonly key: string; readonly hint: str
 type PlacedHint = KeyHint & { readonly column: number };
 
 /** The width of a hint, including the spaces around it. */
-const keyHintWidth = ({ key, hint }: KeyHint): number => widthOf(key) + widthOf(hint) + 3;
+const keyHintWidth = ({ key, hint }: KeyHint): number => widthOf(key) + (hint === '' ? 0 : widthOf(hint) + 1) + 2;
 
 const hintsWidth = (hints: readonly KeyHint[]): number => hints.reduce((width, hint) => width + keyHintWidth(hint), 0);
 
@@ -218,7 +221,7 @@ function paintKeyHints(hints: readonly PlacedHint[], column = 0): string {
   let row = '';
   for (const { key, hint, isFaint = false, column: start } of hints) {
     row += ' '.repeat(Math.max(0, start - column - widthOf(row))) + paintAs(isFaint ? 'faint' : 'key', key);
-    row += ` ${isFaint ? paintAs('faint', hint) : dim(hint)}`;
+    if (hint !== '') row += ` ${isFaint ? paintAs('faint', hint) : dim(hint)}`;
   }
   return row;
 }

@@ -62,7 +62,11 @@ export function footerKeysOf(state: State, facts: RunFacts): FooterKeys {
   if (isPast) return { ...run, first: ['v', 'right', 'Z'], next: [reload, ...time, '2', ...runKeys] };
   if (isDecided(facts))
     return { ...run, first: ['v', resume, 'down', 'right', 'Z', 'y'], next: ['2', 'd', ']', ...time, ...runKeys] };
-  return { ...run, first: ['v', resume, 'down', 'right', 'Z', reload, '2'], next: [...time, ...runKeys] };
+  return {
+    ...run,
+    first: ['v', resume, 'down', 'right', 'Z', !cluster.isPaused && '2'],
+    next: [reload, '2', ...time, ...runKeys],
+  };
 }
 
 /** Whether the screen shows the present, and the open decree has its value. */

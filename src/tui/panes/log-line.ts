@@ -60,7 +60,7 @@ export function paintLogLine(
   if (isMarked)
     return pieces.map((piece, row) => inverse(alignLeft((row === 0 ? time + label : margin) + piece, width)));
 
-  const paint = !line.isFault ? levelPaint(line.level) : line.level === 'info' ? warn : bad;
+  const paint = linePaint(line);
   const values = (line.values ?? []).map(({ at, text: value, stage }) => {
     const start = lead.length + printable(line.text.slice(0, at)).length;
     return { start, end: start + printable(value).length, look: stageLooks[stage] };
@@ -84,6 +84,12 @@ export function paintLogLine(
     const ruleWidth = line.isFault && row === pieces.length - 1 ? columns - widthOf(piece) - 2 : 0;
     return padStyled(head + body + (ruleWidth > 0 ? paint(` ${'─'.repeat(ruleWidth)}`) : ''), width);
   });
+}
+
+/** Own work and losses have the level debug only to stay out of the log of all nodes, so they are not dimmed. */
+function linePaint({ level, isFault, isLoss, isOwnWork }: EventLogLine): Paint {
+  if (isFault) return warn;
+  return isLoss ? bad : levelPaint(isOwnWork ? 'info' : level);
 }
 
 /** Moves ranges, and cuts off what then lies before the beginning of the text. */

@@ -1,4 +1,5 @@
 /** The list of nodes beside the log. It says in a row or two what their cards say: role, state and decided value. */
+import { maxOf } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { pictureOf } from '../../protocols/pictures.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
@@ -23,7 +24,8 @@ const formOf = (columns: number): 'name' | 'two rows' | 'one row' =>
 /** The width of the list with its frame. On a narrow screen, the columns of messages and slots leave it no room. */
 export function nodeListWidth(state: State): number {
   const form = formOf(state.columns);
-  if (form === 'name') return viewerOf(state) === 'messages' || state.slots.isShown ? 0 : 10;
+  if (state.columns < 80 && (viewerOf(state) === 'messages' || state.slots.isShown)) return 0;
+  if (form === 'name') return 10;
   return form === 'two rows' ? headWidth + 2 : Math.min(54, Math.floor(state.columns / 3));
 }
 
@@ -51,7 +53,12 @@ export function paintNodeList(state: State, facts: RunFacts, rows: number): read
   const [form, width, isFocused] = [formOf(state.columns), nodeListWidth(state), state.focus === 'nodes'];
   const cards = all.length === 0 ? [] : pictureOf(facts).groups.flatMap((group) => group.cards);
   const values = new ValuesInSight(cards.flatMap(knowledgeOf));
-  const roleX = 2 + Math.max(0, ...all.map(({ label }) => widthOf(label)));
+  const roleX =
+    2 +
+    maxOf(
+      all.map(({ label }) => widthOf(label)),
+      0,
+    );
   const valueX = form === 'one row' ? roleX + headWidth - 3 : roleX;
   const grid = new Grid(width - 2, Math.max(0, rows - 2));
   for (const [index, node] of shown.entries()) {

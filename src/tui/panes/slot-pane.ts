@@ -128,8 +128,11 @@ function columnTitlesRow(columns: SlotColumnWidths, width: number, facts: RunFac
  * the notes are left out instead.
  */
 function commandCell({ value, notes }: ReturnType<typeof slotValueAndNotes>, width: number): string {
+  if (value === '') return alignLeft(notes, width);
   const room = width - widthOf(notes) - 3;
-  return notes === '' || room < 12 ? alignLeft(value, width) : alignLeft(`${truncate(value, room)} · ${notes}`, width);
+  return notes === '' || room < Math.min(12, widthOf(value))
+    ? alignLeft(value, width)
+    : alignLeft(`${truncate(value, room)} · ${notes}`, width);
 }
 
 const slotStatePaint: { readonly [state in SlotStatus]: Paint } = {

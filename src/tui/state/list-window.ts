@@ -160,7 +160,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     if (cursorIndex === null) return;
     const edgeId = this.paintedItems.at(direction === 1 ? -1 : 0)?.id;
     const edge = edgeId === undefined ? cursorIndex : firstPlace(items, ({ id }) => id >= edgeId);
-    // After several keys without a paint, the cursor is beyond the edge. The item at the edge stays: it may have been cut.
+    // After several keys without a paint, the cursor is beyond the edge. The edge's item stays, as it may be cut.
     const from = (direction === 1 ? Math.max : Math.min)(edge, cursorIndex);
     // An item can grow when it gets the cursor, so each place is tried, the farthest first.
     for (let count = rows; count > 0; count--) {

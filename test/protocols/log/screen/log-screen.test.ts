@@ -114,7 +114,7 @@ describe('the slot view', () => {
     expect(wide).toMatch(/ 0 1\.r0 +c4 put x 1 +r0 r2 +decided +r0 r1 r2/);
     expect(wide).toMatch(/ 2 2\.r1 +c4 cas y 23 4 · from 1\.r0 +r1 r2 +decided +r1 r2/);
     expect(wide).toMatch(/ 3 2\.r1 +no-op +r1 r2 +decided/);
-    expect(wide).toMatch(/ 5 2\.r1 +c4 members add 3:33… .*snapshot r1 +r1 r2 +decided/);
+    expect(wide).toMatch(/ 5 2\.r1 +c4 members add 3:33+… .*snapshot r1 +r1 r2 +decided/);
   });
 
   test('shows a hole, and a value that is chosen although no node knows it', () => {
@@ -122,7 +122,7 @@ describe('the slot view', () => {
     script.leads('1.0', 0);
     for (const voter of [r0, r2]) script.votes(voter, '1.0', 0, batch(1, 'put x 1'));
     script.votes(r2, '1.0', 2, batch(2, 'put y 1'));
-    const text = textOf(open(80, 24), feedOf(script.records));
+    const text = textOf(open(100, 24), feedOf(script.records));
     expect(text).toMatch(/ 0 1\.r0 +put x 1 +r0 r2 +chosen/);
     expect(text).toMatch(/ 1 +unknown +hole/);
     expect(text).toMatch(/ 2 1\.r0 +put y 1 +r2 +accepted/);
