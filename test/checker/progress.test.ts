@@ -107,7 +107,7 @@ expect: { within: 45s }`);
     expect(await judged(file, `expect={ outcome: answered, within: ${within} }`)).toMatchObject({ code, state });
   });
 
-  test('a dead client does not wait, and its request is not called answered', async () => {
+  test('a dead client does not wait, and its request is not called answered', { tags: 'slow' }, async () => {
     const file = preset('f: 1\nclients: [{ lanes: [[put a 1]] }]\nfaults: [{ at: 5ms, kill: c3 }]');
     expect(await judged(file)).toMatchObject({ state: 'not judged' });
   });
@@ -143,7 +143,7 @@ ${more}`;
     ['a broadcast whose answers are slow', broadcast('rules: [{ to: c1, delay: 200ms }]')],
     ['a broadcast with a dead learner', broadcast('faults: [{ at: 100ms, kill: l2 }]')],
     ['a log with a dead replica', log('faults: [{ at: 1s, kill: r2 }]')],
-  ])('%s holds', async (_what, text) => {
+  ])('%s holds', { tags: 'slow' }, async (_what, text) => {
     expect(await judged(preset(text))).toMatchObject({ code: 0, state: 'holds' });
   });
 
@@ -320,7 +320,7 @@ describe("a user's protocol", () => {
     ['resends the same message', '', '200ms', 'violated'],
     ['begins a new round too early', 'this.round++', '200ms', 'blocked'],
     ['begins a new round after two round trips', 'this.round++', '20ms', 'violated'],
-  ])('on slow links, a timer that %s', async (_what, onTimer, delay, state) => {
+  ])('on slow links, a timer that %s', { tags: 'slow' }, async (_what, onTimer, delay, state) => {
     expect(await judged(asking(onTimer), `rules=[{delay: ${delay}}]`)).toMatchObject({ state });
   });
 

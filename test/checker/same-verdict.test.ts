@@ -114,7 +114,7 @@ test('a simulation that reaches its limit of events is unknown', async () => {
   await expectEverywhere(records, { state: 'unknown', violated: [] });
 });
 
-test('a recording without its end, or without any step, is unknown', async () => {
+test('a recording without its end, or without any step, is unknown', { tags: 'slow' }, async () => {
   const records: TraceRecord[] = [];
   runPreset({ preset: await presetNamed('duel'), seed: 1, createMachine, onRecord: (record) => records.push(record) });
   await expectEverywhere(records.slice(0, -1), { state: 'unknown', violated: [] });

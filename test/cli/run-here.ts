@@ -17,9 +17,13 @@ export async function runHere(...words: readonly string[]) {
       return true;
     }),
   );
+  const listeners = process.stdout.listeners('error');
   try {
     return { code: await runCommandLine(words, installation), ...written };
   } finally {
     for (const spy of spies) spy.mockRestore();
+    // A command listens until its process ends, but this process runs hundreds of them.
+    for (const listener of process.stdout.listeners('error'))
+      if (!listeners.includes(listener)) process.stdout.off('error', listener as () => void);
   }
 }

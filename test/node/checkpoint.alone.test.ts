@@ -102,7 +102,9 @@ test('a checkpoint is written to a new file, synced and renamed; then the folder
   expect(open().recoveredRecords).toEqual([...whole, round(5)]);
 });
 
-test('a crash at any point of a checkpoint leaves either the whole old log or the whole new one', () => {
+test('a crash at any point of a checkpoint leaves either the whole old log or the whole new one', {
+  tags: 'slow',
+}, () => {
   const seen = new Set<string>();
   let isDurable = false;
   for (let endAt = 0; !isDurable; endAt++) {
@@ -148,7 +150,7 @@ const damagedCheckpoint = (cause: RegExp): Error =>
     cause: expect.stringMatching(cause),
   });
 
-test('a truncated checkpoint is refused as damage, since it was complete before the rename', () => {
+test('a truncated checkpoint is refused as damage, since it was complete before the rename', { tags: 'slow' }, () => {
   append(open(), [checkpoint, round(4)]);
   const path = join(folder, 'paxos.log');
   const whole = readFileSync(path);

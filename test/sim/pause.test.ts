@@ -1,4 +1,5 @@
 /** Pausing and stepping a simulated cluster. */
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';

@@ -67,7 +67,7 @@ test('a search that ends early never holds, and says how many seeds ran', { tags
   expect(simulate({ preset: 'run3', seeds: 2 })).toMatchObject({ seeds: { ran: 2 }, verdict: { holds: true } });
 });
 
-test('with keepGoing, a violation counts for more than an earlier failure', () => {
+test('with keepGoing, a violation counts for more than an earlier failure', { tags: 'slow' }, () => {
   const { seed, seeds, verdict } = simulate({ protocol: rarelySplit, seeds: 40, keepGoing: true });
   expect([seed > 1, seeds?.ran, verdict.violations[0]?.property]).toEqual([true, 40, 'agreement']);
 });

@@ -32,7 +32,7 @@ describe('the dashboard', () => {
     [80, 24],
     [160, 48],
     [45, 16],
-  ])('fills a screen of %i x %i, painted rows between header and footer', async (columns, rows) => {
+  ])('fills a screen of %i x %i, painted rows between header and footer', { tags: 'slow' }, async (columns, rows) => {
     const feed = await feedAt('run2', 12_000);
     const state = stateAt(columns, rows);
     const shown = screenAt(state, feed);

@@ -86,7 +86,7 @@ describe.each([
   ['live', 'table'],
   ['simulated', 'picture'],
 ] as const)('in each frame of a %s run, the header and the %s', (kind, nodeView) => {
-  test('agree on the newest decided slot', async () => {
+  test('agree on the newest decided slot', { tags: 'slow' }, async () => {
     const records = await recordsOf('replicas', { untilMs: 11_000, requests: [[7_000, load]] });
     const frames = await framesOf(records, { kind, nodeView, fromMs: 8_000 });
     const decided = new Set<number>();
@@ -103,7 +103,7 @@ describe.each([
     expect(decided.size).toBeGreaterThan(2);
   });
 
-  test('agree on who is dead, and show a kill at once', async () => {
+  test('agree on who is dead, and show a kill at once', { tags: 'slow' }, async () => {
     const requests = [
       [7_000, { type: 'kill', node: nodeId(1) }],
       [7_100, { type: 'kill', node: nodeId(2) }],
@@ -135,6 +135,7 @@ test('a run begins with its processes, and never with an empty table', async () 
 
 test.each(['run2', 'replicas'])(
   'once all records of %s are sorted, the sentence is that of a replay',
+  { tags: 'slow' },
   async (preset) => {
     const records = await recordsOf(preset, { untilMs: 7_000 });
     for (let untilMs = 1_000; untilMs < 7_000; untilMs += 700) {

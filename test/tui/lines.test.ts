@@ -124,25 +124,29 @@ test.each([
   }
 });
 
-test.each([['2'], ['3'], ['2', 'shift-tab']])('after %s, the page keys skip no wrapped line', (...keys) => {
-  const store = press(open(80, 24), ...keys);
-  const window = keys[0] === '2' ? store.panes.eventLog : store.panes.messages;
-  const shownIds = () => {
-    rowsOf(store);
-    return window.paintedItems.map(({ id }) => id);
-  };
-  shownIds();
-  press(store, 'F');
-  const all = window.matchingItems().map(({ id }) => id);
-  for (const key of ['page-up', 'page-down']) {
-    const seen = new Set(shownIds());
-    for (let turn = 0; turn < all.length / 3; turn++) {
-      press(store, key);
-      for (const id of shownIds()) seen.add(id);
+test.each([['2'], ['3'], ['2', 'shift-tab']])(
+  'after %s, the page keys skip no wrapped line',
+  { tags: 'slow' },
+  (...keys) => {
+    const store = press(open(80, 24), ...keys);
+    const window = keys[0] === '2' ? store.panes.eventLog : store.panes.messages;
+    const shownIds = () => {
+      rowsOf(store);
+      return window.paintedItems.map(({ id }) => id);
+    };
+    shownIds();
+    press(store, 'F');
+    const all = window.matchingItems().map(({ id }) => id);
+    for (const key of ['page-up', 'page-down']) {
+      const seen = new Set(shownIds());
+      for (let turn = 0; turn < all.length / 3; turn++) {
+        press(store, key);
+        for (const id of shownIds()) seen.add(id);
+      }
+      expect(seen, key).toEqual(new Set(all));
     }
-    expect(seen, key).toEqual(new Set(all));
-  }
-});
+  },
+);
 
 describe('the mouse', () => {
   const mouse = (store: Store, mouseAction: 'click' | 'wheel-up' | 'wheel-down', row: number, column = 5): Store => {

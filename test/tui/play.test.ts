@@ -317,7 +317,7 @@ describe('leaving and asking', () => {
     expect(hand.commands).toHaveLength(2);
   });
 
-  test('the story scrolls back to its first line and no further', () => {
+  test('the story scrolls back to its first line and no further', { tags: 'slow' }, () => {
     const hand = walking().press(' '.repeat(20)).press('\u001b[5~'.repeat(60));
     expect(hand.rows().join('\n')).toContain('Case 1: a value is chosen');
     hand.press('\u001b[6~');
@@ -336,7 +336,7 @@ describe('leaving and asking', () => {
     expect(hand.press('5').rows().join('\n')).toContain(' Story ');
   });
 
-  test('the diagram scrolls back to its first row and no further', () => {
+  test('the diagram scrolls back to its first row and no further', { tags: 'slow' }, () => {
     const hand = walking().press('5').press('\r'.repeat(20)).press('\u001b[5~'.repeat(60));
     const top = hand.rows();
     expect(hand.press('\u001b[5~').rows()).toEqual(top);

@@ -46,7 +46,9 @@ async function openRun(preset: string, atMs: number) {
 }
 
 describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
-  test('a typed value opens the next decree alone, and every learner and client learns it', async () => {
+  test('a typed value opens the next decree alone, and every learner and client learns it', {
+    tags: 'slow',
+  }, async () => {
     const run = await openRun(preset, 15_000);
     await run.enter(['p'], '99');
     expect(run.facts().cluster.typedValue).toMatchObject({ decree: 1, value: '99', outcome: null });
@@ -128,7 +130,7 @@ describe('a value that loses an open decree', () => {
     });
   });
 
-  test('to a vote that its proposer must adopt', async () => {
+  test('to a vote that its proposer must adopt', { tags: 'slow' }, async () => {
     const run = await openRun('run2', 15_000);
     await run.enter(['p'], '1 p0');
     while (!nodesOf(run.facts()).some(({ ballotPhase }) => ballotPhase === 'accepting')) run.wait(100);

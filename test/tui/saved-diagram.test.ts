@@ -26,6 +26,7 @@ test('it is the whole run, unless the diagram is open', async () => {
 
 test.each([undefined, 600])(
   'a long run gives its newest decisions, whatever follows (%s events)',
+  { tags: 'slow' },
   async (eventsMax) => {
     const { store, pass, type } = await openDashboard('run3');
     for (let decree = 0; decree < 15; decree++) {

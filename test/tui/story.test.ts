@@ -23,6 +23,7 @@ const someBugs = ['forgets-accepted', 'applies-over-holes', 'founds-alone', 'cou
 
 test.each(isLong ? bugNames : someBugs)(
   '%s opens on the picture, and ends with the rule that it broke',
+  { tags: 'slow' },
   async (bug) => {
     const { screen, text, press } = await guided(openBrokenVersion(bug, installation));
     expect(screen()[2]).toContain('[0 Cluster]');

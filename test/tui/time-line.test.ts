@@ -42,7 +42,7 @@ test.each([
   ['run', undefined],
   ['multicast', undefined],
   ['replicas', 'decisions'],
-] as const)('%s (trace %s) has marks for decisions, and none for faults', async (name, trace) => {
+] as const)('%s (trace %s) has marks for decisions, and none for faults', { tags: 'slow' }, async (name, trace) => {
   const line = lineOf(factsOf(await feedAt(name, 30_000, [], trace)));
   expect(line).toContain('◆');
   expect(line).not.toMatch(/[✕╪!]/);

@@ -25,20 +25,24 @@ test.each([['2'], ['3'], ['4'], ['o'], ['tab'], ['2', 'f']])('after %s, the list
   expect(partsOf(withFooterNotice(pressed(...keys), 'r0 is killed.', 'info')).rowCount).toBeGreaterThanOrEqual(17);
 });
 
-test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])('%s has 7 rows of log from 120x36 on', async (name) => {
-  const ofPreset = factsOf(await feedAt(name, 8_000));
-  for (const columns of [120, 150, 200, 300])
-    for (const rows of [36, 37, 40, 48, 50, 60, 80]) {
-      // This notice takes as much room as the line that says what to try, and a notice above the keys.
-      const state = withFooterNotice(onPicture(columns, rows), 'x'.repeat(columns + 1), 'info');
-      const { picture, livePanes, smallDiagramRows } = currentLayout(state, ofPreset);
-      expect([picture !== null, livePanes.rows - 2 >= 7, smallDiagramRows], `${columns}x${rows}`).toEqual([
-        true,
-        true,
-        0,
-      ]);
-    }
-});
+test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])(
+  '%s has 7 rows of log from 120x36 on',
+  { tags: 'slow' },
+  async (name) => {
+    const ofPreset = factsOf(await feedAt(name, 8_000));
+    for (const columns of [120, 150, 200, 300])
+      for (const rows of [36, 37, 40, 48, 50, 60, 80]) {
+        // This notice takes as much room as the line that says what to try, and a notice above the keys.
+        const state = withFooterNotice(onPicture(columns, rows), 'x'.repeat(columns + 1), 'info');
+        const { picture, livePanes, smallDiagramRows } = currentLayout(state, ofPreset);
+        expect([picture !== null, livePanes.rows - 2 >= 7, smallDiagramRows], `${columns}x${rows}`).toEqual([
+          true,
+          true,
+          0,
+        ]);
+      }
+  },
+);
 
 test('the viewer fits every screen', () => {
   expect(misfitsOf(replicas, nodeId(1), [['o'], ['3', 'o'], ['2', 'f', 'p']])).toEqual([]);

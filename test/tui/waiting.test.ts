@@ -30,13 +30,17 @@ test('the table shows the tokens of the ring election, and then the retries of c
   expect(await textAt('run2', 3_000)).toMatch(/c11 +retry \ds asks 55/);
 });
 
-test.each([72, 80, 100, 132])('at %i columns, the request of a client is not shown as accepted', async (columns) => {
-  const rows = (await textAt('run3', 20_000, [], columns)).split('\n');
-  const titles = rows.find((row) => row.includes('promised accepted')) ?? '';
-  const client = rows.find((row) => row.includes('c5   client')) ?? '';
-  expect(client.indexOf('wants "55" to be chosen')).toBe(titles.indexOf('ballot'));
-  expect(client.slice(titles.indexOf('decided'))).toMatch(/^\d/);
-});
+test.each([72, 80, 100, 132])(
+  'at %i columns, the request of a client is not shown as accepted',
+  { tags: 'slow' },
+  async (columns) => {
+    const rows = (await textAt('run3', 20_000, [], columns)).split('\n');
+    const titles = rows.find((row) => row.includes('promised accepted')) ?? '';
+    const client = rows.find((row) => row.includes('c5   client')) ?? '';
+    expect(client.indexOf('wants "55" to be chosen')).toBe(titles.indexOf('ballot'));
+    expect(client.slice(titles.indexOf('decided'))).toMatch(/^\d/);
+  },
+);
 
 test('the cells that the web page shows keep the request of a client out of the column "accepted"', async () => {
   const run = await feedAt('run3', 20_000);
@@ -51,7 +55,7 @@ test.each([
   ['replicas', 11_600, /c3 +client +up +1 pending, last answer "ok, 3 characters"$/m],
   ['reconfigure', 90_000, /c6 +client +up +last answer "members 0, 1, 3 from slot \d+ on"$/m],
   ['skip-slot', 3_300, /r0 +member +will crash +1\.r0/],
-])('at 80 columns, the table of %s shows whole answers and faults', async (preset, atMs, row) => {
+])('at 80 columns, the table of %s shows whole answers and faults', { tags: 'slow' }, async (preset, atMs, row) => {
   expect(await textAt(preset, atMs)).toMatch(row);
 });
 

@@ -181,7 +181,7 @@ describe.each([
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });
 
-  test('a filter shows the matching messages of the whole run', async () => {
+  test('a filter shows the matching messages of the whole run', { tags: 'slow' }, async () => {
     const { store, press, onDraw } = open();
     const isWhole = new Promise<void>((resolve) => {
       onDraw(() => {
@@ -213,7 +213,7 @@ test('a search in the past finds a message by what happened to it later, and sho
   expect(store.state.atEvent).toBe(before?.stateEvent);
 });
 
-test('a filter that was set at a past event also covers later events', async () => {
+test('a filter that was set at a past event also covers later events', { tags: 'slow' }, async () => {
   const { store, press, onDraw } = open();
   const isWhole = (): Promise<void> =>
     new Promise<void>((resolve) => {

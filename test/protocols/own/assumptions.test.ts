@@ -81,7 +81,9 @@ const greeting = (relays: boolean) => ({
   goal: (nodes: readonly { has: boolean }[]) => new Set(nodes.map(({ has }) => has)).size === 1,
 });
 
-test('without loss, a broadcast needs no resending, but a crash of its sender still cuts it short', () => {
+test('without loss, a broadcast needs no resending, but a crash of its sender still cuts it short', {
+  tags: 'slow',
+}, () => {
   const holds = (relays: boolean, nodesDownMax: number): boolean =>
     simulate({ protocol: marked({ ...tcp, nodesDownMax }, greeting(relays)), seeds: '77..88' }).verdict.holds;
   expect([holds(false, 0), holds(true, 1), holds(false, 1)]).toEqual([true, true, false]);

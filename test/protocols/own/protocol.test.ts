@@ -97,7 +97,7 @@ test('a restarted node gets its saved state, unless its disk was wiped', () => {
   expect(starts).toEqual([undefined, { start: 1 }, undefined]);
 });
 
-test('a node that sends to itself for ever does not stop virtual time', () => {
+test('a node that sends to itself for ever does not stop virtual time', { tags: 'slow' }, () => {
   const echo = () => [{ send: 'again', to: 0 }];
   const run = simulate({ protocol: { nodes: 1, create: () => ({ start: echo, message: echo }) } });
   expect(run.expectation.text).toBe('no node decided anything');

@@ -39,7 +39,7 @@ test.each<[scenario: string, present: string, absent?: string]>([
   ['a-ballot-belongs-to-one-process', 'c1, p1, a1, a2, a3 and l1 start.', 'l1 asks which acceptors'],
   ['a-ballot-belongs-to-one-process', 'A second process starts with the same id as p1.', 'p1 restarts'],
   ['a-replica-asks-others-if-the-leader-does-not-answer', 'r0 asks r1 for missed decisions.'],
-])('%s says: %s', async (scenario, present, absent) => {
+])('%s says: %s', { tags: 'slow' }, async (scenario, present, absent) => {
   const text = await printed(scenario);
   expect(text).toContain(present);
   if (absent !== undefined) expect(text).not.toContain(absent);

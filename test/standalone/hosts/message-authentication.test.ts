@@ -48,7 +48,7 @@ test('the same payload never gets the same tag, within one start or across start
   expect(sealed.every((bytes) => bytes.length === headerBytes + said.payload.length)).toBe(true);
 });
 
-test('reordered datagrams are each accepted exactly once', () => {
+test('reordered datagrams are each accepted exactly once', { tags: 'slow' }, () => {
   const [ours, theirs] = [createMessageAuthentication(key), createMessageAuthentication(key)];
   const said = { recipientIncarnationId: theirs.incarnationId, partIndex: 0, partCount: 1, payload: Buffer.alloc(0) };
   const sealed = Array.from({ length: 2_000 }, () => Buffer.concat(ours.authenticate(said)));

@@ -56,7 +56,9 @@ afterEach(() => {
 });
 
 describe('the player', () => {
-  test('shows run3 from open to decided in each of three rounds, and then rests without a timer', async () => {
+  test('shows run3 from open to decided in each of three rounds, and then rests without a timer', {
+    tags: 'slow',
+  }, async () => {
     const { follow, draw, sessions } = createPlayer();
     const run3 = follow('run3');
     const states: string[] = [];
@@ -73,7 +75,7 @@ describe('the player', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test('rests after a minute of a run that decides nothing', async () => {
+  test('rests after a minute of a run that decides nothing', { tags: 'slow' }, async () => {
     createPlayer().follow('minority');
     await pass(62);
     expect(vi.getTimerCount()).toBe(0);
@@ -109,6 +111,7 @@ describe('the player', () => {
 
 test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])(
   '%s fills the screen, labelled as simulated',
+  { tags: 'slow' },
   async (name) => {
     const { player, follow, draw } = createPlayer();
     const entry = follow(name);

@@ -8,18 +8,22 @@ import { load, momentOf, recordsOf } from './runs.js';
 const pictureAfter = async (...run: Parameters<typeof recordsOf>): Promise<string> =>
   textOf(paintedOf(factsOf(feedOf(await recordsOf(...run))), 118, 26));
 
-test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])('no card of %s has an empty row', async (preset) => {
-  const requests = preset === 'replicas' ? ([[8_000, load]] as const) : [];
-  const feed = feedOf(await recordsOf(preset, { untilMs: 11_000, requests }));
-  for (const share of [0.05, 0.3, 0.6, 1]) {
-    const { facts } = momentOf(feed, Math.ceil(share * feed.timeline.total));
-    const { rows, arrangement } = paintedOf(facts, 118, 60) ?? expect.fail('it does not fit');
-    for (const { x, y, width, height } of arrangement.cards.values())
-      for (const row of rows.slice(y, y + height)) expect(row.slice(x, x + width)).not.toMatch(/^│ +│$/);
-  }
-});
+test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])(
+  'no card of %s has an empty row',
+  { tags: 'slow' },
+  async (preset) => {
+    const requests = preset === 'replicas' ? ([[8_000, load]] as const) : [];
+    const feed = feedOf(await recordsOf(preset, { untilMs: 11_000, requests }));
+    for (const share of [0.05, 0.3, 0.6, 1]) {
+      const { facts } = momentOf(feed, Math.ceil(share * feed.timeline.total));
+      const { rows, arrangement } = paintedOf(facts, 118, 60) ?? expect.fail('it does not fit');
+      for (const { x, y, width, height } of arrangement.cards.values())
+        for (const row of rows.slice(y, y + height)) expect(row.slice(x, x + width)).not.toMatch(/^│ +│$/);
+    }
+  },
+);
 
-test('a proposer of a broadcast names its newest slot, and never follows itself', async () => {
+test('a proposer of a broadcast names its newest slot, and never follows itself', { tags: 'slow' }, async () => {
   const facts = factsOf(feedOf(await recordsOf('multicast', { untilMs: 25_000 })));
   expect(textOf(paintedOf(facts, 118, 26))).toMatch(/LEADER.*\n.*\n│ decided +slot 19 /);
   const node = facts.cluster.leader ?? expect.fail('nobody leads');
@@ -30,7 +34,7 @@ test('a proposer of a broadcast names its newest slot, and never follows itself'
 test.each([
   ['put E 5', 'put F 6', 'put G 7', 'put H 8'],
   ['put colour red', 'put drink tea', 'put 色 みどり', 'append drink s'],
-])('older slots make room for the whole values %s and %s', async (...values) => {
+])('older slots make room for the whole values %s and %s', { tags: 'slow' }, async (...values) => {
   const requests = values.map(
     (value, index) => [15_000 + 3_000 * index, { type: 'propose', value, proposer: null, client: null }] as const,
   );

@@ -60,7 +60,7 @@ test('roles that change group nothing', { tags: 'slow' }, () => {
   expect(lastPicture(raft, 160, 40)).not.toContain('FOLLOWERS');
 });
 
-test('Paxos has a client for typed values, and still shows its one decision', () => {
+test('Paxos has a client for typed values, and still shows its one decision', { tags: 'slow' }, () => {
   expect(lastPicture(paxos, 160, 40)).toMatch(/CLIENT[\s\S]*decided (?:apple|banana|cherry)/);
 });
 

@@ -23,14 +23,18 @@ test.each([
   ['multicast', 'picture', [], 'c1 c2 p1 p2 a1 a2 a3 l1 l2'],
   ['multicast', 'table', [], 'p1 p2 a1 a2 a3 c1 c2 l1 l2'],
   ['replicas', 'picture', [[100, apart]], 'c3 c4 r2 r0 r1'],
-] as const)('Down goes through %s in the order of the %s', async (preset, nodeView, requests, order) => {
-  const shown = factsOf(feedOf(await recordsOf(preset, { untilMs: 1_000, requests })));
-  const labelAfter = (...keys: readonly string[]) =>
-    nodeOf(shown, press(stateAt(120, 36, { nodeView }), shown, ...keys).state.selected)?.label;
-  const labels = order.split(' ');
-  expect(labels.map((_, count) => labelAfter('home', ...Array<string>(count).fill('down')))).toEqual(labels);
-  expect(labelAfter('end', 'up')).toBe(labels.at(-2));
-});
+] as const)(
+  'Down goes through %s in the order of the %s',
+  { tags: 'slow' },
+  async (preset, nodeView, requests, order) => {
+    const shown = factsOf(feedOf(await recordsOf(preset, { untilMs: 1_000, requests })));
+    const labelAfter = (...keys: readonly string[]) =>
+      nodeOf(shown, press(stateAt(120, 36, { nodeView }), shown, ...keys).state.selected)?.label;
+    const labels = order.split(' ');
+    expect(labels.map((_, count) => labelAfter('home', ...Array<string>(count).fill('down')))).toEqual(labels);
+    expect(labelAfter('end', 'up')).toBe(labels.at(-2));
+  },
+);
 
 test('Down goes from a node through its waiting messages to the next node, and Up goes back', () => {
   const after = (...keys: readonly string[]) => selectedText(press(start, facts, ...keys).state);

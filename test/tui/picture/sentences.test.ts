@@ -26,7 +26,7 @@ function lastRowOf(...commands: readonly string[]): string | undefined {
   return replay.ok ? rowsOf(replay.trace).at(-1) : expect.fail(replay.reason);
 }
 
-test('each step of a log whose leader dies has its reason, whole at 80 columns', async () => {
+test('each step of a log whose leader dies has its reason, whole at 80 columns', { tags: 'slow' }, async () => {
   const { store, type } = await openDashboard('replicas', 80, true);
   const rows: string[] = [];
   const step = async (count: number): Promise<void> => {

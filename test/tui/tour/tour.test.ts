@@ -149,6 +149,7 @@ describe('a step in the playground', () => {
 
 test.each(Object.entries(played).filter(([, { astray }]) => astray !== undefined))(
   '%s shows a hint after a wrong move, and undo brings its task back',
+  { tags: 'slow' },
   (name, { astray: [commands, words] = [[], /never/] }) => {
     const step = findStep(name);
     if (step === null) throw new Error(`no step ${name}`);
@@ -276,7 +277,7 @@ describe('a step on a cluster', () => {
     expect(await isDone('one-order', 'multicast-loss', say('hello', 20_000))).toBe(true);
   });
 
-  test('no-op requires that the user views the slots after the hole is filled', async () => {
+  test('no-op requires that the user views the slots after the hole is filled', { tags: 'slow' }, async () => {
     const step = findStep('no-op');
     const early = factsOf(await feedAt('skip-slot', 100));
     const late = factsOf(await feedAt('skip-slot', 40_000));

@@ -43,7 +43,7 @@ const textOf = ({ label, text }: EventLogLine): string => `${label} ${text}`.tri
 test.each([
   ['replicas', ['submits', 'proposes', 'accepts', 'does not get the accept', 'decides', 'answers', 'gets an answer']],
   ['multicast', ['submits', 'proposes', 'accepts', 'does not get the accept', 'decides', 'prints', 'learns that']],
-])('in %s, the cut end of a value that is not ASCII finds its whole way', async (name, stations) => {
+])('in %s, the cut end of a value that is not ASCII finds its whole way', { tags: 'slow' }, async (name, stations) => {
   const deaf = (await presetNamed(name)).configuration.log?.members.at(-1) ?? null;
   const records = await run(
     name,

@@ -2,6 +2,7 @@
  * Random users of the five presets read the log. What it must tell is worked out from the raw records, and compared
  * with what a reader finds in the lines and on their pages.
  */
+// @module-tag slow
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

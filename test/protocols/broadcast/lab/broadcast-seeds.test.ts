@@ -77,7 +77,7 @@ describe('broken learners are caught', () => {
     ]);
   });
 
-  test('both learners omit values', () => {
+  test('both learners omit values', { tags: 'slow' }, () => {
     const { outcome } = outcomeOf(printing((lines) => lines.slice(1)));
     expect(outcome.state).toBe('failed');
   });

@@ -31,7 +31,7 @@ test.each([
   ['why', recording],
   ['lecture', lecture],
   ...['text', 'svg', 'mermaid', 'shiviz'].map((format) => ['export', recording, '--as', format]),
-])('%s %#', async (...words) => {
+])('%s %#', { tags: 'slow' }, async (...words) => {
   const { code, stdout } = await runHere(...words);
   expect([code, stdout.includes('Café'), stdout.includes('Ã')]).toEqual([0, true, false]);
 });

@@ -38,7 +38,7 @@ const profile: SingleDecreeFaultProfile = {
   ],
 };
 
-test('a value that is chosen late is learned, even after earlier queries found no decision', () => {
+test('a value that is chosen late is learned, even after earlier queries found no decision', { tags: 'slow' }, () => {
   const ignorant: number[] = [];
   for (let seed = 1; seed <= 60; seed++) {
     const { mustFinish, unfinishedWork } = runSingleDecreeSchedule({

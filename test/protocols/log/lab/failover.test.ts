@@ -44,11 +44,15 @@ function failoversMs(idleMs: number, machines: CreateMachine): readonly number[]
   return times.sort((a, b) => a - b);
 }
 
-test.each([0, 300])('a leader that is killed %i ms after a write is replaced within one timeout', (idleMs) => {
-  const times = failoversMs(idleMs, createMachine);
-  expect(times[times.length >> 1]).toBeLessThanOrEqual(700);
-  expect(times.at(-1)).toBeLessThanOrEqual(850);
-});
+test.each([0, 300])(
+  'a leader that is killed %i ms after a write is replaced within one timeout',
+  { tags: 'slow' },
+  (idleMs) => {
+    const times = failoversMs(idleMs, createMachine);
+    expect(times[times.length >> 1]).toBeLessThanOrEqual(700);
+    expect(times.at(-1)).toBeLessThanOrEqual(850);
+  },
+);
 
 test('a command that the new leader adopts is answered in time, and seldom gets a second slot', () => {
   const slotCounts = seeds.map((seed) => {

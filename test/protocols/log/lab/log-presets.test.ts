@@ -93,7 +93,7 @@ describe('membership changes', () => {
       ?.effect.configuration.members.map(({ node }) => node) ?? [];
   const beginOfLast = (show: Show): number => effectsOf(show, 'configured').at(-1)?.effect.configuration.from ?? 0;
 
-  test('join: the joining node becomes a member and applies later slots', async () => {
+  test('join: the joining node becomes a member and applies later slots', { tags: 'slow' }, async () => {
     for (const show of await shows('join')) {
       expect(membersAtEnd(show)).toEqual([0, 1, 2, 3]);
       expect(appliedAt(show, 3)).toBeGreaterThan(beginOfLast(show));
@@ -132,7 +132,7 @@ describe('leaders', () => {
   });
 });
 
-test('simulation: each key gets the expected eleven answers, ending with 77', async () => {
+test('simulation: each key gets the expected eleven answers, ending with 77', { tags: 'slow' }, async () => {
   for (const show of await shows('simulation')) {
     const keys = new Map(
       effectsOf(show, 'invoke').map(({ effect }) => [effect.sequence, effect.operation.split(' ')[1]]),

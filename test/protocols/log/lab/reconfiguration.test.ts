@@ -151,7 +151,9 @@ const lose = ({ world }: Cluster, types: readonly PaxosMessageType[], to: number
   world.setFaults(types.length === 0 ? [] : [rule], []);
 };
 
-test('a node that became a member before it received a join-reply votes as soon as it receives one', () => {
+test('a node that became a member before it received a join-reply votes as soon as it receives one', {
+  tags: 'slow',
+}, () => {
   for (let seed = 1; seed <= 2 * draws; seed++) {
     const random = seededRandom(seed);
     const events: ClusterOptions['events'] = [{ atMs: 0, action: { type: 'kill', node: nodeId(4) } }];
@@ -211,26 +213,30 @@ test.each(seeds)('two changes at once are both carried out, the second on top of
   expectConverged(cluster, [1, 2, 3, 4, 5]);
 });
 
-test.each(seeds)('a wiped member returns as a joining node, and gets an unused member id (seed %i)', (seed) => {
-  const lanes = appends(2, 60);
-  const cluster = startCluster({ lanes: [lanes], seed });
-  const { world, opinion } = cluster;
-  runToAnswers(cluster, 20);
-  world.act({ type: 'restart', node: nodeId(1), wipe: true });
-  pass(cluster, 1500);
-  expect(ask(cluster, 'members add 1')).toBe(
-    'not done: node 1 is a member with another disk; remove it in the same command',
-  );
-  expect(ask(cluster, 'members remove 1 add 1')).toMatch(/^members 2, 3, 1 from/);
-  expect(newest(cluster)?.members.map(({ seat }) => seat)).toEqual([2, 3, 101]);
-  runToAnswers(cluster, 122);
-  world.runUntil(() => inForce(cluster), { atMs: world.nowMs() + 20_000, events: 1_000_000 });
-  expectConverged(cluster, [1, 2, 3]);
-  world.act({ type: 'kill', node: nodeId(2) });
-  expectAllThere(cluster, lanes);
-  expectConverged(cluster, [1, 3]);
-  expect(opinion.configurations.size).toBe(2);
-});
+test.each(seeds)(
+  'a wiped member returns as a joining node, and gets an unused member id (seed %i)',
+  { tags: 'slow' },
+  (seed) => {
+    const lanes = appends(2, 60);
+    const cluster = startCluster({ lanes: [lanes], seed });
+    const { world, opinion } = cluster;
+    runToAnswers(cluster, 20);
+    world.act({ type: 'restart', node: nodeId(1), wipe: true });
+    pass(cluster, 1500);
+    expect(ask(cluster, 'members add 1')).toBe(
+      'not done: node 1 is a member with another disk; remove it in the same command',
+    );
+    expect(ask(cluster, 'members remove 1 add 1')).toMatch(/^members 2, 3, 1 from/);
+    expect(newest(cluster)?.members.map(({ seat }) => seat)).toEqual([2, 3, 101]);
+    runToAnswers(cluster, 122);
+    world.runUntil(() => inForce(cluster), { atMs: world.nowMs() + 20_000, events: 1_000_000 });
+    expectConverged(cluster, [1, 2, 3]);
+    world.act({ type: 'kill', node: nodeId(2) });
+    expectAllThere(cluster, lanes);
+    expectConverged(cluster, [1, 3]);
+    expect(opinion.configurations.size).toBe(2);
+  },
+);
 
 test.each(seeds)('{1,2,3} becomes {3,4,5}, and then 1 and 2 may be switched off (seed %i)', (seed) => {
   const lanes = appends(2, 60);
@@ -329,26 +335,31 @@ test.each(seeds)('quorums 1+3: one promise elects, and nothing is decided until 
   expectConverged(cluster, [1, 2, 3]);
 });
 
-test.each(seeds)('a node that is added while it is down installs a snapshot, and then votes (seed %i)', (seed) => {
-  const lanes = appends(2, 80);
-  const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)], snapshotEvery: 10 }, seed });
-  const { world, opinion } = cluster;
-  pass(cluster, 300);
-  world.act({ type: 'kill', node: nodeId(4) });
-  runToAnswers(cluster, 60);
-  expect(ask(cluster, 'members add 4 remove 2')).toMatch(/^members 1, 3, 4 from/);
-  runToAnswers(cluster, 100);
-  world.act({ type: 'restart', node: nodeId(4), wipe: false });
-  pass(cluster, 1000);
-  world.act({ type: 'kill', node: nodeId(1) });
-  runToAnswers(cluster, 161);
-  expectAllThere(cluster, lanes);
-  expectConverged(cluster, [3, 4]);
-  expect(opinion.snapshots.some(({ node, installed }) => node === 4 && installed)).toBe(true);
-});
+test.each(seeds)(
+  'a node that is added while it is down installs a snapshot, and then votes (seed %i)',
+  { tags: 'slow' },
+  (seed) => {
+    const lanes = appends(2, 80);
+    const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)], snapshotEvery: 10 }, seed });
+    const { world, opinion } = cluster;
+    pass(cluster, 300);
+    world.act({ type: 'kill', node: nodeId(4) });
+    runToAnswers(cluster, 60);
+    expect(ask(cluster, 'members add 4 remove 2')).toMatch(/^members 1, 3, 4 from/);
+    runToAnswers(cluster, 100);
+    world.act({ type: 'restart', node: nodeId(4), wipe: false });
+    pass(cluster, 1000);
+    world.act({ type: 'kill', node: nodeId(1) });
+    runToAnswers(cluster, 161);
+    expectAllThere(cluster, lanes);
+    expectConverged(cluster, [3, 4]);
+    expect(opinion.snapshots.some(({ node, installed }) => node === 4 && installed)).toBe(true);
+  },
+);
 
 test.each(seeds)(
   'with memory for storage each restart is a wipe, and each member can be replaced (seed %i)',
+  { tags: 'slow' },
   (seed) => {
     const lanes = appends(2, 80);
     const cluster = startCluster({ lanes: [lanes], storage: 'memory', pauseMs: 20, seed });

@@ -55,7 +55,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['../gallery/never-asks-itself', 'counts only once. Repeated lines are left out.', 'only once. Amy does not know'],
 ];
 
-test.for(rows)('%s says "%s"', ([scenario, present, absent]) => {
+test.for(rows)('%s says "%s"', { tags: 'slow' }, ([scenario, present, absent]) => {
   const text = playedToEnd(scenario)
     .playedCommands.flatMap(({ explanation }) => explanation)
     .join(' ');

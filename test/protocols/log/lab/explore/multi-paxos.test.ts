@@ -71,7 +71,7 @@ describe('each step of a random run of the log is a step of the model', () => {
     },
   );
 
-  test('also under load, when the messages of several steps are joined', () => {
+  test('also under load, when the messages of several steps are joined', { tags: 'slow' }, () => {
     for (let seed = 1; seed <= seeds; seed++) {
       const { stray, taken } = follow('adopts-lowest-pvalue', [], seed, 1);
       expect({ seed, stray }).toEqual({ seed, stray: null });
