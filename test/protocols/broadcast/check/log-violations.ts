@@ -179,6 +179,16 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
+    rule: 'two configurations with one number are each used by a quorum',
+    levels: both,
+    text: 'Two different lists are in use under this number, and only one includes a3',
+    breaks: (script) => {
+      const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
+      script.founds({ ...founded, members }, [a1, a2]);
+    },
+  },
+  {
+    property: 'membership',
     rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
     text:

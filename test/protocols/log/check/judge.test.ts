@@ -217,6 +217,20 @@ const cases: readonly Case[] = [
   },
   {
     property: 'snapshot-keeps-slots',
+    rule: 'a snapshot covers slots that were not applied',
+    levels: both,
+    text: 'r0 takes a snapshot of the slots below 5, although r0 has applied only the slots below 1',
+    breaks: (script) => script.acts(r0, { type: 'snapshot', decree: slot(5), history: 1, digest: 1, installed: false }),
+  },
+  {
+    property: 'total-order',
+    rule: 'an installed snapshot undoes an applied slot',
+    levels: both,
+    text: 'r0 installs a snapshot of the slots below 0, although r0 has already applied all slots below 1',
+    breaks: (script) => script.acts(r0, { type: 'snapshot', decree: slot(0), history: 1, digest: 1, installed: true }),
+  },
+  {
+    property: 'snapshot-keeps-slots',
     rule: 'a slot that no snapshot covers is compacted',
     levels: ['steps'],
     breaks: (script) => script.acts(r0, { type: 'compacted', decree: slot(1) }),
