@@ -84,6 +84,8 @@ test.each([
   ['2 shift-tab', /\[Nodes\]/],
   ['tab tab', /\[3 Messages\]/],
   ['3 o down', /\[Nodes\].*only r1/],
+  ['2', /summary; o, f show more/],
+  ['2 f p u t enter F', /filter: put .*paused/],
   ['4 o', /Log of r0/],
   ['o 0', /\[0 Cluster\]/],
   ['o 0 down o', /Log of r1/],

@@ -75,6 +75,9 @@ export function listSettingsOf(
   return { filter: filterOf(state, list), isTyping, search: state[list].search, onlyNode, level: eventLog.level };
 }
 
+/** The room for all tabs, a filter, and the note that the list is paused. */
+const twoSettingsWidthMin = 78;
+
 /**
  * Returns exactly `rows` rows of exactly `width` columns. The first row is the title. With `tabs`, that row is the
  * upper edge of a frame, and two columns wider; `closeFrame` adds the other edges.
@@ -101,11 +104,19 @@ export function listPaneRows(options: {
     ...headRows,
     ...(lines.length > 0 ? lines : reasonLines.map((text) => dim(alignLeft(` ${text}`, width)))),
   ];
+  // What the user has set matters more than the names of the other lists.
+  const isCrowded = width < twoSettingsWidthMin && parts.filter(({ paint }) => paint !== dim).length > 1;
   const blank = ' '.repeat(width);
   return [
     tabs === undefined
       ? titleRow({ name, focused: isFocused, parts, rightText: countText, width, glyphs })
-      : frameTop({ tabs, isFocused, parts, rightText: countText, width: width + 2 }),
+      : frameTop({
+          tabs: isCrowded ? tabs.filter(({ isShown }) => isShown) : tabs,
+          isFocused,
+          parts,
+          rightText: countText,
+          width: width + 2,
+        }),
     ...Array.from({ length: rows - 1 }, (_, row) => shown[row] ?? blank),
   ];
 }
@@ -125,6 +136,7 @@ export function listTitleParts(
   const { notes = [], hint = '', followKey = 'F' } = own;
   const progress = olderItems?.progress ?? null;
   const parts: readonly (TitlePart | null)[] = [
+    filter === '' ? null : { text: `filter: ${filter}`, paint: accent },
     newerCount === null
       ? null
       : { text: `paused, ${formatThousands(newerCount)} newer (${followKey} follows)`, paint: warn },
@@ -136,7 +148,6 @@ export function listTitleParts(
           paint: accent,
         },
     ...notes,
-    filter === '' ? null : { text: `filter: ${filter}`, paint: accent },
     progress === null ? null : { text: `searching older ${itemNoun}s: ${Math.floor(100 * progress)} %`, paint: warn },
     search === '' ? null : { text: `search: ${search} (n, N)`, paint: accent },
     hint === '' ? null : { text: hint, paint: dim },
