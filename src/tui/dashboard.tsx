@@ -37,6 +37,8 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
   const screen = new Screen(process.stdout, process.stderr, options.asciiBorders);
   const parts = createDashboard(options, screen);
   const { store, runner, ended, fail, finish } = parts;
+  // This turns the terminal's echo off. A key that is echoed onto the first frame would stay there.
+  const stopKeys = listenToKeys(process.stdin, (presses) => store.handleKeyPresses(presses));
   const ink = render(
     <ErrorBoundary onError={fail}>
       <Root store={store} canvas={parts.canvas} glyphs={parts.glyphs} player={parts.player} />
@@ -49,7 +51,6 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
     onSignal: (code) => finish(code, null),
     onError: fail,
   });
-  const stopKeys = listenToKeys(process.stdin, (presses) => store.handleKeyPresses(presses));
   if (chosenBackground(process.env) === null) {
     screen.askBackground(process.stdin, (background) => {
       setBackground(background);
