@@ -4,7 +4,7 @@ import { type Effect, type Input, type SendEffect, unreachable } from '../../../
 import { type MemberConfiguration, nodeOfMemberId, nodesOfMemberIds } from '../../../paxos/members.js';
 import type { Pvalue } from '../../../paxos/message.js';
 import type { ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../../schema/trace.js';
-import { formatDigest, formatSlots } from '../../../views/words/log-words.js';
+import { formatDigest, formatSlots, slotWords } from '../../../views/words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../../../views/words/message-words.js';
 import {
   memberChangeBlockedText,
@@ -192,7 +192,9 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const { first, values } = input.message;
       const value = staged(summaryOf({ values: values.join(''), isBytes: logTracker.isBytes }), 'voted');
       const fresh = values.filter((_, index) => logTracker.isFirstMention(`${node} ${key} ${first + index}`));
-      return fresh.length === 0 ? resent : info(phrase`rejects ${value} in ${why}`);
+      return fresh.length === 0
+        ? resent
+        : info(phrase`rejects ${value} for ${slotWords(first, values.length)} in ${why}`);
     }
     case 'client-request':
     case 'read':
