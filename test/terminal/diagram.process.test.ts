@@ -31,7 +31,7 @@ test('5 draws a live run, and keys lead from a row to its event, its explanation
   terminal.press('\u001b');
   await terminal.until(/\[5 Diagram\]/);
   terminal.press('5');
-  await terminal.until(/\[2 Log\]/);
+  await terminal.until(/\[0 Cluster\]/);
   terminal.press('q');
   expect(await terminal.exited).toBe(0);
   expectRestored(terminal);

@@ -62,7 +62,7 @@ async function settle(terminal: Terminal, seed: number): Promise<void> {
   await terminal.until(new RegExp(`^ : settled${seed} *$`, 'm'));
   terminal.press('\u0015\r');
   await terminal.until(panes);
-  await terminal.until(/^│ {2}node role .* decided +│$|^│.* ACCEPTORS .*│$|^╭.*\[5 Diagram\]/m);
+  await terminal.until(/^│ {2}node role .* decided +│$|^│.* ACCEPTORS .*│$|^╭.*\[5 Diagram\]|^╭─.Nodes/m);
 }
 
 async function redraw(terminal: Terminal): Promise<void> {

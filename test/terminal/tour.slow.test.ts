@@ -17,7 +17,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   duel: ['jjjj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
   'one-dies': [/Z go/, 'jjjj', /X kill a1/, 'X', /a1 (?:\S+ )?killed/, 'Z'],
   'two-die': [/Z go/, 'jjjjX', /a1 (?:\S+ )?killed/, 'jX', /a2 (?:\S+ )?killed/, 'Z'],
-  'no-op': [/Z go/, 'Z', /r[12] (?:\S+ )*LEADER/, '4', /^│ +0 .*no-op/m, 'g'],
+  'no-op': [/Z go/, 'Z', /r[12] (?:\S+ )*LEADER/, '4', /││ +0 .*no-op/, 'g'],
   'new-leader': [/Z go/, 'X', /r0 (?:\S+ )*killed/, 'Z'],
   'new-seat': [
     /Z go/,

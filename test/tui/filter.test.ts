@@ -18,7 +18,7 @@ test.each([
 const feed = await feedAt('replicas', 15_000);
 
 test.each([
-  ['2', 'learns'],
+  ['2', 'decides'],
   ['3', 'heartbeat'],
   ['4', 'append'],
   ['5', 'heartbeat'],
