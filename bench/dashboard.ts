@@ -75,14 +75,22 @@ async function compare(): Promise<void> {
   if (other === null) print('For the ratios, name another built checkout: npm run bench -- dashboard CHECKOUT');
 }
 
-/** Compares the keys of a filter, each of which searches the list again, with other keys in the same long run. */
+/**
+ * Compares the keys of a filter, each of which searches the list again, with other keys in one long run under load.
+ * The run is simulated: at full pace, real workers would leave the dashboard minutes behind.
+ */
 async function reportFilter(): Promise<void> {
-  const args = [mainOf(root), 'replicas', '--seed', '1', '--pace', 'full', '--set', 'trace=steps'];
+  const args = [mainOf(root), 'replicas', '--seed', '1', '--pace', 'full', '--sim'];
   const terminal = openTerminal(root, args, { cols: 120, rows: 36 });
   await terminal.answerTo('', 'LEADER');
-  await terminal.answerTo('bs', ' event ');
-  while (Number(/event \d+ of (\d+)/.exec(terminal.screen())?.[1] ?? 0) < longRunEvents) await sleep(500);
-  terminal.press('Eb');
+  terminal.press('b');
+  for (let events = 0; events < longRunEvents; ) {
+    await sleep(settleMs);
+    await terminal.answerTo('s', 's: resume');
+    events = Number(/event \d+ of (\d+)/.exec(terminal.screen())?.[1] ?? 0);
+    terminal.press('s');
+  }
+  await terminal.answerTo(':pace normal\r', '20x slow motion');
   await sleep(settleMs);
   const otherMs = await terminal.keyLatenciesMs(keysPerRun);
   print(`from a key to the redraw, after ${longRunEvents.toLocaleString('en')} events`);
