@@ -61,8 +61,16 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
  * Whether the message's text, such as "a3 -> p0 promise 1.p0 delivered", contains `words`. Recordings use other names
  * for some message types, and those names match too.
  */
-export const messageHasWords = (message: MessageView, words: string, facts: RunFacts): boolean =>
-  `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase().includes(words);
+export function messageHasWords(message: MessageView, words: string, facts: RunFacts): boolean {
+  const known = searchedTexts.get(message);
+  if (known?.state === message.state) return known.text.includes(words);
+  const text = `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase();
+  searchedTexts.set(message, { state: message.state, text });
+  return text.includes(words);
+}
+
+/** Each key of a filter searches all messages again. Of a message's text, only its state can change. */
+const searchedTexts = new WeakMap<MessageView, { readonly state: MessageView['state']; readonly text: string }>();
 
 /** Paints the messages with their delivery states. If a past event is shown, its message is highlighted. */
 export function paintMessages(options: WindowPaneOptions<MessageView>): readonly string[] {
