@@ -100,7 +100,7 @@ function file(name: string, text: string): string {
 describe('a preset with a quirk', () => {
   test('runs broken workers, reports the violation, and exits with code 1', async () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
-    const { code, stdout, stderr } = await runHere(wrong, '--headless');
+    const { code, stdout, stderr } = await run(wrong, '--headless');
     expect(stdout).toContain(
       'safe-at: p0 proposes x in ballot 1.p0. This is unsafe, because p0 does not have a quorum of promises',
     );
