@@ -307,7 +307,7 @@ General options that also apply:
           search, why it ended, the number of states visited, and any violation.
   --record <file>  with a file: the same as --out
 
-What is explored for a file (see docs/own-protocol.md):
+What is explored for a file (see docs/protocol-reference.md):
   - Messages may arrive in any order, twice or never, unless the file assumes
     otherwise. Agreement, the invariants and the model's answers are checked.
   - The bounds on timeouts and crashes rise by themselves, the cheap ones first.
