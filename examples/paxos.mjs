@@ -1,11 +1,13 @@
 // @ts-check
 /**
  * Paxos for one value, after Lamport's "Paxos Made Simple". Each of three nodes is proposer, acceptor and learner, and
- * wants a different fruit.
+ * wants a different fruit. The proposer of a ballot is its distinguished learner: it counts the votes, and tells the
+ * others what is chosen.
  *
- *   npx paxos-tui ./paxos.mjs                          real processes, in the dashboard
- *   npx paxos-tui sim ./paxos.mjs                      one simulated run, step by step
- *   npx paxos-tui sim ./paxos.mjs --seeds 1..1000      a search for bugs
+ *   npx paxos-tui ./paxos.mjs                                real processes, in the dashboard
+ *   npx paxos-tui sim ./paxos.mjs                            one simulated run, step by step
+ *   npx paxos-tui sim ./paxos.mjs --seeds 1..1000            a search for bugs
+ *   npx paxos-tui explore ./paxos.mjs --timers 2 --crash 0   every run with two ballots
  *
  * In the dashboard, `p` asks for a value of your own, and is answered with the one that is chosen.
  *
@@ -17,7 +19,7 @@
  * @typedef {{ ballot: number, promised: number, accepted: Proposal | null }} Disk
  * @typedef {{ type: 'prepare', ballot: number }} Prepare
  * @typedef {{ type: 'promise', ballot: number, accepted: Proposal | null }} Promised
- * @typedef {{ type: 'accept' | 'accepted', ballot: number, value: string }} Vote
+ * @typedef {{ type: 'accept' | 'accepted' | 'chosen', ballot: number, value: string }} Vote
  * @typedef {{ type: 'refused', promised: number }} Refused
  */
 
@@ -26,7 +28,7 @@ const fruits = ['apple', 'banana', 'cherry'];
 class Paxos {
   /** @type {Map<number, Proposal | null> | null} In phase 1: who has promised, and what each had accepted by then. */
   promises = null;
-  /** @type {Map<number, Set<number>>} For each ballot, the acceptors that have accepted it. */
+  /** @type {Map<number, Set<number>>} For each of our ballots, the acceptors that have accepted it. */
   votes = new Map();
   /** @type {Proposal | null} */
   chosen = null;
@@ -89,9 +91,11 @@ class Paxos {
       case 'promise':
         return this.onPromise(from, message);
       case 'accept':
-        return message.ballot < this.promised ? this.refuse(from) : this.onAccept(message);
+        return message.ballot < this.promised ? this.refuse(from) : this.onAccept(from, message);
       case 'accepted':
         return this.onAccepted(from, message);
+      case 'chosen':
+        return this.learn(message);
       case 'refused':
         this.rival = Math.max(this.rival, message.promised);
         return [];
@@ -119,19 +123,28 @@ class Paxos {
     return [{ send: { type: 'accept', ballot, value: highest?.value ?? this.fruit }, to: this.nodes }];
   }
 
-  /** Phase 2b: accept, and tell all learners. @param {Vote} accept */
-  onAccept({ ballot, value }) {
+  /** Phase 2b: accept, and tell the distinguished learner. @param {number} from @param {Vote} accept */
+  onAccept(from, { ballot, value }) {
     this.promised = ballot;
     this.accepted = { ballot, value };
-    return [this.save(), { send: { type: 'accepted', ballot, value }, to: this.nodes }];
+    return [this.save(), { send: { type: 'accepted', ballot, value }, to: from }];
   }
 
   /** A value is chosen once a quorum has accepted it at one ballot. @param {number} from @param {Vote} accepted */
   onAccepted(from, { ballot, value }) {
+    if (this.chosen !== null) return [];
     const voters = (this.votes.get(ballot) ?? new Set()).add(from);
     this.votes.set(ballot, voters);
-    if (voters.size < this.quorum || this.chosen !== null) return [];
+    if (voters.size < this.quorum) return [];
+    const others = this.nodes.filter((node) => node !== this.id);
+    return [...this.learn({ ballot, value }), { send: { type: 'chosen', ballot, value }, to: others }];
+  }
+
+  /** A node that misses the news keeps proposing, and so learns the same value. @param {Proposal} proposal */
+  learn({ ballot, value }) {
+    if (this.chosen !== null) return [];
     this.chosen = { ballot, value };
+    this.votes.clear();
     return [{ decide: value }];
   }
 }

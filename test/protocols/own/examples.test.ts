@@ -10,6 +10,7 @@ import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
 import { runHere } from '../../cli/run-here.js';
+import allLearn from './paxos-all-learn.mjs';
 
 function changedRaft(right: string, wrong: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
@@ -21,6 +22,7 @@ function changedRaft(right: string, wrong: string): string {
 
 test.each<[string, Protocol]>([
   ['Paxos', paxos],
+  ['Paxos in which all nodes count the votes', allLearn],
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
 ])('%s is safe, and reaches its goal after faults that end', { tags: 'slow' }, (_name, protocol) => {

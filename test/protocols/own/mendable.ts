@@ -1,6 +1,6 @@
 /** Wrong protocols, each with its right version. */
-import paxos from '../../../examples/paxos.mjs';
 import type { Protocol, ProtocolEffect } from '../../../src/library/paxos-tui.js';
+import paxos from './paxos-all-learn.mjs';
 
 type Mendable = (isMended: boolean) => Protocol;
 type LockMessage = { readonly type: 'request' | 'ok'; readonly at: number };
