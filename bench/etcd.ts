@@ -1,4 +1,4 @@
-/** Three members of etcd on loopback, with default timeouts, for comparing failovers. */
+/** Three members of etcd on loopback, with default timeouts, for comparison. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Store } from './standalone-replicas.js';
 
 export type FailoverCluster = {
   /** Resolves once a write is answered, and retries until then. */
@@ -25,7 +26,7 @@ const patienceMs = 30_000;
 export const etcdVersion = (): string | null =>
   /Version: (\S+)/.exec(spawnSync('etcd', ['--version'], { encoding: 'utf8' }).stdout ?? '')?.[1] ?? null;
 
-export async function startEtcd(): Promise<FailoverCluster> {
+export async function startEtcd(): Promise<FailoverCluster & Store> {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-etcd-'));
   const urls = await freeUrls(6);
   const members = [0, 1, 2].map(
@@ -46,10 +47,22 @@ export async function startEtcd(): Promise<FailoverCluster> {
     if (child?.kill('SIGKILL') === true) await once(child, 'exit');
   };
   await Promise.all(members.map(start));
+  const leads = ({ header, leader }: Status): boolean => header.member_id === leader;
+  const firstLeader = await askUntil(members, 'maintenance/status', {}, leads);
   return {
+    put: (key, value) => askPatiently(firstLeader, 'kv/put', { key: btoa(key), value: btoa(value) }, 'header'),
+    async killFollower() {
+      const follower = members.find((member) => member !== firstLeader) ?? firstLeader;
+      await kill(follower);
+      return {
+        async restartAndAwait(key) {
+          await start(follower);
+          await askPatiently(follower, 'kv/range', { key: btoa(key), serializable: true }, 'kvs');
+        },
+      };
+    },
     write: () => askUntil([...running.keys()], 'kv/put', { key: btoa('a'), value: btoa('1') }, () => true),
     async findLeader() {
-      const leads = ({ header, leader }: Status): boolean => header.member_id === leader;
       const leader = await askUntil(members, 'maintenance/status', {}, leads);
       return { kill: () => kill(leader), restart: () => start(leader) };
     },
@@ -99,6 +112,17 @@ async function askUntil<Reply>(
     throw new Error(`etcd has not answered ${path} within ${patienceMs / 1000} s`);
   } finally {
     for (const abort of aborts) abort.abort();
+  }
+}
+
+/** Asks one member, one request at a time, until its reply has this field. */
+async function askPatiently({ clientUrl }: Member, path: string, body: object, field: string): Promise<void> {
+  for (;;) {
+    const reply = await fetch(`${clientUrl}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) })
+      .then((response) => response.json() as Promise<object>)
+      .catch(() => ({}));
+    if (field in reply) return;
+    await delay(250);
   }
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pushAll } from '../src/collections/long-lists.js';
 import { createJudge, type Judge } from '../src/checker/judge.js';
 import { type OwnedClusterSession, startCluster } from '../src/cluster/live-session.js';
+import { noFault } from '../src/faults/settings.js';
 import { type NodeId, nodeId } from '../src/paxos/ballot.js';
 import type { LogSettings } from '../src/paxos/settings/log-settings.js';
 import { loadPreset } from '../src/preset/load.js';
@@ -40,11 +41,13 @@ export async function startLoaded(
     storage,
     clients,
     slots = slotsOf(storage),
+    lossRatio = 0,
   }: {
     readonly storage: Preset['storage'];
     readonly clients: number;
     /** The settings that `--set batch=`, `--set window=` and `--set snapshot-every=` change in a preset. */
     readonly slots?: Bounds;
+    readonly lossRatio?: number;
   },
 ): Promise<LoadedCluster> {
   const loaded = await loadPreset('replicas', {
@@ -66,6 +69,10 @@ export async function startLoaded(
     }
   });
   await ready;
+  if (lossRatio > 0) {
+    const answer = await cluster.request({ type: 'faults', rules: [{ ...noFault, lossRatio }], groups: [] });
+    if (!answer.ok) throw new Error(answer.reason);
+  }
   const load = async (outstanding: number | null): Promise<void> => {
     const workload =
       outstanding === null
