@@ -208,7 +208,7 @@ function createProgram(version: string): Command {
       ).choices(paceNames),
     )
     .option('--sim', 'simulate the cluster instead of starting real processes')
-    .option('--paused', 'start with the cluster paused: Right takes a step, and Z lets it go on')
+    .option('--paused', 'start with the cluster paused: Right takes a step, and Z resumes')
     .option(
       '--app <app>',
       `app that the replicas run: ${appNames.join(', ')}, or a file with your own state machine`,

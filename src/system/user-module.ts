@@ -65,7 +65,7 @@ async function importModule(file: string, print: Print): Promise<UserModule> {
     const exports = load.exportsOf(await withinLimit(importAnew(load.path, load.read)));
     const stale = changed.find((each) => !load.hooked.has(each.path) && runnableOf(each).format === 'module');
     if (stale !== undefined)
-      throw new Error(`require() cannot load ${basename(stale.path)} anew; use "import", or start paxos-tui again`);
+      throw new Error(`require() cannot load ${basename(stale.path)} again; use "import", or start paxos-tui again`);
     return load.finish(exports);
   } catch (error) {
     throw new Error(loadProblemText(error, file, load.files()), { cause: error });

@@ -95,7 +95,7 @@ export const symbolHelp: readonly HelpLine[] = [
     keys: 'backing off',
     text: "the proposer's ballot was pre-empted, so it waits a random time before it tries again",
   },
-  { keys: 'PAUSED', text: 'all timers and messages of the cluster wait. Right takes a step, and Z lets it go on' },
+  { keys: 'PAUSED', text: 'all timers and messages of the cluster wait. Right takes a step, and Z resumes' },
   { keys: 'pace', text: 'the speed of the run; + and - change it' },
   { keys: 'seed', text: 'the number that fixes all random choices: a simulation with the same seed runs the same way' },
   { keys: 'time', text: 'minutes and seconds since the start of the run, without its pauses' },

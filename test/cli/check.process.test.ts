@@ -81,7 +81,7 @@ describe('a recording', () => {
       ),
     );
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the same results\n\nsafety/);
+    expect(stdout).toMatch(/\n\nreplay: paxos-tui replayed \d+ recorded steps, and got the same results\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 

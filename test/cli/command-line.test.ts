@@ -147,7 +147,10 @@ test.each<readonly [words: string, sentence: string]>([
       'To see an example of the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
-  ['explore run2', 'run2: expected a protocol file such as ./my-protocol.mjs; to explore our Paxos, leave it out'],
+  [
+    'explore run2',
+    'run2: expected a protocol file such as ./my-protocol.mjs; to explore the built-in Paxos, leave it out',
+  ],
   ['explore --timers 10', '--timers 10: expected a whole number from 0 to 9; see --help'],
   [
     'explore --timers a=1',

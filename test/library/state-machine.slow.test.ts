@@ -35,7 +35,7 @@ test('replicas run a state machine from --app, and the recording can be checked 
   expect(without).toMatchObject({ code: 0, stdout: expect.stringMatching(/^unchecked executed-once/m) });
   const withCode = await run('check', recording, '--app', counter);
   expect(withCode).toMatchObject({ code: 0, stdout: expect.stringMatching(/^holds +executed-once/m) });
-  expect(withCode.stdout).toMatch(/paxos-tui ran \S+ recorded steps again, and got the same results/);
+  expect(withCode.stdout).toMatch(/paxos-tui replayed \S+ recorded steps, and got the same results/);
 });
 
 test('a state machine that reads the clock is caught, in real processes and in sim --seeds', async () => {

@@ -70,7 +70,10 @@ function keyTables(groups: readonly string[]): string {
     const bindings = keyBindings.filter(({ heading, label }) => heading === group && label !== null);
     const rows = [...new Set(bindings.map(({ label }) => label ?? ''))].map((meaning) => {
       const keys = new Set(bindings.flatMap(({ keys, label }) => (label === meaning ? keys : [])));
-      return [[...keys].map((key) => `\`${key}\``).join(' '), meaning.replaceAll('\n', ' ')] as const;
+      return [
+        [...keys].map((key) => `\`${key}\``).join(' '),
+        meaning.replaceAll('\n', ' ').replaceAll('|', '\\|'),
+      ] as const;
     });
     return `### ${group}\n\n${table('key', 'what it does', rows)}`;
   });

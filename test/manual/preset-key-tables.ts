@@ -44,7 +44,8 @@ const joinedRow = (rows: readonly string[], meaning: string): string[] =>
 /** Most keys of a timed fault are commands, which faults.md explains. */
 function withCommandsJoined(rows: readonly string[]): readonly string[] {
   const commands = rows.filter((row) => /^`faults\[\]\.(?!(?:at|do|start|wipe|node)`)/.test(keyOf(row)));
-  const meaning = 'The [command](faults.md#in-a-preset) of this name. The value is the rest of the command.';
+  const meaning =
+    'The [command](faults.md#in-a-preset) of this name, as a shorthand for "do". The value holds its arguments.';
   return rows.flatMap((row) =>
     row === commands[0] ? joinedRow(commands, meaning) : commands.includes(row) ? [] : row,
   );

@@ -1,4 +1,4 @@
-/** `FILE --steps RECORDING`: the arrows walk through the steps, a change leaves them, and S takes them again. */
+/** `FILE --steps RECORDING`: the arrows walk through the steps, a change leaves them, and S replays them. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

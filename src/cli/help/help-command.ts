@@ -25,7 +25,7 @@ Exit codes:
   2    bad usage or input
   3    the run did not have the expected outcome
   4    the run could not be fully checked
-  5    "paxos-tui check" ran a recording again, and got different results
+  5    "paxos-tui check" replayed a recording, and got different results
   70   paxos-tui had an internal error
   129  the terminal was closed (SIGHUP)
   130  you pressed ctrl-c (SIGINT)

@@ -161,12 +161,12 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
       ? ''
       : `. It skipped ${formatQuantity(skipped, 'other step')}, because part of the recording is missing`;
   if (difference === null) {
-    return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, and got the same results${rest}`];
+    return [`replay: paxos-tui replayed ${formatQuantity(steps, 'recorded step')}, and got the same results${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   const cause = isSame ? coreMismatchText : 'Perhaps another version of paxos-tui wrote the recording';
   return [
-    `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}.`,
+    `replay: paxos-tui replayed the recorded steps, and got different results. ${cause}.`,
     `  The recording and the replay first differ at ${(atMs / 1000).toFixed(3)} s, in a step of ${node}:`,
     ...recorded.map((line) => `    in the recording: ${line}`),
     ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${line}`),

@@ -11,7 +11,7 @@ import { ownCommand } from '../../system/own-command.js';
 
 const helpText = `
 A lecture is a text file that lists steps. Each step plays a simulated run up to
-a certain moment, and shows a text to the class. Press Right to continue,
+a certain moment, and shows your text to the class. Press Right to continue,
 Left to go back, and q to end the lecture. The run is the same every time.
 
 Examples:

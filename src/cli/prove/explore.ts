@@ -48,7 +48,7 @@ export async function runExploreCommand(
   }
   if (!isProtocolFile(file))
     return exitWithUsageError(
-      `${file}: expected a protocol file such as ./my-protocol.mjs; to explore our Paxos, leave it out`,
+      `${file}: expected a protocol file such as ./my-protocol.mjs; to explore the built-in Paxos, leave it out`,
     );
   const given = givenBoundsOf(typed);
   if (typeof given === 'string') return exitWithUsageError(given);

@@ -377,7 +377,7 @@ export function addExploreCommand(program: Command, installation: Installation, 
   program
     .command('explore')
     .description('check every reachable state of a small cluster (model checking)')
-    .argument('[file]', 'a protocol of your own (default: our Paxos)')
+    .argument('[file]', 'a protocol of your own (default: the built-in Paxos)')
     .option('--log', 'explore a replicated log (default: basic Paxos, which agrees on one value)')
     .option(
       '--acceptors <n>',

@@ -206,7 +206,7 @@ export class Journal {
     }
     if (reason === null) return;
     this.#closeFile();
-    this.note('warning', `the run goes on but is no longer recorded, because ${reason}`);
+    this.note('warning', `the run continues but is no longer recorded, because ${reason}`);
   }
 
   /**

@@ -155,7 +155,7 @@ function parseLoss(words: readonly string[], names: NamedNodes): ParseResult<Fau
 function parseBurst(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   const [first = '', ...rest] = words;
   const enterRatio = parseRatio(first);
-  if (enterRatio === null) return requestRejected(ratioExpectedText('The chance that a burst of losses begins'));
+  if (enterRatio === null) return requestRejected(ratioExpectedText('The probability that a burst of losses begins'));
   let burst = { enterRatio, ...burstLossDefaults };
   while (rest[0] === 'leave' || rest[0] === 'lose') {
     const [word, amount = ''] = rest.splice(0, 2);

@@ -92,7 +92,7 @@ function messageTypeShape(protocol: Protocol, about: string): v.GenericSchema<st
 
 const lossBurstShape = sectionShape({
   enter: ratioShape(
-    'The chance that a message starts a burst, such as 5% or 0.05. A burst is a period in which messages are lost.',
+    'Probability that a message starts a burst, such as 5% or 0.05. A burst is a period in which messages are lost.',
   ),
   leave: ratioShape(
     'After each message, a burst of losses ends with this probability. With 25%, a burst lasts about 4 messages.',
@@ -196,7 +196,7 @@ const actionFieldShapes = (protocol: Protocol) => ({
   wipe: v.optional(
     describe(
       v.union([v.boolean(), nodeShape('The node that restarts.')], expectedMessage('a node, or true or false')),
-      'Restarts this node with an empty disk; so does "true" beside "restart". If the node is an acceptor, it no ' +
+      'Restarts this node with an empty disk. You can also add "wipe: true" to a "restart". If the node is an acceptor, it no ' +
         'longer votes, because it has forgotten its promises.',
     ),
   ),

@@ -46,7 +46,7 @@ export const pauseKey: KeyRow = {
     return viewedEvent !== null || cluster.isManuallyStarted ? '' : null;
   },
   label:
-    'pause the whole cluster, or let it go on. All timers, messages and planned faults wait, and you can still ' +
+    'pause the whole cluster, or resume it. All timers, messages and scheduled faults wait, and you can still ' +
     'propose, kill and cut',
   effect: togglePause,
   whyUnavailable: mayControl,

@@ -160,7 +160,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'right',
         hint: 'step',
         label:
-          'go one step forward: the one that you took back, or the next of the scenario. Otherwise deliver all ' +
+          'go one step forward: redo a step, or play the next one of the scenario. Otherwise deliver all ' +
           'messages in flight, or fire the first timer',
         effect: playStep(1),
         whyUnavailable: mayStepForward,
@@ -372,10 +372,10 @@ export const playKeys: readonly KeySection[] = [
         keys: 'tab',
         hint: 'next',
         currentHint: ({ playView }) => (playView?.focus === 'messages' ? 'timers' : null),
-        label: 'go on from the picture to the timers, the friends and the diagram',
+        label: 'go to the next pane: picture, timers, friends, diagram',
         effect: focusNextList(1),
       },
-      { keys: 'shift-tab', label: 'go back through the same', effect: focusNextList(-1) },
+      { keys: 'shift-tab', label: 'go to the previous pane', effect: focusNextList(-1) },
       { keys: '1', label: 'let Up and Down select only friends', effect: focusList('friends') },
       {
         keys: '0 3',
@@ -389,8 +389,8 @@ export const playKeys: readonly KeySection[] = [
         label: 'select the next friend, message or timer',
         effect: movePlayCursor('line', 1),
       },
-      { keys: 'home g', label: 'select the first, or the oldest message', effect: movePlayCursor('end', -1) },
-      { keys: 'end G', label: 'select the last, or the newest message', effect: movePlayCursor('end', 1) },
+      { keys: 'home g', label: 'select the first item, or the oldest message', effect: movePlayCursor('end', -1) },
+      { keys: 'end G', label: 'select the last item, or the newest message', effect: movePlayCursor('end', 1) },
       {
         keys: 'page-up ctrl-u',
         label: 'show the earlier moves in the story',

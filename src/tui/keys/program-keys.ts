@@ -85,7 +85,7 @@ export const homeKeys: KeySection = {
       label: 'previous section',
       effect: (state) => transitionTo({ ...state, home: chooseNextSection(state.home, -1) }),
     },
-    { keys: 't', label: 'start the tour, or go on with it', effect: openTour },
+    { keys: 't', label: 'start the tour, or continue it', effect: openTour },
     { keys: 'a', label: 'list the questions about Paxos', effect: showTab('Ask') },
     { keys: 'b', label: 'list the broken versions of Paxos', effect: showTab('Break') },
     { keys: 'r', label: 'list the recordings', effect: showTab('Recordings') },
@@ -132,7 +132,7 @@ export const programKeys: readonly KeySection[] = [
       },
       {
         keys: 'J',
-        label: 'skip to the next thing to try; after the last one, begin again',
+        label: 'skip to the next suggestion; after the last one, return to the first',
         effect: (state, { cluster }) =>
           transitionTo({ ...state, areTriesHidden: false, tries: state.tries && skipTry(state.tries, cluster) }),
         whyUnavailable: (state, facts) => requiresTries(state, facts) ?? mayControl(state, facts),
@@ -186,7 +186,7 @@ export const programKeys: readonly KeySection[] = [
         label: 'quit; press ctrl-c twice to quit immediately',
         effect: interruptDashboard,
       },
-      { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },
+      { keys: 'ctrl-l', label: 'redraw the screen', effect: perform({ type: 'redraw' }) },
       {
         keys: 'ctrl-z',
         label: 'suspend the program and its nodes; type "fg" in the shell to resume',

@@ -103,7 +103,7 @@ export const timeKeys: KeySection = {
       hint: 'step',
       currentHint: hintWhileStanding,
       label:
-        'go one step forward: a wave of messages arrives, a timer acts, or a node starts or dies. At the newest ' +
+        'go one step forward: a wave of messages arrives, a timer fires, or a node starts or dies. At the newest ' +
         'event, this steps a paused cluster or a simulation',
       effect: stepForward,
       whyUnavailable: (state, facts) =>
