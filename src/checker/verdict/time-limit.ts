@@ -7,4 +7,4 @@ export const unmetExpectation = (missing: string, elapsedMs: number, withinMs: n
     ? { state: 'open', text: missing }
     : { state: 'failed', text: `after ${timeLimitText(withinMs)}, ${missing}` };
 
-export const timeLimitText = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
+export const timeLimitText = (ms: number): string => `${Math.round(ms) / 1_000} s`;
