@@ -39,6 +39,17 @@ describe('the gallery', () => {
     expect(stdout).toContain('VIOLATED safe-at: p2 proposes x in ballot 1.p2');
   });
 
+  test('says why a stalled run is undecided, and how far its ballot got', async () => {
+    const { stdout } = await runHere('gallery', 'never-asks-itself', '--headless');
+    expect(stdout).toContain('Why: Amy waits for a decision');
+    expect(stdout).toContain('Progress: the highest ballot is 1.Amy');
+  });
+
+  test('does not deny the ballots of a log that has proposed nothing', async () => {
+    const { stdout } = await runHere('gallery', 'founds-alone', '--headless');
+    expect(stdout).toContain('Progress: nothing has been proposed for this slot');
+  });
+
   test('prints the result of a scenario as JSON', async () => {
     const { code, stdout } = await runHere('gallery', 'forgets-accepted', '--json');
     const told = JSON.parse(stdout);

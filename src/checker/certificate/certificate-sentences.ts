@@ -2,7 +2,7 @@
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
-import { ballotFormatterOf, labelOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
@@ -72,6 +72,8 @@ export function certificateLines(
 
 /** Describes how far an undecided decree has got. */
 export function progressSentence(progress: DecreeProgress | null, configuration: ClusterLayout): string {
+  // In a log, phase 1 belongs to no single slot, so there may well have been ballots.
+  if (progress === null && decisionUnitOf(configuration) === 'slot') return 'nothing has been proposed for this slot';
   if (progress === null) return 'no proposer has started a ballot';
   const { ballot, promises, proposal, votes, acceptors, quorum } = progress;
   const highest = `the highest ballot is ${ballotFormatterOf(configuration)(ballot)}`;

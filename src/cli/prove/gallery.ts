@@ -1,4 +1,5 @@
 /** paxos-tui gallery [NAME]: lists the broken versions of Paxos, or shows how one of them violates safety. */
+import { FinalBlockedReason } from '../../checker/blocked/blocked-reason.js';
 import { DecisionCertifier } from '../../checker/certificate/certificate.js';
 import { createJudge } from '../../checker/judge.js';
 import { firstDecree } from '../../schema/preset.js';
@@ -79,14 +80,24 @@ function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): r
 function explainDecision(trace: readonly TraceRecord[]): DecisionReport {
   const certifier = new DecisionCertifier(null);
   const judge = createJudge();
+  const blockedReason = new FinalBlockedReason(firstDecree);
   for (const record of trace) {
+    blockedReason.fold(record);
     certifier.fold(record);
     judge.fold(record);
   }
   const { violations, unknown } = judge.verdict();
   const certificates = certifier.certificatesOf(firstDecree);
-  const state = certificates.length > 0 ? 'decided' : 'undecided';
-  return { decree: firstDecree, state, certificates, violations, unknown, obstacle: null, progress: null };
+  const isDecided = certificates.length > 0;
+  return {
+    decree: firstDecree,
+    state: isDecided ? 'decided' : 'undecided',
+    certificates,
+    violations,
+    unknown,
+    obstacle: isDecided ? null : blockedReason.reasonText(),
+    progress: isDecided ? null : certifier.progressOf(firstDecree),
+  };
 }
 
 function printLines(lines: readonly string[]): void {
