@@ -11,7 +11,14 @@ import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/runner.js';
 import type { Installation } from '../basics/installation.js';
 import { exitCodeWithRecording } from '../output/record-file.js';
-import { defaultSeed, isProtocolFile, overridesOf, type RunOptions } from '../basics/run-options.js';
+import {
+  appArguments,
+  defaultOptions,
+  defaultSeed,
+  isProtocolFile,
+  overridesOf,
+  type RunOptions,
+} from '../basics/run-options.js';
 import { printNotice } from '../basics/say.js';
 import type { SimulationStart } from './simulation.js';
 import type { Session } from '../../schema/session.js';
@@ -42,9 +49,16 @@ export function createTargetOpener(
   const keptPaths: string[] = [];
   const recordings: { recordingProblem(): string | null }[] = [];
 
+  const optionsFor = (name: string): RunOptions => (named === null || named === name ? options : defaultOptions);
+
   const typedFor = (name: string, set: readonly string[] = []): readonly string[] => [
-    ...(named === null || named === name ? overridesOf(options) : []),
+    ...overridesOf(optionsFor(name)),
     ...set,
+  ];
+
+  const presetArgumentsOf = (name: string, set: readonly string[]): readonly string[] => [
+    ...appArguments(optionsFor(name)),
+    ...withoutPaceAndSeed([...optionsFor(name).set, ...set]).flatMap((each) => ['--set', each]),
   ];
 
   const openPreset = async (name: string, isSimulated: boolean, set: readonly string[]): Promise<OpenTargetResult> => {
@@ -53,7 +67,11 @@ export function createTargetOpener(
     const steps = name === named ? options.steps : undefined;
     const loaded = await loadRun(name, { overrides, isNamed: name === named, steps, ...seed }, installation);
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
-    return { ok: true, start: () => startPreset(loaded, isSimulated) };
+    const start = async (): Promise<OpenRunResult> => {
+      const opened = await startPreset(loaded, isSimulated);
+      return 'session' in opened ? { ...opened, presetArguments: presetArgumentsOf(name, set) } : opened;
+    };
+    return { ok: true, start };
   };
 
   const startSimulated = async ({ preset, userProtocol, takenSteps }: RunToStart): Promise<OpenRunResult> => {
@@ -143,14 +161,16 @@ export function createTargetOpener(
         }
       }
     },
-    runOverridesOf: (to) =>
-      to.type === 'preset' ? typedFor(to.name, to.set).filter((each) => !/^(?:pace|seed)=/.test(each)) : [],
+    runOverridesOf: (to) => (to.type === 'preset' ? withoutPaceAndSeed(typedFor(to.name, to.set)) : []),
     reportRecordings(code) {
       for (const path of keptPaths) printNotice(`a property was violated; recording saved to ${path}`);
       return recordings.reduce((worst, each) => exitCodeWithRecording(each.recordingProblem(), worst), code);
     },
   };
 }
+
+const withoutPaceAndSeed = (overrides: readonly string[]): readonly string[] =>
+  overrides.filter((each) => !/^(?:pace|seed)=/.test(each));
 
 /** Lets a run pause when its first message of this type is on the way. */
 function pausingAt(type: RuleMessageType, found: OpenTargetResult): OpenTargetResult {

@@ -267,6 +267,8 @@ export type State = {
   readonly guide: Guide | null;
   /** Whether the open run is a simulation that began with some of the steps of `--steps`. */
   readonly hasLeftSteps: boolean;
+  /** The words of --app and --set that changed the preset of the open run. Its trace has only the result. */
+  readonly presetArguments: readonly string[];
   /**
    * The walkthrough of the run's violations, or null while it is closed. Each step shows one violation, and the diagram
    * shows only the events that prove it. If `guide` is set too, the screen shows `evidence`.
@@ -428,7 +430,7 @@ export type Action =
   /** The home screen has new entries. */
   | { readonly type: 'offered'; readonly entries: readonly HomeEntry[] }
   | { readonly type: 'opening'; readonly to: HomeTarget }
-  | { readonly type: 'opened' }
+  | { readonly type: 'opened'; readonly presetArguments?: readonly string[] }
   | { readonly type: 'play-opened' }
   /** The student's progress in the tour has changed, because of a key press or a new trace record. */
   | { readonly type: 'toured'; readonly tour: Tour }
@@ -482,6 +484,7 @@ export function initialState(options: {
     tour: null,
     guide: null,
     hasLeftSteps: false,
+    presetArguments: [],
     evidence: null,
     reachedTourSteps: [],
     tourRows: 0,

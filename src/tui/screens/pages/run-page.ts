@@ -18,7 +18,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       ? [
           pageRow(
             'to repeat',
-            `${ownCommand} ${shellQuoted([preset?.name ?? ''])} --sim ` +
+            `${ownCommand} ${shellQuoted([preset?.name ?? '', ...state.presetArguments])} --sim ` +
               `--seed ${preset?.seed ?? ''} --pace ${preset?.pace ?? ''}`,
           ),
         ]
