@@ -58,7 +58,7 @@ export const singleDecreeShape = sectionShape({
       v.array(clientShape, expectedMessage('a list with one entry for each client, such as [{value: 55}]')),
       v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
     ),
-    'The clients. Each runs in its own process. The clients get the highest node ids.',
+    'The clients, each in its own process. They get the highest node ids.',
   ),
   ...udpTransportFieldShapes,
   ...runSettingFieldShapes('decrees'),
