@@ -144,7 +144,7 @@ async function giveLecture(folder, save) {
 /** @type {Draw} */
 function exportRuns(folder, save) {
   run(folder, 'sim run3 --record run3.ndjson');
-  save('export.svg', run(folder, 'export run3.ndjson --as svg --from 25ms --node p0 a1 a2 a3'));
+  save('export.svg', run(folder, 'export run3.ndjson --as svg --node p0 a1 a2 a3'));
   run(folder, 'sim run2 --record run2.ndjson');
   save('run2.html', run(folder, 'export run2.ndjson --as html'));
   // The first leader is killed when its value is already chosen, and the next leader finds that value.

@@ -142,6 +142,27 @@ describe('export', () => {
     expect((await runHere('export', duel, '--as', 'svg', '--from', '0ms')).stdout).toMatch(/>token \d/);
   });
 
+  test('an svg begins with the first request even if --node leaves out the clients', async () => {
+    const { stdout } = await runHere('export', duel, '--as', 'svg', '--node', 'p0', 'p1', 'a2');
+    expect(stdout).toMatch(/>prepare 1\.p0</);
+    expect(stdout).not.toMatch(/>token \d/);
+  });
+
+  test('an svg still shows a node that died before the first request', async () => {
+    const file = path.join(folder, 'early-death');
+    await runHere(
+      'sim',
+      'run',
+      '--set',
+      'clients=[{value: x, after: 2s}]',
+      '--set',
+      'faults=[{at: 1s, kill: a1}]',
+      '--record',
+      file,
+    );
+    expect(await runHere('export', file, '--as', 'svg', '--node', 'a1')).toMatchObject({ code: 0 });
+  });
+
   test('--from, --to and --node select a part of the run', async () => {
     const { stdout } = await runHere(
       'export',

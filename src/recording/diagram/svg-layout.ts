@@ -15,6 +15,8 @@ export type SvgLayout = {
   momentY(moment: number): number;
   /** The rows. Each has one label on the time axis. */
   readonly rows: readonly { readonly y: number; readonly atMs: number }[];
+  /** The notes about the whole cluster. Each has a line of its own, below the row that caused it. */
+  readonly clusterNotes: readonly { readonly y: number; readonly text: string }[];
 };
 
 export const diagramSizes = {
@@ -33,6 +35,8 @@ export const diagramSizes = {
 } as const;
 
 const rowHeightMin = 36;
+/** Free space above and below the notes of a row, for the labels of the arrows that cross them. */
+const noteMargins = { above: 20, below: 48 } as const;
 /** Events can share a row only if they are at most this far apart in time. */
 const rowMergeWindowMs = 5;
 /** Extra space between two rows: `gap` is added if at least `ms` have passed between them. */
@@ -58,6 +62,7 @@ export function layoutOf(diagram: Diagram): SvgLayout {
   const rows = rowsOf(diagram);
   const ys: number[] = [];
   let y = diagramSizes.top;
+  const clusterNotes: { y: number; text: string }[] = [];
   let before: Row | null = null;
   const placed = rows.map((row) => {
     const half = (rowHeightOf(row, moments) + rowHeightMin) / 2;
@@ -65,6 +70,10 @@ export function layoutOf(diagram: Diagram): SvgLayout {
     for (const moment of row.momentIndexes) ys[moment] = y;
     const at = { y, atMs: row.atMs };
     y += half;
+    const notes = row.momentIndexes.flatMap((moment) => moments[moment]?.clusterNotes ?? []);
+    for (const [place, text] of notes.entries())
+      clusterNotes.push({ y: y + noteMargins.above + (place + 1) * diagramSizes.boxLine, text });
+    if (notes.length > 0) y += noteMargins.above + noteMargins.below + notes.length * diagramSizes.boxLine;
     before = row;
     return at;
   });
@@ -74,6 +83,7 @@ export function layoutOf(diagram: Diagram): SvgLayout {
     nodeX: (node) => columns.get(node) ?? diagramSizes.left,
     momentY: (moment) => ys[moment] ?? diagramSizes.top,
     rows: placed,
+    clusterNotes,
   };
 }
 

@@ -43,7 +43,7 @@ export function svgOf(diagram: Diagram): string {
     ...axisElements(layout),
     ...diagram.lifelines.flatMap((lifeline) => lifelineElements(lifeline, diagram, layout, isTall)),
     ...lines,
-    ...clusterNoteElements(diagram, layout),
+    ...clusterNoteElements(layout),
     ...boxElements(diagram, layout),
     ...labels,
     ...legend.elements,
@@ -70,20 +70,17 @@ function axisElements({ rows, width }: SvgLayout): readonly string[] {
 }
 
 /** Draws notes about the whole cluster, such as a chosen value, below the moment that caused them. */
-function clusterNoteElements({ moments }: Diagram, layout: SvgLayout): readonly string[] {
-  return moments.flatMap(({ marks, clusterNotes }, index) =>
-    clusterNotes.flatMap((rule, place) => {
-      const y = layout.momentY(index) + (marks.length * diagramSizes.boxLine) / 2 + 18 + place * diagramSizes.boxLine;
-      const line = { x1: diagramSizes.left - 8, x2: layout.width - 20, y1: y, y2: y };
-      return [
-        element('line', { ...line, stroke: colours.decision, 'stroke-width': 1.6 }),
-        textElement(
-          { class: 'label', x: diagramSizes.left, y: y - 4, fill: colours.decision },
-          limitTextLength(rule, lineCharactersMax),
-        ),
-      ];
-    }),
-  );
+function clusterNoteElements({ clusterNotes, width }: SvgLayout): readonly string[] {
+  return clusterNotes.flatMap(({ y, text }) => {
+    const line = { x1: diagramSizes.left - 8, x2: width - 20, y1: y, y2: y };
+    return [
+      element('line', { ...line, stroke: colours.decision, 'stroke-width': 1.6 }),
+      textElement(
+        { class: 'label', x: diagramSizes.left, y: y - 4, fill: colours.decision },
+        limitTextLength(text, lineCharactersMax),
+      ),
+    ];
+  });
 }
 
 function lifelineElements(lifeline: Lifeline, diagram: Diagram, layout: SvgLayout, isTall: boolean): readonly string[] {
