@@ -310,15 +310,15 @@ General options that also apply:
 What is explored for a file (see docs/protocol-reference.md):
   - Messages may arrive in any order, twice or never, unless the file assumes
     otherwise. Agreement, the invariants and the model's answers are checked.
-  - The bounds on timeouts and crashes rise by themselves, the cheap ones first.
-    A bound that you give is not raised. A timeout that only sends a message
-    again counts only towards a bound that you give.
-  - The search uses one core. It ends after a minute, at 2,000 MB of memory or
-    half of what there is, and then names the largest bounds that are complete.
-  - Left out are progress, clocks, pauses, all but three values of
-    host.random(), and state outside the nodes, as in variables of the module.
-  - The order within a Set or Map counts. A bit mask or a sorted array in its
-    place, and no counters for statistics, make for far fewer states.
+  - The search raises its bounds on timeouts and crashes automatically, the
+    cheapest first. It never raises a bound that you set. Retransmission timers
+    are unlimited unless you pass --timers.
+  - The search uses one core. It stops after a minute, or when it uses 2,000 MB
+    or half of the memory, and reports the largest bounds that it completed.
+  - It does not cover progress, clocks, pauses, or state outside the nodes, such
+    as module variables. It tries only three values of host.random().
+  - The order of a Set or Map is part of the state. To get far fewer states, use
+    a bit mask or a sorted array instead, and keep no counters for statistics.
 
 What is explored for basic Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -394,7 +394,7 @@ export function addExploreCommand(program: Command, installation: Installation, 
     .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
     .option(
       '--crash <n>',
-      'maximum number of crashes per run (default: 0; for a file, it rises)',
+      'maximum number of crashes per run (default: 0; for a file: automatic)',
       wholeNumberParser(0, crashes),
     )
     .option(
