@@ -196,7 +196,8 @@ const actionFieldShapes = (protocol: Protocol) => ({
   wipe: v.optional(
     describe(
       v.union([v.boolean(), nodeShape('The node that restarts.')], expectedMessage('a node, or true or false')),
-      'Restarts this node with an empty disk. You can also add "wipe: true" to a "restart". If the node is an acceptor, it no ' +
+      'Restarts this node with an empty disk. You can also add "wipe: true" to a "restart". ' +
+        'If the node is an acceptor, it no ' +
         'longer votes, because it has forgotten its promises.',
     ),
   ),
