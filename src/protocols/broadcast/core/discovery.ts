@@ -30,6 +30,7 @@ import {
   mayBeMember,
   memberBit,
 } from './configurations.js';
+import { deferTimeout, tickPatience } from './patience.js';
 import { backOffProbes, configurationWaitProbes, probeLagIncreaseMax, probeWait } from './timing.js';
 import type { Member } from '../../../paxos/members.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
@@ -41,6 +42,7 @@ export function startDiscovery(proposer: Proposer, effects: Effect[]): void {
 
 export function handleProbeTimer(proposer: Proposer, effects: Effect[]): void {
   proposer.hasProbedEarly = false;
+  tickPatience(proposer.patience);
   if (proposer.configuration === null) formFirstConfiguration(proposer);
   // A leader does not probe here, because its `lead` timer already sends probes.
   if (proposer.leadership === null) probeAcceptors(proposer, effects);
@@ -233,6 +235,7 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   }
   if (statuses.length < quorum) return;
   proposer.isCampaignNeeded = false;
+  if (deferTimeout(proposer.patience)) return;
   followLeader(proposer, null, effects);
   startCampaign(proposer, statuses, effects);
 }

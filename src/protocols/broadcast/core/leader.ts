@@ -18,6 +18,7 @@ import { countFittingBatches, noOp } from '../../../paxos/encoding/command.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
 import { smallBatchesInFlightMax, resentDatagramsMax } from '../../../paxos/settings/timing.js';
 import { sendToGroup, countBits, memberBit } from './configurations.js';
+import { deferTimeout, recordNewBallot } from './patience.js';
 import {
   createValueQueue,
   nextValueBatch,
@@ -92,6 +93,7 @@ export function startCampaign(proposer: Proposer, statuses: readonly AcceptorSta
     extraWaitTicks: ticksForProbes(self, proposer.probesOutstanding),
   };
   proposer.leadership = campaign;
+  recordNewBallot(proposer.patience);
   effects.push({ type: 'scout', ballot, from: firstSlot });
   askForPromises(proposer, campaign, effects);
 }
@@ -107,7 +109,7 @@ function askForPromises(
 
 export function handleCampaignTimer(proposer: Proposer, campaign: Campaign, effects: Effect[]): void {
   campaign.ticksWithoutAnswer++;
-  if (campaign.ticksWithoutAnswer < campaignTicksMax + campaign.extraWaitTicks)
+  if (campaign.ticksWithoutAnswer < campaignTicksMax + campaign.extraWaitTicks || deferTimeout(proposer.patience))
     askForPromises(proposer, campaign, effects);
   // The campaign timed out without a quorum of promises. `campaignIfNeeded` may start another one later.
   else stepDown(proposer, effects);
@@ -200,6 +202,7 @@ function becomeLeader(proposer: Proposer, campaign: Campaign, effects: Effect[])
     activeAcceptorMask: 0,
   };
   proposer.leadership = leader;
+  recordNewBallot(proposer.patience);
   effects.push({ type: 'adopted', ballot, from: firstSlot, promises: leader.promisingAcceptors });
   followLeader(proposer, ballot, effects);
   proposeNext(proposer, leader, effects);
@@ -316,7 +319,8 @@ function advanceDecidedBelow(leader: Leader): void {
 export function handleLeaderTimer(proposer: Proposer, leader: Leader, effects: Effect[]): void {
   proposer.hasProbedEarly = false;
   const { ballot, inFlight, retransmissionTimeout } = leader;
-  if (leader.tick % leader.checkQuorumInterval === leader.checkQuorumInterval - 1 && !checkQuorum(proposer, leader)) {
+  const isCheckDue = leader.tick % leader.checkQuorumInterval === leader.checkQuorumInterval - 1;
+  if (isCheckDue && !checkQuorum(proposer, leader) && !deferTimeout(proposer.patience)) {
     // Check-quorum failed: this leader has heard from too few acceptors to decide anything. Stepping down stops the
     // heartbeats, so that another proposer can take over.
     stepDown(proposer, effects);

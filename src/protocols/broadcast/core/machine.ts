@@ -21,6 +21,7 @@ import {
   sendDecisions,
 } from './acceptor-reports.js';
 import { groupMembersOf } from './configurations.js';
+import { recordAnswer } from './patience.js';
 import { countVotes, handleCampaignTimer, handleLeaderTimer, handlePromise, proposeNext } from './leader.js';
 import {
   startSubmitting,
@@ -177,7 +178,7 @@ function stepProposer(proposer: Proposer, input: Input, effects: Effect[]): void
 type MessageInput = Input & { type: 'message' };
 
 function handleAsProposer(proposer: Proposer, { from, disk = '', message }: MessageInput, effects: Effect[]): void {
-  const { leadership } = proposer;
+  const { leadership, patience } = proposer;
   switch (message.type) {
     case 'submit': {
       const leader = handleSubmit(proposer, from, message, effects);
@@ -188,15 +189,19 @@ function handleAsProposer(proposer: Proposer, { from, disk = '', message }: Mess
       forwardSubmitAck(proposer, message, effects);
       break;
     case 'acceptor-status':
+      if (message.hearsLeader) recordAnswer(patience, message.promised);
       handleAcceptorStatus(proposer, from, disk, message, effects);
       break;
     case 'slot-promise':
+      recordAnswer(patience, message.ballot);
       handlePromise(proposer, from, disk, message, effects);
       break;
     case 'broadcast-accepted':
+      recordAnswer(patience, message.ballot);
       countVotes(proposer, from, disk, message, effects);
       break;
     case 'slot-rejected':
+      recordAnswer(patience, message.ballot);
       raiseHighestRound(proposer, from, disk, message.promised);
       if (!isFromMember(proposer, from, disk)) break;
       // Only a rejection of the current ballot matters.

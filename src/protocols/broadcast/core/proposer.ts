@@ -9,6 +9,7 @@ import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { Bugs } from '../../../paxos/bugs.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { type GroupMembers, sendToGroup, type Configuration, mayVote } from './configurations.js';
+import { createPatience, type Patience, recordAbandonedBallot, recordNewBallot } from './patience.js';
 import { type RetransmissionTimeout, backOffProbes, type SizeLimits } from './timing.js';
 
 export type Proposer = {
@@ -31,6 +32,7 @@ export type Proposer = {
    * 10 arrives after we have sent probe 12. It is 0 on a fast network.
    */
   probesOutstanding: number;
+  readonly patience: Patience;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
   /**
@@ -96,6 +98,7 @@ export function createProposer(
     session: 0,
     probeCount: 0,
     probesOutstanding: 0,
+    patience: createPatience(options.self),
     highestRound: 0,
     highestRoundUsed: 0,
     highestMemberRound: 0,
@@ -241,6 +244,8 @@ export type ValueRanges = readonly number[];
 type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
+  /** When we first saw that value, on the clock of `patience`. */
+  sinceMs: number;
   /** How often this proposer has seen the client resend its oldest value. Resends between two probes count as one. */
   resendCount: number;
   /**
@@ -266,6 +271,7 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
+  if (heard.round > proposer.highestRound) recordNewBallot(proposer.patience);
   proposer.highestRound = Math.max(proposer.highestRound, heard.round);
   if (isFromMember(proposer, node, disk))
     proposer.highestMemberRound = Math.max(proposer.highestMemberRound, heard.round);
@@ -294,6 +300,7 @@ export function stepDown(proposer: Proposer, effects: Effect[]): void {
   const { leadership, self } = proposer;
   if (leadership === null) return;
   proposer.leadership = null;
+  recordAbandonedBallot(proposer.patience, leadership.ballot);
   if (proposer.leaderBallot?.node === self) followLeader(proposer, null, effects);
 }
 

@@ -8,6 +8,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import { queueLengthMax, sessionsMax } from '../../../paxos/settings/timing.js';
 import { sendToGroup } from './configurations.js';
+import { deferTimeout } from './patience.js';
 import type { ClientSubmissions, Leader, Proposer, QueuedText, ValueQueue, ValueRanges } from './proposer.js';
 import type { BroadcastMessage } from '../../../paxos/message.js';
 import { addRange, containsRange, contiguousUpTo } from '../../slots/core/ranges.js';
@@ -146,22 +147,30 @@ function forwardSubmit(
   message: BroadcastMessage & { type: 'submit' },
   effects: Effect[],
 ): void {
-  const { forwardedClients, probeCount, probesOutstanding, leaderBallot, self, groupMembers } = proposer;
+  const { forwardedClients, probeCount, probesOutstanding, leaderBallot, self, groupMembers, patience } = proposer;
   if (isProposer(from) || leaderBallot === null || leaderBallot.node === self) return;
   const { session, first: firstSequence } = message;
   const forwarded = forwardedClients.get(session) ?? {
     firstSequence,
+    sinceMs: patience.nowMs,
     resendCount: 0,
     lastProbe: -1,
     forwardUntilProbe: 0,
     campaignCount: 0,
   };
   if (firstSequence < forwarded.firstSequence || probeCount - forwarded.lastProbe > silentClientProbes) {
-    update(forwarded, { firstSequence, resendCount: 1, lastProbe: probeCount, campaignCount: 0 });
+    update(forwarded, {
+      firstSequence,
+      sinceMs: patience.nowMs,
+      resendCount: 1,
+      lastProbe: probeCount,
+      campaignCount: 0,
+    });
   } else if (firstSequence === forwarded.firstSequence && probeCount > forwarded.lastProbe)
     update(forwarded, { resendCount: forwarded.resendCount + 1, lastProbe: probeCount });
   if (forwarded.resendCount > resendsBeforeForwarding) forwarded.forwardUntilProbe = probeCount + forwardingProbesMax;
-  if (forwarded.resendCount > (resendsBeforeCampaign + 4 * probesOutstanding) * 2 ** forwarded.campaignCount) {
+  const resendsMax = (resendsBeforeCampaign + 4 * probesOutstanding) * 2 ** forwarded.campaignCount;
+  if (forwarded.resendCount > resendsMax && !deferTimeout(patience, forwarded.sinceMs)) {
     update(forwarded, { resendCount: 0, campaignCount: Math.min(forwarded.campaignCount + 1, campaignCountMax) });
     proposer.isCampaignNeeded = true;
   }

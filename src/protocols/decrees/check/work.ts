@@ -14,7 +14,7 @@ import { forkInto } from '../../../views/trace/fork.js';
 
 /** One or two pre-emptions are normal. */
 const duelPreemptionsMin = 4;
-/** A duel is over once nobody has been pre-empted for this long, which is longer than any back-off. */
+/** A duel is over once nobody has been pre-empted for this long, or for the latest back-off if that is longer. */
 const duelEndsAfterMs = 5_000;
 
 export class DecreeWork {
@@ -31,6 +31,7 @@ export class DecreeWork {
   rivals = new Set<NodeId>();
   private preemptions = 0;
   private preemptedMs = 0;
+  private backOffMs = 0;
   private nowMs = 0;
   private movedMs = 0;
   private origin: EvidenceRecord;
@@ -102,7 +103,9 @@ export class DecreeWork {
   }
 
   #isDuelling(calmMaxMs: number): boolean {
-    return this.preemptions >= duelPreemptionsMin && this.nowMs - this.preemptedMs <= calmMaxMs;
+    return (
+      this.preemptions >= duelPreemptionsMin && this.nowMs - this.preemptedMs <= Math.max(calmMaxMs, this.backOffMs)
+    );
   }
 
   #foldStep(record: StepRecord): void {
@@ -146,6 +149,9 @@ export class DecreeWork {
           this.#countVote(record.node, saved.proposal.ballot);
         break;
       }
+      case 'set-timer':
+        if (effect.timer.type === 'back-off' && effect.timer.decree === this.decree) this.backOffMs = effect.maxMs;
+        break;
       case 'preempted':
         if (effect.decree !== this.decree) break;
         this.preemptions++;

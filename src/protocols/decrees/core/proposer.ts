@@ -12,6 +12,7 @@ import {
   singleDecreeTimerWaits,
   queriesBeforeBallot,
   queriesBeforeBallotMax,
+  shortBackOffsMax,
   timersAfterQueryMax,
 } from './timing.js';
 import { getOrAdd } from '../../../collections/update.js';
@@ -362,12 +363,12 @@ function startBackOff(decree: Decree, proposing: ProposerState, by: Ballot): Eff
   if (ballot === null) throw new Error(`decree ${decree}: the proposer cannot give up its ballot, since it has none`);
   proposing.phase = 'backing-off';
   proposing.highestRound = Math.max(proposing.highestRound, by.round);
-  const backOff = setTimer(
-    { type: 'back-off', decree, ballot },
-    singleDecreeTimerWaits.backOff,
-    proposing.preemptionCount,
-  );
-  proposing.preemptionCount++;
+  const timer: Timer = { type: 'back-off', decree, ballot };
+  const attempt = proposing.preemptionCount++;
+  const backOff =
+    attempt < shortBackOffsMax
+      ? setTimer(timer, singleDecreeTimerWaits.backOff, attempt)
+      : setTimer(timer, singleDecreeTimerWaits.longBackOff, attempt - shortBackOffsMax);
   return [{ type: 'preempted', decree, ballot, by }, backOff];
 }
 

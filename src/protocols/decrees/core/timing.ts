@@ -19,10 +19,17 @@ export const singleDecreeTimerWaits = {
    * proposers soon has time to finish its ballot.
    */
   backOff: { minMs: 10, maxMs: 60, growthPercent: 200, ceilingMs: 2000 },
+  /**
+   * Replaces `backOff` after `shortBackOffsMax` preemptions in one decree. A duel that lasts so long suggests that a
+   * ballot takes seconds, and the wait must come to outlast it.
+   */
+  longBackOff: { minMs: 2500, maxMs: 7500, growthPercent: 200, ceilingMs: 50_000 },
   requestRetry: { minMs: 300, maxMs: 450, growthPercent: 130, ceilingMs: 2000 },
   decisionResend: { minMs: 80, maxMs: 120, growthPercent: 200, ceilingMs: 1000 },
   learnQuery: { minMs: 400, maxMs: 600, growthPercent: 150, ceilingMs: 3000 },
 } as const satisfies { readonly [name: string]: TimerWait };
+
+export const shortBackOffsMax = 8;
 
 /** Number of times that a token is sent to one neighbour before this neighbour is skipped. */
 export const tokenSendsMax = 4;
