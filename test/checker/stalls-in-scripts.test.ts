@@ -165,6 +165,22 @@ describe('a fault excuses a stall only if it acts', () => {
     expect(judgedAfter(script, 35).state).toBe('violated');
   });
 
+  test.each([
+    ['three times as long as it lasted', 15, 47],
+    ['40 times the delay at most', 60, 80],
+  ])('after a delay, grown timeouts get %s', (_what, lastedS, limitS) => {
+    const script = stalled(slow);
+    const judge = createJudge();
+    let [folded, seconds] = [0, -1];
+    while (seconds < 200 && judge.verdict().state !== 'violated') {
+      if (++seconds === lastedS) script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups: [] } });
+      script.acts(c3);
+      for (const record of script.records.slice(folded)) judge.fold({ ...record, atMs: seconds * 1_000 });
+      folded = script.records.length;
+    }
+    expect(seconds - lastedS).toBe(limitS);
+  });
+
   test('a delay towards a dead replica buys no time', () => {
     const script = up().exits(r2) as LogScript;
     const settings = { seed: 1, groups: [], ...rule({ to: r2, delayMinMs: 10_000, delayMaxMs: 10_000 }) };

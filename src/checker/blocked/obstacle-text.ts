@@ -123,6 +123,7 @@ const unavailabilityWords: { readonly [Why in Unavailability]: string } = {
   down: 'down',
   paused: 'paused',
   'cut-off': 'cut off (loss 100 %)',
+  'disk-held': 'waiting for a held disk',
   'not-started': 'not started yet',
   'not-reporting': 'not reporting',
   abstains: 'unable to take part (disk lost)',

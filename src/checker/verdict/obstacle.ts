@@ -8,6 +8,8 @@ export type Unavailability =
   | 'down'
   | 'paused'
   | 'cut-off'
+  /** The node waits for a write that a scenario holds back. */
+  | 'disk-held'
   | 'not-started'
   /** The node does not report to this dashboard. It might still be running. */
   | 'not-reporting'

@@ -98,7 +98,7 @@ function printPlayedScenario(playground: Playground, closing: readonly string[])
 }
 
 /** Prints a scenario for a replicated log or a broadcast. The event log explains each step. Returns the exit code. */
-function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult, { script: null }>): number {
+function printReplay({ steps: script, trace, blocks }: Extract<PlayScriptResult, { script: null }>): number {
   const { steps, closingComment } = script;
   const log = createEventLog(Number.POSITIVE_INFINITY);
   for (const record of trace) log.fold(record);
@@ -113,8 +113,9 @@ function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult
     }));
     const move = playedMove(command);
     const explanation = layout === undefined ? null : explainCommand(move, events, layout);
-    const finding = findingSentences(move, trace.slice(0, eventCount));
-    return { command, comment, explanation: explanation ?? finding ?? outputs[index] ?? [] };
+    const { actualLines = [], awaitingDisk = [] } = blocks[index] ?? {};
+    const finding = findingSentences(move, trace.slice(0, eventCount), awaitingDisk);
+    return { command, comment, explanation: explanation ?? finding ?? actualLines };
   });
   process.stdout.write(playedCommandLines(explained, closingComment).map(printable).join('\n'));
   return exitCodes.success;

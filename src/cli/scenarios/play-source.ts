@@ -7,7 +7,7 @@ import { isPlayableMove } from '../../sim/play/create-playground.js';
 import { playedMove } from '../../sim/scenario/parse-move.js';
 import { type ScenarioScript, parseScript } from '../../sim/play/script.js';
 import { parseQuestions, type Question } from '../../sim/play/questions.js';
-import { replayScenario, upToDateText } from '../../sim/scenario/replay.js';
+import { type CommandBlock, replayScenario, upToDateText } from '../../sim/scenario/replay.js';
 import { formatList } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from './shipped-scenarios.js';
@@ -21,8 +21,7 @@ export type PlayScriptResult =
       readonly script: null;
       readonly steps: ScenarioScript;
       readonly trace: readonly TraceRecord[];
-      /** `outputs[i]` holds the lines that command i prints. */
-      readonly outputs: readonly (readonly string[])[];
+      readonly blocks: readonly CommandBlock[];
     }
   | { readonly ok: false; readonly reason: string };
 
@@ -98,7 +97,7 @@ function replayAsScript(text: string): ParsedScript {
   }
   const steps = parseScript(text, replay.blocks);
   if (isPlayable(steps)) return { ok: true, script: steps };
-  return { ok: true, script: null, steps, trace: replay.trace, outputs: replay.blocks.map((each) => each.actualLines) };
+  return { ok: true, script: null, steps, trace: replay.trace, blocks: replay.blocks };
 }
 
 /** Whether a user can play the scenario by hand. This works for single decrees, but not for a log or a broadcast. */

@@ -2,6 +2,7 @@
 import { scenarioWordsOf } from '../../protocols/scenarios.js';
 import { requestRejected } from '../../schema/session.js';
 import {
+  nodesAwaitingDisk,
   duplicateMessage,
   holdDisk,
   releaseDisk,
@@ -190,6 +191,6 @@ function applyCommonMove(
     case 'verdict':
       return commandSucceeded(formatVerdict(judgeEndedTrace(trace), label));
     case 'obstacle':
-      return commandSucceeded([formatObstacle(obstacleIn(trace))]);
+      return commandSucceeded([formatObstacle(obstacleIn(trace, nodesAwaitingDisk(world)))]);
   }
 }

@@ -232,6 +232,10 @@ export function holdDisk(world: ManualWorld, node: NodeId): void {
   world.heldDisks.set(node, null);
 }
 
+/** The running nodes that wait for a held sync. They send nothing until it completes. */
+export const nodesAwaitingDisk = ({ heldDisks, nodes }: ManualWorld): readonly NodeId[] =>
+  [...heldDisks].flatMap(([node, incarnation]) => (incarnation === null || isDown(nodes, node) ? [] : node));
+
 /** Ends the hold, and completes the pending sync. Returns false if the disk is not held. */
 export function releaseDisk(world: ManualWorld, node: NodeId): boolean {
   const incarnation = world.heldDisks.get(node) ?? null;

@@ -32,7 +32,7 @@ import { replayScenario } from '../../../sim/scenario/replay.js';
 import { applyMove } from '../../../sim/scenario/commands.js';
 import { formatMove, type LinkSelector, type Move } from '../../../sim/scenario/move.js';
 import { commandNames, parseMove, playedMove } from '../../../sim/scenario/parse-move.js';
-import { isInjectedMessage } from '../../../sim/world/manual-world.js';
+import { nodesAwaitingDisk, isInjectedMessage } from '../../../sim/world/manual-world.js';
 import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../../../sim/scenario/scenario-world.js';
 import { moveSentence } from '../../../sim/play/move-sentence.js';
 import type { PlaygroundOptions } from '../../../sim/play/script.js';
@@ -216,7 +216,7 @@ class PlaygroundSession implements Playground {
     const opening = move.type === 'cluster' ? explainClusterRoles(world.votingStatus, cluster) : [];
     const taught = [
       ...opening,
-      ...(findingSentences(move, cluster.trace) ?? []),
+      ...(findingSentences(move, cluster.trace, nodesAwaitingDisk(cluster.world)) ?? []),
       ...world.explanations,
       ...explainMessageCommand(move, before, world),
     ];
