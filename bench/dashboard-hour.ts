@@ -80,6 +80,7 @@ async function drawInside(): Promise<void> {
   await showDashboard({
     homeEntries: [],
     loadHomeEntries: async () => [],
+    loadBugPage: async (title) => ({ title, rows: [] }),
     runSaver: async () => ({ isSaved: false, text: 'nothing is kept here' }),
     initialContent: { session },
     openTarget: async () => ({ ok: false, reason: 'there is nothing to open here' }),

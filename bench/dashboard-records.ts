@@ -81,6 +81,7 @@ async function drawInside(): Promise<void> {
   await showDashboard({
     homeEntries: [],
     loadHomeEntries: async () => [],
+    loadBugPage: async (title) => ({ title, rows: [] }),
     runSaver: async () => ({ isSaved: false, text: 'nothing is kept here' }),
     initialContent: { session: player },
     openTarget: async () => ({ ok: false, reason: 'there is nothing to open here' }),

@@ -123,7 +123,8 @@ const paxosExploreOptions = [
 ];
 
 const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Promise<RunKind> } = {
-  tour: () => dashboard('the tour', ...presetOptions),
+  tour: ({ first }) =>
+    first === 'practice' ? dashboard('the practice', 'seed') : dashboard('the tour', ...presetOptions),
   ask: ({ general }) =>
     isHeadless(general)
       ? { name: 'a printed answer', uses: ['headless', 'json'], ignores: ['withoutRule'] }

@@ -11,10 +11,11 @@ import { HomePlayer, entryToPlay } from './screens/home-player.js';
 import { Root } from './root.js';
 import { CommandRunner, type OpenTargetResult, type InitialContent } from './runner.js';
 import { Screen, describeError, restoreTerminal, listenToTerminal } from './terminal/screen.js';
-import { initialState } from './state/state.js';
+import { initialState, type Page } from './state/state.js';
 import { Store } from './store.js';
 import { Component, type ReactNode } from 'react';
 import { EventEmitter } from 'node:events';
+import type { BugName } from '../paxos/bugs.js';
 
 export type DashboardOptions = {
   readonly initialContent: InitialContent;
@@ -23,6 +24,8 @@ export type DashboardOptions = {
   loadHomeEntries(): Promise<readonly HomeEntry[]>;
   openTarget(to: HomeTarget): Promise<OpenTargetResult>;
   readonly runSaver: RunSaver;
+  /** Tells the failing run of a broken version of Paxos. */
+  loadBugPage(bug: BugName): Promise<Page>;
   readonly asciiBorders: boolean;
   /** The folder for files that Ctrl-S saves. */
   readonly saveFolder: string;
@@ -86,6 +89,7 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
     openTarget: options.openTarget,
     loadHomeEntries: options.loadHomeEntries,
     runSaver: options.runSaver,
+    loadBugPage: options.loadBugPage,
     onError: fail,
     onExit: (code, reason) => finish(code, reason),
   });

@@ -194,7 +194,8 @@ function availableHints(state: State, facts: RunFacts, arrows: string | undefine
 const keySigns: { readonly [name: string]: string } = { right: '→', left: '←', backspace: '⌫' };
 
 /** Puts quotes around the keys that would read as punctuation between two hints. */
-function footerKeyName(name: string, { isAscii, screen }: State): string {
+function footerKeyName(name: string, { isAscii, screen, quiz }: State): string {
+  if (name === '1' && quiz?.question != null) return `1-${quiz.question.choices.length}`;
   if (/^[.,:]$/.test(name)) return `"${name}"`;
   if (name === 'down') return isAscii ? 'j k' : '↑↓';
   const sign = screen === 'home' ? undefined : keySigns[name];

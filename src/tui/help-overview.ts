@@ -26,7 +26,7 @@ export const firstKeys: { readonly [screen in 'run' | 'home']: readonly (readonl
       ['Z right', 'pause the cluster; step'],
       ['left right', 'back and forth in time'],
       ['M', 'mouse: click and scroll'],
-      ['T', 'hide or show "Try"'],
+      ['Q T', 'quiz me; hide "Try"'],
       ['P q', 'home screen; quit'],
     ],
     home: [
@@ -73,7 +73,7 @@ const blockRows = (
 ];
 
 /**
- * Returns the painted rows, or none for the playground, whose help is short and begins with its keys.
+ * Returns the painted rows, or none for the playground and a question, whose help begins with their few keys.
  *
  * @param first The scopes of an open lecture or violation. Their keys are listed first.
  */
@@ -82,7 +82,7 @@ export function helpOverviewRows(
   first: readonly KeyScope[],
   columns: number,
 ): readonly string[] {
-  if (screen === 'play') return [];
+  if (screen === 'play' || first.includes('quiz')) return [];
   const ofGuide = keyBindings.filter(
     ({ scopes, hint }) => hint !== '' && scopes.some((scope) => first.includes(scope)),
   );

@@ -22,6 +22,7 @@ import type { KeyScope } from './keys/key-row.js';
 import { type KeyBinding, keyBindings, displayedKeyName } from './keys/keymap.js';
 import { visiblePart } from './state/edited-line.js';
 import type { State } from './state/state.js';
+import { isQuizShown } from './state/quiz.js';
 
 type HelpView = {
   readonly query: string;
@@ -79,8 +80,8 @@ function paintHelpLine({ keys, text }: HelpLine, columns: number): string {
 }
 
 /** The groups of keys to list first. If a violation's evidence or a step-by-step guide is open, its keys come first. */
-export const stepScopes = ({ evidence, guide }: State): readonly KeyScope[] =>
-  evidence !== null ? ['evidence'] : guide !== null ? ['guide'] : [];
+export const stepScopes = (state: State): readonly KeyScope[] =>
+  isQuizShown(state) ? ['quiz'] : state.evidence !== null ? ['evidence'] : state.guide !== null ? ['guide'] : [];
 
 /**
  * Returns the help lines that contain every word of the query. The lines are grouped under their headings. Key bindings
@@ -162,7 +163,10 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
  * them all. Keys of the scopes in `first` are listed at the top.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
-  const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
+  // An open question owns its keys.
+  const scopes: readonly KeyScope[] = first.includes('quiz')
+    ? ['quiz', 'everywhere']
+    : keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
   const viewsOf = (binding: KeyBinding) => binding.scopes.filter((scope) => scopes.includes(scope));
   const rank = (binding: KeyBinding): number =>
     viewsOf(binding).some((view) => first.includes(view)) ? -1 : +viewsOf(binding).every((view) => view in viewNames);

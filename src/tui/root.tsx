@@ -36,6 +36,8 @@ import { stylePattern } from './terminal/width.js';
 import { NodeTable } from './panes/node-table.js';
 import { paintHeader } from './panes/header.js';
 import { formatTour, tourMarkOf } from './state/tour.js';
+import { paintQuiz } from './screens/quiz-screen.js';
+import { isQuizShown } from './state/quiz.js';
 
 type RootProps = Pick<Props, 'canvas' | 'glyphs' | 'player'> & { readonly store: Store };
 
@@ -82,6 +84,7 @@ function Content({ rows, ...props }: Props & { readonly rows: number }) {
     const paint = homePainter(state.home, { columns: state.columns, rows });
     return <PaintedRows canvas={props.canvas} paint={() => paint((entry) => props.player?.factsOf(entry) ?? null)} />;
   }
+  if (view === 'quiz' && state.quiz !== null) return <Rows rows={paintQuiz(state, state.quiz, facts)} />;
   if (view === 'play') return <PlayScreen {...props} />;
   if (view === 'run' || pageFrameOf(state) !== null) return <RunScreen {...props} />;
   return (
@@ -161,6 +164,7 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
 function TourLine({ state, facts }: Pick<Props, 'state' | 'facts'>) {
   const { tour, columns, tourRows } = state;
   if (tour === null) return null;
+  if (isQuizShown(state)) return activeViewOf(state) === 'quiz' ? null : <Box height={tourRows} />;
   const { label, texts } = formatTour(tour, facts.playState?.playedCommands.length ?? null, columns, tourRows);
   const mark = tourMarkOf(tour, facts, texts);
   const markRows = mark === null ? [] : [` ${paintAs(mark.sample.look, mark.sample.text)}  ${dim(mark.meaning)}`];

@@ -22,6 +22,8 @@ import { plainNodeTable } from './cluster/plain-cells.js';
 import { plainTracker } from './cluster/plain-tracker.js';
 import { valueBytesMax } from '../schema/wire/messages.js';
 import { protocolLayouts } from '../protocols/layouts.js';
+import type { ClusterLayout } from '../paxos/layout.js';
+import type { SituationReader } from './quiz/situation.js';
 
 export type ProtocolView = {
   /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
@@ -44,6 +46,8 @@ export type ProtocolView = {
   /** The short text that an event leaves on its node's lifeline in an exported diagram. */
   readonly markOf: MarkOfEvent;
   readonly explanations?: Explanations;
+  /** For the questions of the key Q. It is called once for a run, and its result once for each process. */
+  readSituations?(layout: ClusterLayout): () => SituationReader;
 };
 
 type ClientRequestRules = {

@@ -52,6 +52,7 @@ beforeEach(async () => {
     saveFolder: '',
     openTarget,
     loadHomeEntries: async () => [],
+    loadBugPage: async (title) => ({ title, rows: [] }),
     runSaver: async () => ({ isSaved: false, text: '' }),
     onError,
     onExit,

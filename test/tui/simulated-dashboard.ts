@@ -12,6 +12,8 @@ import { Store } from '../../src/tui/store.js';
 import type { Screen } from '../../src/tui/terminal/screen.js';
 import { createHandClock } from '../sim/hand-clock.js';
 import { headerRows, presetNamed, presetPlace } from './scene.js';
+import { brokenVersionPage } from '../../src/cli/scenarios/broken-version-page.js';
+import { installation } from './guided-run.js';
 
 const onError = (error: unknown): never => {
   throw error;
@@ -40,6 +42,7 @@ export async function openDashboardOn(
     saveFolder: '',
     openTarget,
     loadHomeEntries: async () => [],
+    loadBugPage: (bug) => brokenVersionPage(bug, installation),
     runSaver: async () => ({ isSaved: false, text: '' }),
     onError,
     onExit: () => {},
@@ -53,7 +56,7 @@ export async function openDashboardOn(
     do {
       await turn();
       store.refreshScreen();
-    } while (store.state.screen !== 'run' || store.facts.pendingRecordCount > 0);
+    } while (!['run', 'play'].includes(store.state.screen) || store.facts.pendingRecordCount > 0);
   };
   await settle();
   return {

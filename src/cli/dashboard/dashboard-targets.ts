@@ -116,14 +116,18 @@ export function createTargetOpener(
   };
 
   const openStep = async (name: string, film?: string): Promise<OpenTargetResult> => {
-    const [{ defaultFilm }, { findStep, stepNames }, { createTourPlayground }] = await Promise.all([
+    if (name === 'practice') {
+      const { createPractice } = await import('../play/practice.js');
+      return { ok: true, practice: await createPractice(Number(options.seed ?? drawSeed()), installation) };
+    }
+    const [{ defaultFilm }, { findStep, tourNames }, { createTourPlayground }] = await Promise.all([
       import('../../tui/state/tour-steps.js'),
       import('../../tui/state/tour.js'),
       import('../scenarios/open-playground.js'),
     ]);
     const step = findStep(name);
     if (step === null)
-      return { ok: false, reason: `the tour has no task "${name}"; choose from ${stepNames.join(', ')}` };
+      return { ok: false, reason: `the tour has no task "${name}"; choose from ${tourNames.join(', ')}` };
     const { setup } = step;
     if (setup.type === 'preset')
       return pausingAt(setup.pausesAt, await openPreset(setup.name, setup.isSimulated, setup.set ?? []));

@@ -98,6 +98,8 @@ async function startDashboard(
     openTarget: targets.open,
     runSaver: async (wish, run) =>
       (await import('./run-saver.js')).createRunSaver(installation, targets.runOverridesOf)(wish, run),
+    loadBugPage: async (bug) =>
+      (await import('../scenarios/broken-version-page.js')).brokenVersionPage(bug, installation),
     asciiBorders: isAsciiWanted(options),
     saveFolder: process.cwd(),
   });

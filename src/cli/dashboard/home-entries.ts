@@ -109,6 +109,18 @@ export function builtInEntries(
       ],
       target: { type: 'step', name: 'new-leader' },
     },
+    {
+      section: 'Learn',
+      group: '',
+      name: '',
+      title: 'Practice: be the node',
+      words: 'quiz, exercise, exam, test myself, practise',
+      teaches: [
+        'Twelve questions from runs with duels, loss and crashes. You predict the move of a node, and see what a ' +
+          'wrong move breaks.',
+      ],
+      target: { type: 'step', name: 'practice' },
+    },
     ...tutorialScenarios.map(({ scenario, title, who }) => ({
       section: 'Learn' as const,
       group: 'Three cases, step by step',

@@ -106,7 +106,7 @@ async function parameterValues(
         true,
       );
     case 'task':
-      return plain((await import('../../tui/state/tour.js')).stepNames);
+      return plain((await import('../../tui/state/tour.js')).tourNames);
     case 'quirk':
       return plain(bugNames);
     case 'app':

@@ -15,6 +15,8 @@ Examples:
   paxos-tui tour                 start with the first task
   paxos-tui tour 5               start with the fifth task
   paxos-tui tour endless-duel    start with the task named endless-duel
+  paxos-tui tour practice        answer twelve questions as a node; with
+                                 --seed 7, everybody gets the same ones
 `;
 
 export function addTourCommand(
@@ -25,7 +27,7 @@ export function addTourCommand(
   program
     .command('tour')
     .description('learn Paxos in ten minutes, with small tasks')
-    .argument('[task]', 'number or name of the task to start with')
+    .argument('[task]', 'number or name of the task to start with, or "practice"')
     .addHelpText('after', helpText)
     .action(async (name: string | undefined) => {
       const options = program.opts<RunOptions>();

@@ -36,7 +36,7 @@ import { parseProcessAction } from '../../faults/grammar/fault-command.js';
 import { processVerbs } from '../../faults/grammar/process-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
-import { stepNames } from '../state/tour.js';
+import { tourNames } from '../state/tour.js';
 import type { HomeTarget } from '../state/menu.js';
 import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
 import { parseGroupCommand } from './node-groups.js';
@@ -197,7 +197,7 @@ export function openCommandCompletions(
   if (verb === 'play' || verb === 'scenario') return namesOf('play');
   if (verb === 'gallery') return namesOf('exhibit');
   if (verb === 'replay') return namesOf('recording');
-  if (verb === 'tour') return stepNames;
+  if (verb === 'tour') return tourNames;
   return null;
 }
 

@@ -39,6 +39,7 @@ export const guideKeys: readonly KeySection[] = [
         hint: 'step',
         label: 'go to the next step',
         effect: (state) => stepGuide(state, 1),
+        takesStep: true,
       },
       {
         keys: 'left backspace',

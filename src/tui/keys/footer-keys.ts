@@ -3,6 +3,7 @@ import { protocolScreenOf } from '../../protocols/screens.js';
 import { nodeOf, type RunFacts } from '../state/facts.js';
 import { selectedMessage } from '../state/selected-message.js';
 import { currentListPage, isOnSteps, type State, viewerOf } from '../state/state.js';
+import { isQuizShown } from '../state/quiz.js';
 
 /** Each is the first name in a row of the key table. */
 type Keys = readonly (string | false)[];
@@ -30,6 +31,9 @@ export function footerKeysOf(state: State, facts: RunFacts): FooterKeys {
   const resume = nodeOf(facts, state.selected)?.processState === 'paused' && 'z';
   const time = viewedEvent !== null || facts.kind === 'simulated' ? timeKeys : [];
 
+  if (isQuizShown(state)) return { first: [] };
+  if (state.quiz !== null && overlay === null)
+    return { first: ['right', 'Q', (hasMessage || state.screen === 'play') && 'enter', 'left'], kept: exits };
   if (currentListPage(state) !== null) return { first: ['esc'], kept: exits };
   if (overlay !== null) return { first: ['esc'], next: isDecided(facts) ? ['y', ']', ...time] : time, kept: exits };
   if (state.screen === 'home') return { first: [] };

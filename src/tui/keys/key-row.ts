@@ -10,6 +10,7 @@ import {
   openInput,
   type ScreenCommand,
   type State,
+  type Transition,
   transitionTo,
 } from '../state/state.js';
 
@@ -41,6 +42,10 @@ export type KeyScope =
   | 'play'
   | 'in-flight'
   | 'friends'
+  /** A question about a node's move, its answer, or the result of a practice. */
+  | 'quiz'
+  /** The page that tells what a wrong answer breaks. */
+  | 'bug-page'
   | 'help'
   | 'input'
   | 'question';
@@ -60,7 +65,10 @@ export type KeyRow = {
    * version 0.1.0 that still work but have newer replacements.
    */
   readonly label: string | null;
-  readonly effect: KeyEffect;
+  /** `key` is the one of `keys` that was pressed. */
+  readonly effect: (state: State, facts: RunFacts, key?: string) => Transition;
+  /** Whether the key lets nodes act. After Q, the user is asked about that first. */
+  readonly takesStep?: true;
   /** Returns the reason why the key cannot be used now, or null if it can. */
   readonly whyUnavailable?: Permission;
 };

@@ -26,7 +26,14 @@ export const messageKeys: KeySection = {
   heading: 'A message that is selected on the picture',
   scopes: ['message'],
   rows: [
-    { keys: 'enter', hint: 'deliver', label: 'deliver it', effect: release('deliver'), whyUnavailable: mayControl },
+    {
+      keys: 'enter',
+      hint: 'deliver',
+      label: 'deliver it',
+      effect: release('deliver'),
+      takesStep: true,
+      whyUnavailable: mayControl,
+    },
     { keys: 'backspace x', hint: 'drop', label: 'drop it', effect: release('drop'), whyUnavailable: mayControl },
     { keys: '2', hint: 'duplicate', label: 'duplicate it', effect: release('duplicate'), whyUnavailable: mayControl },
     { keys: 'd', label: null, effect: release('duplicate'), whyUnavailable: mayControl },
@@ -40,6 +47,7 @@ export const messageKeys: KeySection = {
       keys: 'a',
       hint: 'deliver all',
       label: 'deliver all messages that wait',
+      takesStep: true,
       effect(state, facts) {
         const requests = waitingMessages(facts).flatMap((flight) =>
           Array.from({ length: flight.copies }, () => requestFor(flight, 'deliver')),

@@ -28,6 +28,7 @@ import {
   withAdjacentPick,
   withPickedMessage,
 } from '../state/play-selection.js';
+import { withoutQuiz } from '../state/quiz.js';
 
 // The functions below check whether a playground key can be used right now.
 
@@ -163,6 +164,7 @@ export const playKeys: readonly KeySection[] = [
           'go one step forward: redo a step, or play the next one of the scenario. Otherwise deliver all ' +
           'messages in flight, or fire the first timer',
         effect: playStep(1),
+        takesStep: true,
         whyUnavailable: mayStepForward,
       },
       { keys: 'left', hint: 'back', label: 'go one step back', effect: playStep(-1), whyUnavailable: mayUndoCommand },
@@ -170,6 +172,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'space',
         label: 'play the next move of the scenario',
         effect: plays(playNextStep),
+        takesStep: true,
         whyUnavailable: mayPlayNextStep,
       },
       {
@@ -180,6 +183,7 @@ export const playKeys: readonly KeySection[] = [
           'deliver the selected message, fire the selected timer, or let the selected node propose.\nIn a ' +
           'scenario: play its next move, unless a message or timer is selected.\nIn the diagram: rewind to the selected row',
         effect: continuePlay,
+        takesStep: true,
         whyUnavailable: mayContinuePlay,
       },
       {
@@ -245,6 +249,7 @@ export const playKeys: readonly KeySection[] = [
         currentHint: hintOnMessage,
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
+        takesStep: true,
         whyUnavailable: mayHandleMessage,
       },
     ],
@@ -579,6 +584,7 @@ function toggleDiagram(state: State, { playView }: PlayContext): Transition {
 }
 
 function followOrNameHomeKey(state: State, { playView }: PlayContext): Transition {
+  if (state.quiz !== null) return transitionTo(withoutQuiz(state));
   return transitionTo(
     state.diagram.follow && playView.historyScrollRows === 0
       ? withFooterNotice(state, 'Press P to go to the home screen.', 'info')

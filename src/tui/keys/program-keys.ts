@@ -29,6 +29,7 @@ import { skipTry } from '../state/tries.js';
 import { ask, type KeySection, mayControl, perform, type Permission } from './key-row.js';
 import { interruptDashboard, quitDashboard } from './run-keys.js';
 import { goToEvent, returnToPresent } from './time-keys.js';
+import { withoutQuiz } from '../state/quiz.js';
 
 const mayOpenChosenEntry: Permission = ({ home }) => {
   if (chosenRow(home) !== undefined) return null;
@@ -153,7 +154,7 @@ export const programKeys: readonly KeySection[] = [
   },
   {
     heading: 'Program',
-    scopes: ['home', 'run', 'play', 'pages', 'faults', 'held'],
+    scopes: ['home', 'run', 'play', 'pages', 'faults', 'held', 'quiz', 'bug-page'],
     rows: [
       { keys: 'M', label: 'turn mouse control on (to scroll and click) or off (to select text)', effect: toggleMouse },
       {
@@ -219,7 +220,7 @@ function leavePage(state: State, facts: RunFacts): Transition {
 /**
  * Handles Esc. On the run screen, each press does the first of these that applies:
  * 1. Close a page.
- * 2. Cancel a running search.
+ * 2. Cancel a running search, or else end the questions.
  * 3. Clear one search text or filter.
  * 4. Make all panes follow new events.
  * 5. Hide the diagram, or else the list that has the full height.
@@ -235,6 +236,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   }
   if (state.screen === 'home') return transitionTo({ ...state, home: withoutHomeFilter(state.home) });
   if (backgroundSearch !== null) return transitionTo({ ...state, backgroundSearch: null });
+  if (state.quiz !== null) return transitionTo(withoutQuiz(state));
   // Each Esc clears one search or filter, starting with the focused pane.
   const lists =
     focusedList(state) === 'eventLog' ? (['eventLog', 'messages'] as const) : (['messages', 'eventLog'] as const);

@@ -106,6 +106,7 @@ export const timeKeys: KeySection = {
         'go one step forward: a wave of messages arrives, a timer fires, or a node starts or dies. At the newest ' +
         'event, this steps a paused cluster or a simulation',
       effect: stepForward,
+      takesStep: true,
       whyUnavailable: (state, facts) =>
         // The newest event of a pause is the present, even if the user has come back to it with ".".
         canStepCluster(state, facts) ? mayControl(state, { ...facts, viewedEvent: null }) : mayStep(1)(state, facts),

@@ -13,6 +13,7 @@ import { nodeListWidth } from './node-list.js';
 import { storyRowsOf } from './story-pane.js';
 import { shownGuide } from '../state/guide.js';
 import { currentListPage, type State, viewerOf } from '../state/state.js';
+import { isQuizShown } from '../state/quiz.js';
 
 export const screenColumnsMin = 40;
 export const screenRowsMin = 10;
@@ -256,7 +257,7 @@ export function currentLayout(state: State, facts: RunFacts): Layout {
 }
 
 /** The view that fills the screen between header and footer. */
-type ActiveView = 'home' | 'run' | 'play' | 'help' | 'page' | 'list';
+type ActiveView = 'home' | 'run' | 'play' | 'quiz' | 'help' | 'page' | 'list';
 
 export function activeViewOf(state: State): ActiveView {
   if (currentListPage(state) !== null) return 'list';
@@ -264,6 +265,7 @@ export function activeViewOf(state: State): ActiveView {
     case undefined:
     case 'question':
     case 'input':
+      if (isQuizShown(state)) return 'quiz';
       return state.screen === 'home' || state.screen === 'play' ? state.screen : 'run';
     case 'help':
       return 'help';
@@ -284,7 +286,7 @@ const frameWidthMin = 84;
 export function pageFrameOf(state: State): PageFrame | null {
   const { screen, columns, rows, overlay } = state;
   const hasRoom = screen === 'run' && columns >= frameWidthMin + 12 && rows >= 28;
-  if (!hasRoom || !framedPages.includes((currentListPage(state) ?? overlay)?.type)) return null;
+  if (!hasRoom || isQuizShown(state) || !framedPages.includes((currentListPage(state) ?? overlay)?.type)) return null;
   const width = Math.max(frameWidthMin, Math.min(120, Math.floor(0.65 * columns)));
   const top = headerRowsOf(state) + 1;
   return { top, left: Math.floor((columns - width) / 2), width, rows: rows - top - footerRowsFor(state) - 1 };
@@ -323,8 +325,8 @@ export const hintSize = ({ columns }: State) => ({
 });
 
 /** Whether the footer can begin with the keys that propose, kill, restart and set a loss. */
-export const hasRoomForStandingKeys = ({ screen, overlay, guide, evidence, columns }: State): boolean =>
-  screen === 'run' && overlay === null && guide === null && evidence === null && columns >= 60;
+export const hasRoomForStandingKeys = (state: State): boolean =>
+  state.screen === 'run' && (state.overlay ?? shownGuide(state)) === null && !isQuizShown(state) && state.columns >= 60;
 
 /** The width of " p propose  X kill a1  r restart  l loss  ", with the longest name that stands beside a notice. */
 export const besideLabelWidthMax = 3;

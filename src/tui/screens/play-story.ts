@@ -138,7 +138,9 @@ export function nextStepLines({ state, playView, playState }: PlayMoment, width:
     return playedCommands.length > 1 || state.tour !== null ? [] : linesOf(hint, accent, width);
   }
   const { nextComment, nextCommand, nextSentence } = scenarioProgress;
-  const comment = nextComment.flatMap((paragraph) => linesOf(paragraph, accent, width));
+  // The comment tells what the nodes are about to do.
+  const isHidden = state.quiz !== null && nextCommand !== null;
+  const comment = isHidden ? [] : nextComment.flatMap((paragraph) => linesOf(paragraph, accent, width));
   if (nextCommand === null)
     return [...comment, ...linesOf('The scenario ends here. You can play on with moves of your own.', bold, width)];
   return isFollowingScenario(playView, playState)

@@ -15,6 +15,10 @@ import type { Fault, NetworkFaults } from '../../faults/grammar/fault.js';
 import { type HomeTarget, createHome, type Home, type HomeEntry, withHomeFilter } from './menu.js';
 import type { Tries } from './tries.js';
 import type { PlannedAction } from '../../schema/preset.js';
+import type { BugName } from '../../paxos/bugs.js';
+import type { Practice, PracticeQuestion } from '../../views/quiz/practice.js';
+import type { Choice, Grade, NodeQuestion } from '../../views/quiz/question.js';
+import type { Situation } from '../../views/quiz/situation.js';
 
 /** The slots are shown in the pane of the event log. */
 export type ListPane = 'eventLog' | 'messages';
@@ -230,6 +234,21 @@ export type GuideStep = {
   readonly target?: HomeTarget;
 };
 
+export type QuizAnswer = Pick<Situation, 'rule' | 'move'> & { readonly grade: Grade };
+
+/** The questions of the key Q, or of a practice. */
+export type Quiz = {
+  readonly answers: readonly QuizAnswer[];
+  readonly practice: Practice | null;
+  /** Whether a step is being taken. The screen stands still until its question is known. */
+  readonly isStepping: boolean;
+  /** Null between two questions of a run, and at the end of a practice. */
+  readonly question: (NodeQuestion & Partial<PracticeQuestion>) | null;
+  /** The user's answer to `question`. */
+  readonly choice: Choice | null;
+  readonly scrolledRows: number;
+};
+
 export type PlayList = 'messages' | 'timers' | 'friends';
 /**
  * What Up and Down move through in the playground. 'messages' is the whole picture, friends included, and 'friends' its
@@ -265,6 +284,7 @@ export type State = {
   readonly areTriesHidden: boolean;
   readonly tour: Tour | null;
   readonly guide: Guide | null;
+  readonly quiz: Quiz | null;
   /** Whether the open run is a simulation that began with some of the steps of `--steps`. */
   readonly hasLeftSteps: boolean;
   /** The words of --app and --set that changed the preset of the open run. Its trace has only the result. */
@@ -402,6 +422,10 @@ export type ScreenCommand =
   /** Saves the moves of the playground as a scenario. */
   | { readonly type: 'save-scenario'; readonly name: string }
   | { readonly type: 'answer'; readonly text: string }
+  /** Waits for the step that began after this event, and asks about it. */
+  | { readonly type: 'ask'; readonly after: number }
+  /** Opens the page that tells the failing run of a broken version. */
+  | { readonly type: 'tell-bug'; readonly bug: BugName }
   | { readonly type: 'redraw' }
   | { readonly type: 'mouse'; readonly isOn: boolean }
   | { readonly type: 'suspend' };
@@ -483,6 +507,7 @@ export function initialState(options: {
     areTriesHidden: false,
     tour: null,
     guide: null,
+    quiz: null,
     hasLeftSteps: false,
     presetArguments: [],
     evidence: null,

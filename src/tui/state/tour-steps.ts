@@ -287,7 +287,7 @@ export const tourSteps: readonly TourStep[] = [
     marks: [marks.slots],
     explanation:
       'A no-op, which does nothing. Replicas execute slots in order, so an empty one would block all later ones. ' +
-      'Three more tasks about logs follow; P goes to the home screen.',
+      'Three tasks about logs follow. For a quiz, type ":tour practice".',
     isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
   },
 ];
@@ -493,8 +493,8 @@ export const logTourSteps: readonly TourStep[] = [
       'it, at the same position?',
     marks: [marks.lossy],
     explanation:
-      'This is atomic broadcast: all learners print the same lines in the same order. Each line gets a slot, and a ' +
-      'learner asks the acceptors for any slot that it has missed.',
+      'This is atomic broadcast: all learners print the same lines in the same order. A learner asks the ' +
+      'acceptors for any slot that it has missed. For a quiz, type ":tour practice".',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

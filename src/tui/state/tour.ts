@@ -25,7 +25,10 @@ export const findStep = (name: string): TourStep | null =>
   tourTrackOf(name)?.steps.find((step) => step.name === name) ??
   (/^\d+$/.test(name) ? (tourSteps[Number(name) - 1] ?? null) : null);
 
-export const stepNames: readonly string[] = tourTracks.flatMap(({ steps }) => steps.map(({ name }) => name));
+const stepNames: readonly string[] = tourTracks.flatMap(({ steps }) => steps.map(({ name }) => name));
+
+/** What may follow the command `tour`. The practice is no task: it has no number, and ] does not lead to it. */
+export const tourNames: readonly string[] = [...stepNames, 'practice'];
 
 /** Returns the name of the next or previous step, moving through all `tourTracks` in turn and wrapping around. */
 export function adjacentStep(name: string, direction: Direction): string {

@@ -11,6 +11,7 @@ import { decreeOutcome } from '../../../views/cluster/outcome.js';
 import { decreeSilence } from './timers.js';
 import { explainEachOf, explainLastOf } from './explain/explain.js';
 import { valueWords } from '../../../views/words/words.js';
+import { createDecreeSituationReader } from './situations.js';
 
 export const decreesView: ProtocolView = {
   ...plainView,
@@ -23,6 +24,7 @@ export const decreesView: ProtocolView = {
   silence: decreeSilence,
   diagramWords: { valueText: (value) => value, leadershipPhrase: 'wins the election', chosenText: chosenDecreeText },
   explanations: { ofLastRecord: explainLastOf, lines: explainEachOf },
+  readSituations: (layout) => () => createDecreeSituationReader(layout),
 };
 
 function chosenDecreeText(

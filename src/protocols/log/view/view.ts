@@ -16,6 +16,7 @@ import { problemOfOperation } from '../../slots/view/typed-command.js';
 import { replicaSentences } from './replica-sentences.js';
 import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
+import { logSituationReaders } from './situations.js';
 
 export const replicatedLogView: ProtocolView = {
   news: slotNews({ noun: 'command', hasResults: true }),
@@ -28,6 +29,7 @@ export const replicatedLogView: ProtocolView = {
   silence: slotSilence(logTimerWaits.heartbeat.maxMs),
   diagramWords: { ...plainDiagramWords, messageAction: slotMessageAction },
   markOf: slotMark,
+  readSituations: logSituationReaders,
 };
 
 function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {

@@ -1,0 +1,143 @@
+/** The questions about a node's move: their facts suffice, their grades are those of Paxos, and their links fit. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { createPractice } from '../../../src/cli/play/practice.js';
+import { replayBrokenVersion } from '../../../src/cli/scenarios/broken-version.js';
+import { brokenVersionPage } from '../../../src/cli/scenarios/broken-version-page.js';
+import { seededRandom } from '../../../src/faults/random.js';
+import type { BugName } from '../../../src/paxos/bugs.js';
+import { createMachine } from '../../../src/protocols/machines.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { replayScenario } from '../../../src/sim/scenario/replay.js';
+import { runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
+import type { NodeQuestion } from '../../../src/views/quiz/question.js';
+import { questionOf } from '../../../src/views/quiz/question-words.js';
+import { ruleNames } from '../../../src/views/quiz/situation.js';
+import { createSituationFinder, whyNoQuestions } from '../../../src/views/quiz/situation-finder.js';
+import { installation } from '../../tui/guided-run.js';
+import { presetNamed } from '../../tui/scene.js';
+import { plain, solve } from './solver.js';
+
+const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 2 : 500 }, (_, index) => index + 1);
+
+function questionsIn(records: readonly TraceRecord[]): readonly NodeQuestion[] {
+  const [run] = records;
+  if (run?.kind !== 'run') return [];
+  const [find, random] = [createSituationFinder(run.preset), seededRandom(1)];
+  return records
+    .flatMap((record, index) => find(record, index + 1))
+    .map((found) => questionOf(found, run.preset.configuration, random));
+}
+
+const rightIndex = ({ choices }: NodeQuestion): number => choices.findIndex(({ grade }) => grade === 'right');
+
+/** The questions in which the solver judges any choice otherwise, or which lack their one right answer. */
+const disputed = (questions: readonly NodeQuestion[]): readonly string[] =>
+  questions.flatMap((question) => {
+    const { event, name, facts, choices } = question;
+    const ours = choices.map(({ grade, bug }) => (grade === 'wrong' ? bug : grade));
+    const isFair = ours.join() === solve(question).join() && ours.filter((each) => each === 'right').length === 1;
+    const answers = choices.map(({ text }, index) => `${plain(text)}: ${ours[index]}`);
+    return isFair ? [] : `event ${event}, ${name}: ${[...facts.map(plain), ...answers].join(' / ')}`;
+  });
+
+async function faultyRun(name: string, seed: number): Promise<readonly TraceRecord[]> {
+  const records: TraceRecord[] = [];
+  const options = { preset: await presetNamed(name), seed, createMachine };
+  runWithRandomFaults({ ...options, onRecord: (record) => records.push(record) }, { isHashed: false, isExplained: false });
+  return records;
+}
+
+function played(...commands: readonly string[]): readonly TraceRecord[] {
+  const replay = replayScenario(`${commands.join('\n\n')}\n`, createMachine);
+  if (!replay.ok) throw new Error(replay.reason);
+  return replay.trace;
+}
+
+describe('a solver that reads only the question judges each choice as we do', { tags: 'slow' }, () => {
+  test.each(seeds)('under random faults, seed %i', async (seed) => {
+    for (const name of ['run2', 'replicas', 'reconfigure']) {
+      const records = await faultyRun(name, seed);
+      const questions = questionsIn(records);
+      expect(questions).not.toEqual([]);
+      expect(disputed(questions), name).toEqual([]);
+      const withGap = records.filter((_, index) => index < records.length / 4 || index > records.length / 3);
+      expect(disputed(questionsIn(withGap)), `${name} with missing records`).toEqual([]);
+    }
+  });
+
+  test('in the scenarios', () => {
+    const files = readdirSync('scenarios', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.txt'));
+    const found = files.flatMap((file) => {
+      const records = played(readFileSync(`scenarios/${file}`, 'utf8'));
+      const isAsked = records[0]?.kind === 'run' && whyNoQuestions(records[0].preset) === null;
+      return isAsked ? disputed(questionsIn(records)).map((text) => `${file}: ${text}`) : [];
+    });
+    expect(found).toEqual([]);
+  });
+});
+
+describe('a practice', { tags: 'slow' }, () => {
+  test.each(seeds)('has both moves of all six rules, and no digit scores 60 %%, seed %i', async (seed) => {
+    const { questions, spares } = await createPractice(seed, installation);
+    expect(questions).toHaveLength(12);
+    expect(new Set(questions.map(({ situation }) => `${situation.rule} ${situation.move}`)).size).toBe(12);
+    expect(spares.map(({ situation }) => situation.rule)).toEqual(ruleNames);
+    expect(disputed([...questions, ...spares])).toEqual([]);
+    const digits = questions.map(rightIndex);
+    for (const digit of digits) expect(digits.filter((each) => each === digit).length / 12).toBeLessThan(0.6);
+  });
+
+  test('depends on its seed alone', async () => {
+    const texts = async (seed: number) =>
+      (await createPractice(seed, installation)).questions.map(({ facts, choices }) => ({ facts, choices }));
+    const first = await texts(7);
+    expect(await texts(7)).toEqual(first);
+    expect(await texts(8)).not.toEqual(first);
+  });
+});
+
+test.each<BugName>([
+  'promises-any-ballot',
+  'promise-omits-accepted',
+  'keeps-first-accepted',
+  'omits-slots-from-promise',
+  'accepts-below-promise',
+  'proposes-own-value',
+  'adopts-lowest-report',
+  'believes-one-vote',
+  'counts-across-ballots',
+  'proposes-over-reports',
+  'adopts-lowest-pvalue',
+  'applies-over-holes',
+])('a node with the bug %s gives the very answer that links to it', async (bug) => {
+  const questions = questionsIn((await replayBrokenVersion(bug, installation)).trace);
+  // What the broken node did counts as 'right' here, and the solver says which rule that breaks.
+  const broken = questions.flatMap((question) => {
+    const { situation, choices } = question;
+    const omits = situation.rule === 'promise' && situation.move === 'promise' && situation.slot !== null
+      ? situation.reported.length < situation.votes.length : false;
+    return solve(question).filter((_, index) =>
+      omits ? plain(choices[index]?.text ?? []).endsWith('no vote') : choices[index]?.grade === 'right',
+    );
+  });
+  expect(broken).toContain(bug);
+  const { rows } = await brokenVersionPage(bug, installation);
+  expect(rows.map(({ name }) => name)).toEqual(expect.arrayContaining(['Another run', 'VIOLATED']));
+  expect(rows[0]?.text).toMatch(/^In correct Paxos/);
+});
+
+describe('no question is asked', () => {
+  const start = ['cluster friends=Amy,Ben,Cal', 'propose Amy value=Alien'];
+  const quorum = ['deliver Amy->Amy prepare', 'deliver Amy->Ben prepare', 'deliver all promise'];
+  const rival = ['propose Ben value=Barbie', 'deliver Ben->Amy prepare', 'deliver Ben->Ben prepare', 'deliver all promise'];
+  test.each([
+    ['about a repeated message', ['duplicate Amy->Ben prepare', 'deliver Amy->Ben prepare'], 'deliver Amy->Ben prepare'],
+    ['where only a vote forbids a ballot', [...quorum, ...rival, 'deliver Ben->Cal accept'], 'deliver Amy->Cal accept'],
+    ['where a learner could count its own vote', [...quorum, 'deliver all accept'], 'deliver Ben->Cal accepted'],
+  ])('%s', (_name, before, last) => {
+    const [earlier, all] = [played(...start, ...before), played(...start, ...before, last)];
+    expect(all.length).toBeGreaterThan(earlier.length);
+    expect(questionsIn(all)).toHaveLength(questionsIn(earlier).length);
+  });
+});
