@@ -26,6 +26,7 @@ export const scenes = [
   { files: ['diagram.svg'], draw: inCluster('run3', 120, 36, openDiagram) },
   { files: ['new-leader.svg', 'log-viewer.svg'], draw: inCluster('replicas', 120, 36, killLeader) },
   { files: ['play.svg'], draw: inTerminal('play case-1', 120, 34, playCase) },
+  { files: ['question.svg', 'answer.svg'], draw: inTerminal('tour 6', 100, 28, answerForCal) },
   { files: ['lecture.svg', 'slide.svg'], draw: giveLecture },
   { files: ['export.svg', 'run2.html', 'replicas.html', 'play.html'], draw: exportRuns },
   { files: ['web-page.png'], draw: openInBrowser },
@@ -125,6 +126,18 @@ async function playCase({ shows, press, screenshot }, save) {
   for (let step = 2; step <= 17; step++) await press(right, new RegExp(`step ${step} of`));
   await sleep(settleMs);
   save('play.svg', screenshot());
+}
+
+/**
+ * The example of practice.md, key for key.
+ * @type {Script}
+ */
+async function answerForCal({ shows, press, screenshot }, save) {
+  await shows(/voted +Barbie/);
+  await press(`${down}${down}p\r${right}Q${right}`, /Which value do you propose.*2 "Alien"/s);
+  save('question.svg', screenshot());
+  await press('2', /Wrong: "Alien"/);
+  save('answer.svg', screenshot());
 }
 
 /** @type {Draw} */

@@ -94,7 +94,11 @@ test('the manual lists the commands, presets, apps, keys and limits that there a
     presets: { presets: await presetTable() },
     replicas: { apps: appTable() },
     'preset-keys': { 'preset keys': presetKeyTables() },
-    keys: { 'dashboard keys': keyTables(ofDashboard), 'playground keys': keyTables(ofPlayground) },
+    keys: {
+      'dashboard keys': keyTables(ofDashboard),
+      'playground keys': keyTables(ofPlayground),
+      'question keys': keyTables(['Be the node', 'What a wrong answer breaks']),
+    },
     limits: { limits: limitRows() },
   };
   for (const [page, sections] of Object.entries(sectionsByPage)) {

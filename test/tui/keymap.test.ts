@@ -43,6 +43,10 @@ describe('the table of keys', () => {
     expect(doubled(bindingsInScopes(['everywhere', 'pages', 'node']))).toEqual([]);
   });
 
+  test.each(['quiz', 'bug-page'] as const)('no key has two bindings in the scope %s of a question', (scope) => {
+    expect(doubled(bindingsInScopes(['everywhere', scope]))).toEqual([]);
+  });
+
   test('a key with two meanings in one scope would be found', () => {
     const [first] = keyBindings;
     expect(doubled(first === undefined ? [] : [first, first])).not.toEqual([]);

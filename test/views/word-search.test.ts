@@ -278,3 +278,28 @@ test('the scenarios that the glossary names exist', () => {
   const names = home.entries.flatMap(({ section, name }) => (section === 'Scenarios' ? name : []));
   expect(names).toEqual(expect.arrayContaining(glossary.flatMap(({ scenario }) => scenario ?? [])));
 });
+
+test.each([
+  ['What is P2c', 'What is P2c in Paxos Made Simple?'],
+  ['what is P2b', 'What are P2, P2a and P2b in Paxos Made Simple?'],
+  ['phase 2a', 'What are phase 2a and phase 2b?'],
+  ['what does an acceptor send in phase 1b?', 'What are phase 1a and phase 1b?'],
+  ['Must phase 2 use the same majority as phase 1', 'Must phase 2 use the same majority as phase 1?'],
+  ['who are the priests', 'What are the Synod, priests and ledgers?'],
+  ['What is Fast Paxos', 'Which variants of Paxos are not covered here?'],
+  ['How does EPaxos order commands', 'Which variants of Paxos are not covered here?'],
+])('"%s" finds its answer about the papers', (typed, title) => {
+  expect(chosenEntry(withHomeFilter(home, typed))?.title).toBe(title);
+});
+
+test('the words of a name do not find it in another order', () => {
+  expect(
+    searchHome(withHomeFilter(home, 'is Paxos fast'))
+      .entries.map(({ title }) => title)
+      .join(),
+  ).not.toContain('variants');
+});
+
+test('a question with a word that no answer has is no match', () => {
+  expect(searchHome(withHomeFilter(home, 'how is a new leader elected in PigPaxos')).match).toBe('near');
+});

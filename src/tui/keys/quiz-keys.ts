@@ -152,7 +152,7 @@ export const quizKeys: readonly KeySection[] = [
     ],
   },
   {
-    heading: 'Be the node',
+    heading: 'What a wrong answer breaks',
     scopes: ['bug-page'],
     rows: [
       {

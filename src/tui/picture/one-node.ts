@@ -17,7 +17,7 @@ export const pictureSeenBy = (self: NodeId, { groups, log, cornerText, labelOf }
     ...group,
     cards: group.cards.map((card) => (card.node === self ? card : coveredCard(card))),
   })),
-  log: log && { ...log, cellAt: (node, position) => (node === self ? log.cellAt(node, position) : { state: 'empty' }) },
+  log: log && { ...log, nodes: [self] },
   captions: [],
   cornerText,
   labelOf,

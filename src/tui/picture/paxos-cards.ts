@@ -51,12 +51,12 @@ export function proposerCard({ ballot, proposal, meters, awaited, decided, timer
 
 type Vote = { readonly value: readonly Span[]; readonly ballot: string };
 
-/** `promised` is empty before the first promise. */
-export function acceptorCard(promised: string, vote: Vote | null): CardContent {
+/** `promised` is empty before the first promise. `votedBallots` are those of all acceptors' votes. */
+export function acceptorCard(promised: string, vote: Vote | null, votedBallots: readonly string[]): CardContent {
   const promise = promised === '' ? nothing : withTopic('promise', span(promised, 'accent'));
-  // A vote's ballot yields to its value only if the promise says the same.
-  const cast =
-    vote === null ? [] : [...vote.value, span(' in'), { ...span(` ${vote.ballot}`), isKept: vote.ballot !== promised }];
+  // A vote's ballot yields to its value only if the promise says the same, and no other vote competes with it.
+  const isKept = [promised, ...votedBallots].some((ballot) => ballot !== vote?.ballot);
+  const cast = vote === null ? [] : [...vote.value, span(' in'), { ...span(` ${vote.ballot}`), isKept }];
   const [promisedRow, voted] = [textRow('promised', promise), textRow('voted', ...cast)];
   const [promisedWord, votedWord] = [span('promised ', 'dim'), span(' voted ', 'dim')];
   const shortest = vote?.ballot === promised ? [votedWord, ...vote.value] : [span(' '), ...cast];

@@ -136,7 +136,11 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
 
 function contentOf(friend: PlayNode, state: PlayState): CardContent {
   const { roles, promisedBallot, vote, decidedProposal, isAcceptor, requestedValue, ballotProgress } = friend;
-  const acceptor = acceptorCard(promisedBallot, vote && { value: votedValue(vote.value, state), ballot: vote.ballot });
+  const acceptor = acceptorCard(
+    promisedBallot,
+    vote && { value: votedValue(vote.value, state), ballot: vote.ballot },
+    state.friends.flatMap((each) => each.vote?.ballot ?? []),
+  );
   if (roles.join() === 'acceptor') return acceptor;
   const { ballot = '', value: proposed = '' } = ballotProgress ?? {};
   const proposal = proposalRow(requestedValue, proposed === '' ? null : votedValue(proposed, state));

@@ -13,8 +13,8 @@ export class Promises {
   }
 
   /**
-   * Our acceptors also refuse a ballot that is only below their vote. Paxos Made Simple (P1a) would let them take it, so
-   * such a refusal makes no fair question.
+   * Our acceptors also refuse a ballot that is only below their vote. Paxos Made Simple (P1a) would let them take it,
+   * so such a refusal makes no fair question.
    */
   hasPreparedAbove(ballot: Ballot): boolean {
     return this.#prepared !== null && compareBallots(this.#prepared, ballot) > 0;

@@ -17,7 +17,7 @@ import { formatSlots, wholeBatchWords } from '../words/log-words.js';
 import { listPhrase, type Phrase, phrase } from '../words/phrase.js';
 import { formatList, formatQuantity } from '../words/words.js';
 import { type Choice, type NodeQuestion, type QuestionText, shuffled } from './question.js';
-import type { Report, Situation, SituationOf } from './situation.js';
+import type { ReportedVote, Situation, SituationOf } from './situation.js';
 import type { FoundSituation } from './situation-finder.js';
 
 /** `random` orders the choices. */
@@ -150,8 +150,8 @@ function quorumText(situation: SituationOf<'propose' | 'fill'>, names: Names): Q
   const highestOfEach = votes.filter(({ value }, index) => votes.findIndex((each) => each.value === value) === index);
   const choice = (text: Phrase, vote: Proposal | null): Choice => {
     if (adopted === null) {
-      const reason = phrase`Nobody in your quorum has voted${inSlot(slot)}, so no ballot below ${ours} can choose a value.`;
-      return right(text, sentences(reason, ['You may propose any value.']));
+      const why = phrase`No promise reports a vote${inSlot(slot)}, so no ballot below ${ours} can choose a value.`;
+      return right(text, sentences(why, ['You may propose any value.']));
     }
     const [value, highest] = [names.value(adopted.value), names.ballot(adopted.ballot)];
     const reason = phrase`If a ballot below ${ours} has chosen a value${inSlot(slot)}, it can only be ${value}.`;
@@ -166,7 +166,8 @@ function quorumText(situation: SituationOf<'propose' | 'fill'>, names: Names): Q
     return wrong(text, slot === null ? 'proposes-own-value' : 'proposes-over-reports', sentences(limit, reason));
   };
   const isOwnListed = own === null || votes.some(({ value }) => value === own);
-  const unreported = slot !== null ? [['it is free for any command or a no-op']] : isOwnListed ? [] : [names.value(own)];
+  const unreported =
+    slot !== null ? [['it is free for any command or a no-op']] : isOwnListed ? [] : [names.value(own)];
   const wish = own === null ? ['You have no value of your own.'] : phrase`You want ${names.value(own)}.`;
   const quorum = `Your ballot ${ours} has ${formatQuantity(reports.length, 'promise')}, a quorum`;
   return {
@@ -231,7 +232,9 @@ function decisionText({ slot, value, executedBelow, move }: SituationOf<'execute
   return {
     role: 'a replica',
     facts: [
-      executedBelow === 0 ? ['The log begins with slot 0. You could execute nothing so far.'] : phrase`You have executed ${executed}, which is as far as you could.`,
+      executedBelow === 0
+        ? ['The log begins with slot 0. You could execute nothing so far.']
+        : phrase`You have executed ${executed}, which is as far as you could.`,
       phrase`You learn that slot ${slot} is decided: ${command}.`,
     ],
     prompt: 'Do you execute it, or wait?',
@@ -271,7 +274,7 @@ class Names {
   }
 
   /** A line for each vote, with all who cast it. */
-  voters(reports: readonly Report[]): readonly Phrase[] {
+  voters(reports: readonly ReportedVote[]): readonly Phrase[] {
     const groups = new Map<string, { readonly vote: Proposal | null; readonly voters: string[] }>();
     for (const { from, vote } of reports.toSorted((one, other) => one.from - other.from))
       getOrAdd(groups, vote ? this.ballot(vote.ballot) : '', () => ({ vote, voters: [] })).voters.push(this.node(from));

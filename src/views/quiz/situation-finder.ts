@@ -10,7 +10,7 @@ export type FoundSituation = { readonly event: number; readonly step: StepRecord
 /** Says why a run has no questions; null if it has. */
 export function whyNoQuestions({ configuration, quirks = [], trace = 'steps' }: Preset): string | null {
   if (protocolViewOf(configuration).readSituations === undefined)
-    return 'Questions cover only our single decrees and replicated logs. Open run2 or replicas, or type ":tour practice".';
+    return 'Questions cover only our single decrees and replicated logs. Open run2, or type ":tour practice".';
   if (quirks.length > 0)
     return 'These nodes run a broken version of Paxos, so their moves cannot judge your answers. Open a correct run.';
   return trace === 'steps'
@@ -58,4 +58,4 @@ export function richnessOf(situation: Situation): number {
 }
 
 export const reportedValueCount = (situation: Situation): number =>
- 'reports' in situation ? new Set(situation.reports.flatMap(({ vote }) => vote?.value ?? [])).size : 0;
+  'reports' in situation ? new Set(situation.reports.flatMap(({ vote }) => vote?.value ?? [])).size : 0;

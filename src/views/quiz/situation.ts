@@ -7,7 +7,7 @@ import type { Pvalue } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 
 /** An acceptor's promise, with the vote that it reports. */
-export type Report = { readonly from: NodeId; readonly vote: Proposal | null };
+export type ReportedVote = { readonly from: NodeId; readonly vote: Proposal | null };
 export type ReceivedVote = { readonly from: NodeId; readonly vote: Proposal };
 
 export type Situation = Readonly<
@@ -35,7 +35,7 @@ export type Situation = Readonly<
       ballot: Ballot;
       slot: Slot | null;
       own: string | null;
-      reports: readonly Report[];
+      reports: readonly ReportedVote[];
       move: 'adopt' | 'free';
       /** The vote whose value the node has adopted. */
       adopted: Proposal | null;

@@ -3,7 +3,10 @@ import { maxOf } from '../../collections/long-lists.js';
 
 export type SearchedText = {
   readonly title: string;
-  /** Alternative titles and keywords, separated by commas. They count as much as the title. */
+  /**
+   * Alternative titles and keywords, separated by commas. They count as much as the title. One in double quotes is a
+   * name: a query that contains it, word for word, finds only the texts with a name in that query.
+   */
   readonly words?: string;
   readonly text: string;
   /** Multiplies this text's search score. The default is 1. */
@@ -13,7 +16,10 @@ export type SearchedText = {
 export type SearchResult<Item> = {
   /** The best match comes first. */
   readonly items: readonly Item[];
-  /** Whether the best match covers enough of the query (`fittingShareMin`). Rare words count more than common ones. */
+  /**
+   * Whether the best match covers enough of the query (`fittingShareMin`). Rare words count more than common ones. A
+   * query never fits if no text has one of its words, since that word may be its very subject.
+   */
   readonly fits: boolean;
 };
 
@@ -35,6 +41,9 @@ export function searchByWords<Item extends object>(
   const has = (stems: ReadonlySet<string>, stem: string): boolean =>
     stems.has(stem) || (stem === last && [...stems].some((word) => word.startsWith(stem)));
   const indexed = items.map((item) => ({ item, ...indexOf(item, textsOf) }));
+  const wording = wordingOf(query);
+  const named = indexed.filter(({ names }) => names.some((name) => wording.includes(name)));
+  if (named.length > 0) return { items: named.map(({ item }) => item), fits: true };
   const weightOf = createWeights(indexed);
   const totalWeight = (stems: readonly string[]): number => stems.reduce((sum, stem) => sum + weightOf(stem), 0);
   const typedWeight = totalWeight(typed);
@@ -56,7 +65,9 @@ export function searchByWords<Item extends object>(
   const [best] = ranked;
   if (best === undefined) return { items: [], fits: false };
   const found = ranked.filter(({ score }) => score >= best.score * scoreShareMin).map(({ item }) => item);
-  return { items: found, fits: best.share >= fittingShareMin };
+  const isKnown = (stem: string): boolean =>
+    emptyWords.has(stem) || indexed.some(({ titles, text }) => [...titles, text].some((stems) => has(stems, stem)));
+  return { items: found, fits: best.share >= fittingShareMin && typed.every(isKnown) };
 }
 
 /**
@@ -86,6 +97,7 @@ function createWeights(indexed: readonly IndexedText[]): (stem: string) => numbe
 const emptyWordWeight = 0.05;
 
 type IndexedText = {
+  readonly names: readonly string[];
   readonly titles: readonly ReadonlySet<string>[];
   readonly text: ReadonlySet<string>;
   readonly weight: number;
@@ -98,11 +110,23 @@ function indexOf<Item extends object>(item: Item, textsOf: (item: Item) => Searc
   const known = indexedTexts.get(item);
   if (known !== undefined) return known;
   const { title, words = '', text, weight = 1 } = textsOf(item);
-  const titles = [title, ...words.split(/[,;]/)].map(stemsIn).filter((stems) => stems.size > 0);
-  const index = { titles, text: stemsIn(text), weight };
+  const titles = [title, ...words.replace(namePattern, '').split(/[,;]/)]
+    .map(stemsIn)
+    .filter((stems) => stems.size > 0);
+  const names = (words.match(namePattern) ?? []).map(wordingOf);
+  const index = { names, titles, text: stemsIn(text), weight };
   indexedTexts.set(item, index);
   return index;
 }
+
+const namePattern = /"[^"]+"/g;
+
+/** The words in their order, each between two spaces. */
+const wordingOf = (text: string): string =>
+  ` ${text
+    .toLowerCase()
+    .match(/[\p{L}\p{N}]+/gu)
+    ?.join(' ')} `;
 
 /** A word with a hyphen counts as its parts and as one word, so "no-ops" finds "no-op" and "noop". */
 const stemsIn = (text: string): ReadonlySet<string> =>

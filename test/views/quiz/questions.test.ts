@@ -44,7 +44,10 @@ const disputed = (questions: readonly NodeQuestion[]): readonly string[] =>
 async function faultyRun(name: string, seed: number): Promise<readonly TraceRecord[]> {
   const records: TraceRecord[] = [];
   const options = { preset: await presetNamed(name), seed, createMachine };
-  runWithRandomFaults({ ...options, onRecord: (record) => records.push(record) }, { isHashed: false, isExplained: false });
+  runWithRandomFaults(
+    { ...options, onRecord: (record) => records.push(record) },
+    { isHashed: false, isExplained: false },
+  );
   return records;
 }
 
@@ -67,7 +70,9 @@ describe('a solver that reads only the question judges each choice as we do', { 
   });
 
   test('in the scenarios', () => {
-    const files = readdirSync('scenarios', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.txt'));
+    const files = readdirSync('scenarios', { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.endsWith('.txt'),
+    );
     const found = files.flatMap((file) => {
       const records = played(readFileSync(`scenarios/${file}`, 'utf8'));
       const isAsked = records[0]?.kind === 'run' && whyNoQuestions(records[0].preset) === null;
@@ -115,8 +120,10 @@ test.each<BugName>([
   // What the broken node did counts as 'right' here, and the solver says which rule that breaks.
   const broken = questions.flatMap((question) => {
     const { situation, choices } = question;
-    const omits = situation.rule === 'promise' && situation.move === 'promise' && situation.slot !== null
-      ? situation.reported.length < situation.votes.length : false;
+    const omits =
+      situation.rule === 'promise' && situation.move === 'promise' && situation.slot !== null
+        ? situation.reported.length < situation.votes.length
+        : false;
     return solve(question).filter((_, index) =>
       omits ? plain(choices[index]?.text ?? []).endsWith('no vote') : choices[index]?.grade === 'right',
     );
@@ -130,9 +137,18 @@ test.each<BugName>([
 describe('no question is asked', () => {
   const start = ['cluster friends=Amy,Ben,Cal', 'propose Amy value=Alien'];
   const quorum = ['deliver Amy->Amy prepare', 'deliver Amy->Ben prepare', 'deliver all promise'];
-  const rival = ['propose Ben value=Barbie', 'deliver Ben->Amy prepare', 'deliver Ben->Ben prepare', 'deliver all promise'];
+  const rival = [
+    'propose Ben value=Barbie',
+    'deliver Ben->Amy prepare',
+    'deliver Ben->Ben prepare',
+    'deliver all promise',
+  ];
   test.each([
-    ['about a repeated message', ['duplicate Amy->Ben prepare', 'deliver Amy->Ben prepare'], 'deliver Amy->Ben prepare'],
+    [
+      'about a repeated message',
+      ['duplicate Amy->Ben prepare', 'deliver Amy->Ben prepare'],
+      'deliver Amy->Ben prepare',
+    ],
     ['where only a vote forbids a ballot', [...quorum, ...rival, 'deliver Ben->Cal accept'], 'deliver Amy->Cal accept'],
     ['where a learner could count its own vote', [...quorum, 'deliver all accept'], 'deliver Ben->Cal accepted'],
   ])('%s', (_name, before, last) => {

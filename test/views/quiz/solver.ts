@@ -49,7 +49,8 @@ function judge(facts: string, prompt: string, answer: string): Judgement {
   if (prompt.includes('decided')) {
     const lines = [...facts.matchAll(/^(?: {2}|A vote arrives: )(.*) voted for («[^»]*» in [\w#]+\.[\w#]+)/gm)];
     const count = (begin = ''): number =>
-      new Set(lines.flatMap(([, who = '', vote]) => (`${vote} `.startsWith(`${begin} `) ? who.split(/, | and /) : []))).size;
+      new Set(lines.flatMap(([, who = '', vote]) => (`${vote} `.startsWith(`${begin} `) ? who.split(/, | and /) : [])))
+        .size;
     const [quorum, newest] = [Number(read(/quorum is (\d+)/)), votes.at(-1)];
     const may = votes.some(({ text }) => count(text) >= quorum);
     if (answer.startsWith('not yet')) return idle(may);

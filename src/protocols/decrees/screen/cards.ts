@@ -132,10 +132,20 @@ function cardWithElection(node: NodeView, facts: RunFacts, content: CardContent)
 function manyRolesCard(node: NodeView, facts: RunFacts): Card {
   const contents = shapes.filter(({ role }) => node.roles.includes(role)).map(({ content }) => content(node, facts));
   const decided = decidedRow(node, facts);
-  const byLabel = new Map(contents.flatMap(({ rows }) => rows).map((row) => [row.label, row]));
+  // The edges cannot hold the rows of all roles, so promise and vote stay in the body.
+  const byLabel = new Map<string, CardRow>(
+    contents.flatMap(({ rows }) => rows).map(({ edge, ...row }) => [row.label, row]),
+  );
+  // A client's "no value" has no label, and would read as the state of the whole node.
+  byLabel.delete('');
   if (decided !== null) byLabel.set(decided.label, inEdge('lower', { ...decided, rank: 1 }));
   const main = (node.ballot === null ? contents.find((each) => each.brief !== nothing) : undefined) ?? contents[0];
-  const roles = minor(textRow('roles', span(node.roles.map((role) => role.slice(0, 4)).join(' '))));
+  const roles = minor(
+    textRow(
+      'roles',
+      span(contents.length === shapes.length ? 'all' : node.roles.map((role) => role.slice(0, 4)).join(' ')),
+    ),
+  );
   return cardWithElection(node, facts, {
     rows: [roles, ...byLabel.values()],
     summary: decided ?? main?.summary ?? textRow(''),
@@ -210,6 +220,7 @@ function acceptorContent({ promisedBallot, acceptedProposal: vote }: NodeView, f
   return acceptorCard(
     ballotText(promisedBallot, facts),
     vote && { value: [undecidedSpan(vote.value, facts)], ballot: ballotText(vote.ballot, facts) },
+    nodesOf(facts).flatMap(({ acceptedProposal: each }) => (each === null ? [] : ballotText(each.ballot, facts))),
   );
 }
 

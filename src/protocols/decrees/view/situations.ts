@@ -6,7 +6,7 @@ import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Pvalue, SingleDecreeMessage } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { Promises } from '../../../views/quiz/promises.js';
-import type { ReceivedVote, Report, Situation, SituationReader } from '../../../views/quiz/situation.js';
+import type { ReceivedVote, ReportedVote, Situation, SituationReader } from '../../../views/quiz/situation.js';
 import { findSentMessage, hasEffect } from '../../../views/trace/step.js';
 import { hasEvent, readDisk, readEffect } from '../../../views/trace/step-events.js';
 
@@ -14,7 +14,7 @@ import { hasEvent, readDisk, readEffect } from '../../../views/trace/step-events
 class Knowledge {
   readonly promises = new Promises();
   readonly seenMessages = new Set<string>();
-  readonly reportsByBallot = new Map<string, Report[]>();
+  readonly reportsByBallot = new Map<string, ReportedVote[]>();
   ownVotes: readonly Pvalue[] = [];
   receivedVotes: readonly ReceivedVote[] = [];
   ownValue: string | null = null;
@@ -99,7 +99,7 @@ function readVote(known: Knowledge, newest: ReceivedVote, step: StepRecord, layo
   const earlier = known.receivedVotes;
   known.receivedVotes = [...earlier, newest];
   const move = hasEvent(step, 'learned') ? 'decide' : 'wait';
-  const votersIn = (votes: readonly Report[]): readonly NodeId[] =>
+  const votersIn = (votes: readonly ReportedVote[]): readonly NodeId[] =>
     votes.filter(({ vote }) => isSameBallot(vote?.ballot ?? null, newest.vote.ballot)).map(({ from }) => from);
   // In its other roles, the node may know of votes that its learner lacks. Paxos would allow it to count them.
   const ofOtherRoles = votersIn([
