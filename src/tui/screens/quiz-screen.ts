@@ -68,7 +68,7 @@ function placeText(quiz: Quiz): string {
   return `question ${number}${practice === null ? '' : ` of ${count}`} · ${countRight(answers)} right`;
 }
 
-/** Exactly `rows` rows, or none if the picture does not fit. */
+/** At most `rows` rows; none if the picture does not fit. */
 function pictureRows(
   { step, name, situation }: NodeQuestion,
   { choice }: Quiz,
@@ -88,7 +88,7 @@ function pictureRows(
   const lines = paintPicture(picture, arrangement, network, { node: step.node, message: null }).rows();
   return framedRows(
     { tabs: [], parts: [{ text: printable(text), paint: bold }], isFocused: false, width: columns },
-    Array.from({ length: rows - frameRows }, (_, row) => lines[row] ?? ''),
+    lines,
   );
 }
 

@@ -134,7 +134,9 @@ function manyRolesCard(node: NodeView, facts: RunFacts): Card {
   const decided = decidedRow(node, facts);
   // The edges cannot hold the rows of all roles, so promise and vote stay in the body.
   const byLabel = new Map<string, CardRow>(
-    contents.flatMap(({ rows }) => rows).map(({ edge, ...row }) => [row.label, row]),
+    contents
+      .flatMap(({ rows }) => rows)
+      .map(({ edge, ...row }) => [row.label, edge === undefined ? row : { ...row, rank: 1 }]),
   );
   // A client's "no value" has no label, and would read as the state of the whole node.
   byLabel.delete('');
