@@ -16,7 +16,7 @@ import { type Card, type CardRow, type MessageLabel, type Span, span } from './m
 
 /** What a protocol says about a node. `cardOf` adds the name, and the state of the process. */
 export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> &
-  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines' | 'decided'>>;
+  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines' | 'decided' | 'fittedRows'>>;
 
 const presences: { readonly [State in ProcessState]: Card['presence'] } = {
   up: 'up',

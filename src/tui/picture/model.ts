@@ -75,6 +75,8 @@ export type Card = {
   /** The node's group in a partition; null if it is in none. */
   readonly side: number | null;
   readonly rows: readonly CardRow[];
+  /** Rows that depend on the room inside the frame. They come first, and `rows` get what they leave. */
+  readonly fittedRows?: (width: number, rowsMax: number) => readonly CardRow[];
   /** The one row of a card that has room for no more. */
   readonly summary: CardRow;
   /** A meter that stands at the right end of `summary`, if that leaves room. */

@@ -41,7 +41,7 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
     if (spans.length > 0) grid.putSpans(side === 'left' ? x + 1 : x + width - 1 - length, row, padded, length);
   };
   const stale = (spans: readonly Span[]): readonly Span[] => spans.map((each) => staleSpan(each, card));
-  const rows = fittingRows(card, height - 2);
+  const rows = fittingRows(card, width - 4, height - 2);
   const displaced = byRank(card.rows.filter(({ edge, label }) => edge && !rows.some((row) => row.label === label)));
 
   // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
@@ -122,7 +122,8 @@ const byRank = (rows: readonly CardRow[]): readonly CardRow[] =>
   rows.toSorted((one, other) => (one.rank ?? 2) - (other.rank ?? 2));
 
 /** The rows of the best ranks, in their usual order. A row that an edge can hold makes way for all but a timer. */
-function fittingRows({ rows, summary }: Card, count: number): readonly CardRow[] {
+function fittingRows({ rows, summary, fittedRows }: Card, width: number, count: number): readonly CardRow[] {
+  if (fittedRows !== undefined) return [...fittedRows(width, count), ...rows].slice(0, count);
   if (count === 1 && rows.length > 0) return [summary];
   if (rows.length <= count) return rows;
   const turnOf = ({ rank, edge }: CardRow): number => (rank === 5 ? 2 : edge === undefined ? 0 : 1);

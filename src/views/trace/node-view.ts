@@ -131,6 +131,8 @@ export type UserNodeView = {
   /** The node's state, and the names of the fields that its latest change touched. */
   readonly fields: readonly { readonly name: string; readonly text: string }[];
   readonly changedNames: readonly string[];
+  /** The fields that have changed in this run, the most recent first. */
+  readonly everChangedNames: readonly string[];
   /** The decisions in the highest slots, ascending. */
   readonly decisions: readonly { readonly slot: number; readonly value: string }[];
   /** The `role` that the node has had all along. Null if it has none or has changed it; absent before its start. */

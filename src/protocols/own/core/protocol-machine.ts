@@ -64,6 +64,7 @@ export class ProtocolMachine implements Machine {
   #clockMs: number | null = null;
   #randoms: number[] = [];
   #reportedState = '{}';
+  #givenHost: NodeHost | undefined;
 
   constructor(
     private readonly protocol: UserProtocol,
@@ -137,7 +138,7 @@ export class ProtocolMachine implements Machine {
 
   #stateText(): string {
     try {
-      const text = stateText(this.#state());
+      const text = stateText(this.#state(), this.#givenHost);
       return recordableText(text) === text ? text : '"too large to show; choose less in describe()"';
     } catch (error) {
       this.#warn(`the state cannot be shown: ${errorMessageOf(error)}`);
@@ -210,6 +211,7 @@ export class ProtocolMachine implements Machine {
     const { protocol, self } = this;
     const given = disk === undefined ? 'with an empty disk' : `with the disk ${shortened(JSON.stringify(disk))}`;
     const host = this.#recordingHost();
+    this.#givenHost = host;
     const nodes = nodeListOf(protocol);
     this.hostFunctions = [host.now, host.random];
     this.startData = [nodes, disk, host];

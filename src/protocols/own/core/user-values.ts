@@ -116,9 +116,9 @@ const charactersShownMax = 200;
 
 /**
  * Returns a state as JSON for people to read. A Map becomes an object, and a Set an array. Of a long list, such as a
- * log, only the end is kept; "..." marks whatever is left out.
+ * log, only the end is kept; "..." marks whatever is left out. A field that holds our `host` is not state.
  */
-export function stateText(state: unknown): string {
+export function stateText(state: unknown, host?: object): string {
   let partsLeft = partsShownMax;
   const textOf = (given: unknown, depth: number): string => {
     const value = withToJson(given);
@@ -132,7 +132,9 @@ export function stateText(state: unknown): string {
       const items = Array.from(shownPart(all), (item) => textOf(item, depth + 1));
       return `[${all.length > items.length ? `"... ${all.length - items.length} more",` : ''}${items.join(',')}]`;
     }
-    const all = isMap(value) ? [...value] : Object.entries(value).filter(([, field]) => isData(field));
+    const all = isMap(value)
+      ? [...value]
+      : Object.entries(value).filter(([, field]) => isData(field) && field !== host);
     const shown = depth === 0 ? all.slice(0, partsShownMax) : shownPart(all);
     const fields = shown.map(([key, field]) => `${quoted(String(key))}:${textOf(field, depth + 1)}`);
     return `{${all.length > fields.length ? `"...":"${all.length - fields.length} more",` : ''}${fields.join(',')}}`;

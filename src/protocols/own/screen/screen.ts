@@ -53,7 +53,7 @@ export const ownScreen: ProtocolScreen = {
   parseProposeCommand: parseRequest,
   unavailableReasons: {
     ...plainScreen.unavailableReasons,
-    whyNoSlots: "The decisions of your protocol stand beside its cards (0), and on each node's page (Enter).",
+    whyNoSlots: "The decisions of your protocol are shown beside its cards (0), and on each node's page (Enter).",
     whyNoLoad: 'The client of your protocol generates no load. Press p to send one request.',
   },
 };

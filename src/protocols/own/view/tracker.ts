@@ -14,7 +14,13 @@ import { answerWords } from '../../../views/words/json-words.js';
 const decisionsMax = 64;
 const waitsMax = 16;
 
-const emptyUserNode: UserNodeView = { fields: [], changedNames: [], decisions: [], invokedAtMs: 0 };
+const emptyUserNode: UserNodeView = {
+  fields: [],
+  changedNames: [],
+  everChangedNames: [],
+  decisions: [],
+  invokedAtMs: 0,
+};
 
 export class OwnTracker implements NodeTracker {
   typedCommand: TypedCommand | null = null;
@@ -36,7 +42,12 @@ export class OwnTracker implements NodeTracker {
     foldTraffic(node, record, cluster);
     let view = node.userNode ?? emptyUserNode;
     // A decision stands even if the node forgets it, unless the node has become a new one by losing its disk.
-    if (input.type === 'boot') view = { ...emptyUserNode, decisions: input.recovered.length > 0 ? view.decisions : [] };
+    if (input.type === 'boot')
+      view = {
+        ...emptyUserNode,
+        everChangedNames: view.everChangedNames,
+        decisions: input.recovered.length > 0 ? view.decisions : [],
+      };
     for (const effect of effects) view = viewAfter(view, effect, atMs);
     const hasNewState = input.type === 'boot' || view.fields !== node.userNode?.fields;
     if (hasNewState) {
@@ -97,7 +108,12 @@ function viewAfter(view: UserNodeView, effect: Effect, atMs: number): UserNodeVi
     case 'state': {
       const fields = stateFields(effect.text);
       const changed = view.fields.length === 0 ? [] : changedFields(fields, view.fields);
-      return { ...view, fields, changedNames: changed.map(({ name }) => name) };
+      const changedNames = changed.map(({ name }) => name);
+      const present = new Set(fields.map(({ name }) => name));
+      const everChangedNames = [...new Set([...changedNames, ...view.everChangedNames])].filter((name) =>
+        present.has(name),
+      );
+      return { ...view, fields, changedNames, everChangedNames };
     }
     case 'decide': {
       const decision = { slot: effect.decree, value: effect.proposal.value };
