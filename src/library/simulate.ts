@@ -34,7 +34,8 @@ import {
   runOneSeed,
   searchModes,
   runProtocolSeed,
-  shrinkFailure,
+  doubtOf,
+  type Schedule,
   type ProtocolRun,
   type UserProtocol,
 } from '../protocols/own/lab/service.js';
@@ -83,12 +84,12 @@ export function simulatePreset(options: SimulateOptions, presetsFolder: string):
 }
 
 /** A test that passes without having taken its steps would be worse than none, so these are no mere warnings. */
-function checkStepsOption({ steps, protocol, seed, seeds, faults }: SimulateOptions): void {
+function checkStepsOption({ steps, protocol, seed, faults }: SimulateOptions): void {
   if (steps === undefined) return;
   if (typeof steps !== 'string')
     throw new TypeError(`steps: expected the path of a recording, found ${inspect(steps, { depth: -1 })}`);
-  if (protocol === undefined) throw new TypeError('"steps" needs "protocol": the protocol that is to take them');
-  const [other] = Object.entries({ seed, seeds, faults }).find(([, value]) => value !== undefined) ?? [];
+  if (protocol === undefined) throw new TypeError('"steps" needs "protocol": the protocol that replays them');
+  const [other] = Object.entries({ seed, faults }).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined)
     throw new TypeError(`give "steps" or "${other}", not both: the recording fixes the steps, the faults and the seed`);
 }
@@ -239,12 +240,9 @@ function simulateProtocol(
     warn(noModelText);
     return run;
   };
-  if (steps !== undefined) {
-    const recording = readRecordingSync(steps);
-    if (!recording.ok) throw new TypeError(`steps: ${recording.reason}`);
-    const schedule = readSchedule(recording.records, protocol);
-    if (typeof schedule === 'string') throw new TypeError(`steps: ${steps} ${schedule}`);
-    const { run, ending, text, notes, recordCounts } = takeSteps(setup, schedule);
+  const schedule = steps === undefined ? null : scheduleIn(steps, protocol);
+  if (schedule !== null && seeds === null) {
+    const { run, ending, libraryText: text, notes, recordCounts } = takeSteps(setup, schedule);
     for (const note of notes) warn(note);
     const result = telling(createRun(finish(schedule.seed, run)));
     // Unanswered requests violate no property, but a test of the verdict must fail as long as the recorded run does.
@@ -258,13 +256,26 @@ function simulateProtocol(
   }
   if (seeds === null) return telling(createRun(finish(seed, runOneSeed(setup, isRandom ? 'swarm' : 'plain', planned))));
   const modes = isRandom ? searchModes : (['plain'] as const);
+  const doubt = schedule && doubtOf(protocol, schedule);
+  if (doubt !== null) throw new TypeError(`steps: ${steps} cannot test a fix: ${doubt}`);
   const found = search(seeds, 'first', (seed, repetition, offer) => {
-    const seeded = { ...setup, seed };
-    return runProtocolSeed(seeded, { modes, given: planned, repetition }, (mode, run, isFailed) =>
-      offer({ ...run, seed, isFailed, shrink: () => finish(seed, shrinkFailure(seeded, mode, run)?.run ?? run) }),
+    const how = { modes, given: planned, repetition, replay: seed === seeds.first ? schedule : null };
+    return runProtocolSeed({ ...setup, seed }, how, ({ run, isFailed, shrink }) =>
+      offer({ ...run, seed, isFailed, shrink: () => finish(seed, shrink()?.run ?? run) }),
     );
   });
+  // As in a replay, unfinished work fails a regression test.
+  if (schedule !== null && found.verdict.holds && found.seeds?.failed !== 0)
+    return telling({ ...found, verdict: { ...found.verdict, holds: false, text: found.expectation.text } });
   return telling(found);
+}
+
+function scheduleIn(path: string, protocol: UserProtocol): Schedule {
+  const recording = readRecordingSync(path);
+  if (!recording.ok) throw new TypeError(`steps: ${recording.reason}`);
+  const schedule = readSchedule(recording.records, protocol);
+  if (typeof schedule === 'string') throw new TypeError(`steps: ${path} ${schedule}`);
+  return schedule;
 }
 
 function protocolOf(given: Protocol | string): UserProtocol {

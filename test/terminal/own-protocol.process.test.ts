@@ -69,7 +69,7 @@ test('the steps of a failure lead to it, can be left, and are taken again with t
   terminal.press('Sy');
   await terminal.until(/no failure is left \(lock\.ndjson\) ─+ step 0 of 6/);
   terminal.press('E');
-  await terminal.until(/All 6 steps were taken, and the violation is gone/);
+  await terminal.until(/All 6 steps were replayed, and the violation is gone/);
   terminal.press('q');
   expect(await terminal.exited).toBe(0);
 });

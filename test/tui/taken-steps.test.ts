@@ -76,7 +76,17 @@ test('the dashboard opens before the first step, and each Right takes one', { ta
     /step 6 of 6[\s\S]*receives ok from n\d \(sent in step \d\)[\s\S]*culprit n\d[\s\S]*culprit n\d/,
   );
   await type('right');
-  expect(story()).toContain('All 6 steps were taken, and the violation is still there.');
+  expect(story()).toContain('All 6 steps were replayed, and the violation is still there.');
+});
+
+test('the first step that an edit changes is named at the start, and marked when it comes', async () => {
+  const edited = join(folder, 'mended.mjs');
+  writeFileSync(edited, lockText('mended'));
+  const { story, type } = await openSteps(edited, { steps: recording });
+  const [, number, change] = /Step (\d): (n\d .*?; now it [^.]*)/.exec(story()) ?? [];
+  await type(...Array(Number(number)).fill('right'));
+  expect(story()).toMatch(/First different/);
+  expect(story()).toContain(change);
 });
 
 test('Left undoes Right', async () => {
@@ -158,7 +168,7 @@ test('after the steps, Right goes to each change on the sound network', async ()
   writeFileSync(late, lockText('mended').replace('start: () => [', "start: () => [{ timer: 'late', afterMs: 500 }, "));
   const { story, type } = await openSteps(late, { steps: recording });
   await type(...Array.from({ length: 7 }, () => 'right'));
-  expect(story()).toMatch(/after the steps[\s\S]*network is sound[\s\S]*timer "late"/);
+  expect(story()).toMatch(/after the steps[\s\S]*network has no faults[\s\S]*timer "late"/);
 });
 
 test('a branch can begin before the step at which the steps were left', async () => {
@@ -172,7 +182,7 @@ test('a branch can begin before the step at which the steps were left', async ()
 });
 
 test.each([
-  ['mended', 'All 6 steps were taken, and the violation is gone.'],
+  ['mended', 'All 6 steps were replayed, and the violation is gone.'],
   ['deferring', 'no longer sends ok'],
 ] as const)('S takes the steps with the %s file, to the ending of sim --steps', async (version, ending) => {
   const { editAndReload, story, type } = await openLock();

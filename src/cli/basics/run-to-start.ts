@@ -26,6 +26,8 @@ export type ShownSteps = {
   readonly moments: readonly ShownMoment[];
   /** The number of steps in the recording. */
   readonly total: number;
+  /** A sentence about the first step that differs from the recording; null if none does. */
+  readonly firstChange: string | null;
   readonly ending: { readonly word: string; readonly text: string };
   userCodeAfter(opening: Opening): CreateUserCode;
 };

@@ -56,11 +56,11 @@ function asPaused(records: readonly TraceRecord[], startCount: number): readonly
 }
 
 const adviceText =
-  'Right takes one, Left takes it back, and E goes to the end. If you deliver, drop or kill by hand, you leave the ' +
-  'steps. After an edit, S takes them with the new code.';
+  'Right and Left step, and E goes to the end. If you deliver, drop or kill by hand, you leave the steps. ' +
+  'After an edit, S replays them.';
 
-function guideOf({ recording, startCount, moments, total, ending }: ShownSteps): Guide {
-  const text = `The recording has ${formatQuantity(total, 'step')}. ${adviceText}`;
+function guideOf({ recording, startCount, moments, total, firstChange, ending }: ShownSteps): Guide {
+  const text = `${firstChange ?? `The recording has ${formatQuantity(total, 'step')}.`} ${adviceText}`;
   const steps = [{ number: 0, recordCount: startCount, text }, ...moments].map(
     (moment): GuideStep => ({
       text: moment.text,

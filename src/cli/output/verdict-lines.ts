@@ -34,10 +34,6 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     violated: violatedText(verdict.violations, verdict.violationCount),
     unknown: `safety ${verdict.isCheckSwitchedOff === true ? 'was not checked' : 'is unknown'}: ${verdict.unknown[0]}`,
   }[verdict.state];
-  const violations = verdict.violations.flatMap(({ property, text, evidence }) => [
-    `VIOLATED ${property}: ${text}`,
-    ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
-  ]);
   const unchecked =
     notChecked.length === 0 || checked.length === 0
       ? []
@@ -49,7 +45,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   printLines(
     [
       ...unclaimedFaults(verdict),
-      ...violations,
+      ...violationLines(verdict),
       ...(verdict.state === 'holds' ? [`checked: ${checked.join(', ')}`] : []),
       ...assumedLines(verdict),
       safety,
@@ -69,6 +65,12 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     options,
   );
 }
+
+export const violationLines = ({ violations }: Verdict): readonly string[] =>
+  violations.flatMap(({ property, text, evidence }) => [
+    `VIOLATED ${property}: ${text}`,
+    ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
+  ]);
 
 /** Whether any of the violations concerns safety. `progress` is the only property that does not. */
 export const isSafetyViolated = (violations: readonly Violation[]): boolean =>

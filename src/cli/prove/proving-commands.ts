@@ -28,6 +28,7 @@ General options that also apply:
   --steps <file>     for your own protocol: replay the steps of this recording.
                      Exit code 0 says that its violation is gone, 1 that
                      it is still there, and 4 that a step cannot be replayed.
+                     With --seeds, skip such steps, and then search the seeds.
 
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict

@@ -28,6 +28,8 @@ const reportFileSchema = v.object({
   name: textSchema,
   /** Only in the report on a user's protocol: a digest of the protocol's file. */
   fileDigest: v.optional(textSchema),
+  /** Only with `--steps`: a digest of the recorded steps. */
+  stepsDigest: v.optional(textSchema),
   /** Only if that protocol assumes something, such as "no loss". */
   assumptions: v.exactOptional(v.pipe(textsSchema, v.readonly())),
   slotWord: v.picklist(['decrees', 'slots']),
@@ -180,6 +182,7 @@ function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string |
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   if (one.command !== other.command) return `written by "${one.command}", not "${other.command}"`;
   if (one.fileDigest !== other.fileDigest) return `written for another version of ${one.name}`;
+  if (one.stepsDigest !== other.stepsDigest) return 'written for another recording in --steps';
   return one.core === other.core ? null : 'written by another version of paxos-tui';
 }
 

@@ -12,10 +12,13 @@ import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { type ProtocolRun, runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import { readSchedule, stepNumbersOf } from '../../../src/protocols/own/lab/schedule.js';
 import { isFailure, runInMode, searchModes, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
+import { differenceWords, placeOf } from '../../../src/protocols/own/commands/difference-words.js';
+import { differencesOf } from '../../../src/protocols/own/lab/step-difference.js';
 import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { catchWarnings } from '../../caught-warnings.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
+import { synodBugs, writeSynod } from './broken-synod.js';
 import { lateSave, lock, mute, reusedBallot } from './mendable.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
@@ -34,7 +37,11 @@ const setupOf = (protocol: Protocol, seed = 1) => ({ protocol: protocol as UserP
 function takenAgain(protocol: Protocol, { records }: ProtocolRun) {
   const schedule = readSchedule(records, protocol as UserProtocol);
   if (typeof schedule === 'string') throw new Error(schedule);
-  return takeSteps(setupOf(protocol), schedule);
+  const taken = takeSteps(setupOf(protocol), schedule);
+  const changes = differencesOf(protocol as UserProtocol, schedule, taken).map(
+    (each) => `${placeOf(each)}: ${differenceWords(each, schedule.configuration)}`,
+  );
+  return { ...taken, changes };
 }
 
 describe('from a search to its fix', () => {
@@ -62,6 +69,21 @@ describe('from a search to its fix', () => {
     expect(after.steps?.text).toMatch(mended);
     expect(after.verdict.violations).toEqual([]);
     expect(after.verdict.holds).toBe(after.steps?.ending === 'gone');
+    expect(simulate({ protocol: wrong, steps, seeds: 1 }).verdict.holds).toBe(false);
+    expect(simulate({ protocol: right, steps, seeds: 1 }).verdict.holds).toBe(true);
+  });
+
+  test.each(synodBugs)('$name becomes a regression test that only a whole fix passes', { tags: 'slow' }, (bug) => {
+    const [seeds = 1, seedsOfHalf] = bug.seeds.map((seed) => `${isLong ? 1 : seed}..${seed}` as const);
+    const [buggy, correct] = [writeSynod(folder, bug, 'buggy'), writeSynod(folder, bug, 'correct')];
+    const steps = saved(simulate({ protocol: buggy, seeds }));
+    const agreement = [{ property: 'agreement' }];
+    expect(simulate({ protocol: buggy, steps, seeds: '3..3' }).verdict.violations).toMatchObject(agreement);
+    expect(simulate({ protocol: correct, steps, seeds: isLong ? 1_000 : 2 }).verdict.holds).toBe(true);
+    if (seedsOfHalf === undefined) return;
+    const protocol = writeSynod(folder, bug, 'halfFixed');
+    expect(simulate({ protocol, steps }).verdict.violations).toEqual([]);
+    expect(simulate({ protocol, steps, seeds: seedsOfHalf }).verdict.violations).toMatchObject(agreement);
   });
 });
 
@@ -82,7 +104,8 @@ test.each([
         const shrunk = shrinkFailure(setup, mode, run)?.run;
         expect(shrunk, `${mode} ${seed}`).toBeDefined();
         for (const recorded of [run, shrunk ?? run]) {
-          const { ending, numbers } = takenAgain(protocol, recorded);
+          const { ending, numbers, changes } = takenAgain(protocol, recorded);
+          expect(changes, `${mode} ${seed}`).toEqual([]);
           expect(ending, `${mode} ${seed}`).toBe('still there');
           expect([...numbers.values()], `${mode} ${seed}`).toEqual([...stepNumbersOf(recorded.records).values()]);
         }
@@ -118,7 +141,7 @@ test.each([
   const run = runProtocol(setupOf(protocol, seed), { rules: [], events });
   const first = run.records.find((record) => record.kind === 'step' && record.node === 0);
   expect(first).toMatchObject({ incarnation: 2, input: { recovered: { length: found } } });
-  expect(takenAgain(protocol, run).text).toMatch(text);
+  expect(takenAgain(protocol, run).libraryText).toMatch(text);
 });
 
 type Edit = {
@@ -247,6 +270,7 @@ describe('the rule', () => {
     const run = simulate({ protocol: offering({ decides }), steps: broken });
     expect(run.verdict.holds).toBe(false);
     expect(run.verdict.text).toContain('no longer has the invariant "never"');
+    expect(() => simulate({ protocol: offering({ decides }), steps: broken, seeds: 1 })).toThrow('"never"');
   });
 
   test('a recording that is cut short before its violation proves nothing', () => {
@@ -264,11 +288,84 @@ describe('the rule', () => {
   test.each<[string, SimulateOptions, string]>([
     ['timers without names', { protocol: offering(), steps: withoutNames }, 'did not record the names of timers'],
     ['no protocol', { steps }, '"steps" needs "protocol"'],
-    ['seeds', { protocol: offering(), steps, seeds: 3 }, 'give "steps" or "seeds", not both'],
+    ['a seed', { protocol: offering(), steps, seed: 3 }, 'give "steps" or "seed", not both'],
     ['no file', { protocol: offering(), steps: 'none.ndjson' }, 'none.ndjson: there is no such file'],
     ['more nodes', { protocol: { ...offering(), nodes: 3 }, steps }, 'but the protocol has 3 nodes and 0 clients'],
     ['a preset', { protocol: offering(), steps: saved(simulate({ preset: 'run' })) }, 'which is no protocol file'],
   ])('simulate refuses steps with %s', (_name, options, text) => expect(() => simulate(options)).toThrow(text));
+});
+
+test('an unanswered request fails a regression test, though it violates no property', () => {
+  const protocol: Protocol = {
+    paxosTuiFormat: 2,
+    nodes: 1,
+    requests: ['a'],
+    create: () => ({ start: () => [{ decide: 1 }], request: () => [] }),
+  };
+  const { verdict } = simulate({ protocol, steps: saved(simulate({ protocol })), seeds: 1 });
+  expect(verdict).toMatchObject({ holds: false, violations: [] });
+});
+
+describe('the first difference', () => {
+  const long = 'ä'.repeat(400);
+  const acting = (effects: readonly unknown[], fields = {}): Protocol => ({
+    paxosTuiFormat: 2,
+    nodes: 2,
+    create(id) {
+      const node = {
+        start: () => (id === 0 ? [{ save: { long, n: 0 } }, { timer: 'go', afterMs: 50 }] : []),
+        timer(name: string) {
+          Object.assign(node, fields);
+          return name === 'go' ? (effects as ProtocolEffect[]) : [];
+        },
+        message: () => [],
+      };
+      return node;
+    },
+  });
+  const changesOf = (before: Protocol, now: Protocol) =>
+    takenAgain(now, runProtocol(setupOf(before), noFaults)).changes;
+  const ask = (fields = {}, to = [0, 1]) => ({ send: { type: 'ask', ...fields }, to });
+
+  test.each<[string, unknown[], unknown[]]>([
+    ['sent ask to n0 and n1; now it does nothing', [ask()], []],
+    ['sent ask to n1; now it does not', [ask()], [ask({}, [0])]],
+    [
+      'sent ask with b=1 to n1; now it sends ask with b=2 to n1',
+      [ask({ a: 0, b: 1 }, [1])],
+      [ask({ a: 0, b: 2 }, [1])],
+    ],
+    ['sent 1 to n1; now it sends 2 to n1', [{ send: 1, to: 1 }], [{ send: 2, to: 1 }]],
+    ['sent ask to n0 and n1; now it also saves n=1', [ask()], [ask(), { save: { n: 1 } }]],
+    ['saved n=1; now it saves n=2', [{ save: { long, n: 1 } }], [{ save: { long, n: 2 } }]],
+    ['returned no effects; now it sets the timer "t" to 5 ms', [], [{ timer: 't', afterMs: 5 }]],
+    ['failed with an error; now it decides 1 in slot 2', ['invalid'], [{ decide: 1, slot: 2 }]],
+  ])('n0 %s', (text, before, now) => {
+    expect(changesOf(acting(before), acting(now))).toEqual([`step 1: n0 ${text}`]);
+  });
+
+  test('long values are cut to the place where they differ', () => {
+    const [text] = changesOf(acting([ask({ v: `${long}A${long}` })]), acting([ask({ v: `${long}B${long}` })]));
+    expect(text).toMatch(/\.ä{30}Aä+\..*now.*\.ä{30}Bä+\./);
+  });
+
+  test('a state differs, though the effects do not', () => {
+    expect(changesOf(acting([], { a: 1, b: 1 }), acting([], { a: 1, b: 2 }))).toEqual([
+      'step 1: n0 had b=1; now it has b=2',
+    ]);
+  });
+
+  test('a log line, a new field of the state and the order of fields do not count', () => {
+    const edited = acting([{ log: 'here' }, ask({ b: 2, a: 1 })], { debug: 1 });
+    expect(changesOf(acting([ask({ a: 1, b: 2 })]), edited)).toEqual([]);
+  });
+
+  test('unchanged code has none under random faults', { tags: 'slow' }, () => {
+    for (let seed = 1; seed <= (isLong ? 200 : 4); seed++) {
+      const run = runInMode(setupOf(raft as Protocol, seed), 'swarm', noFaults);
+      expect(takenAgain(raft as Protocol, run).changes, `seed ${seed}`).toEqual([]);
+    }
+  });
 });
 
 test('a stall that needs one message to overtake another is shrunk to that step', () => {

@@ -56,14 +56,26 @@ test('a failed search prints the command that takes its steps again, which ends 
   const { recording, stepsCommand } = JSON.parse(searched.stdout).failure;
   expect(stepsCommand).toBe(`paxos-tui sim 'my file.cjs' --steps '${recording}'`);
   expect(searched.stderr).toContain(stepsCommand);
-  expect(await sim('--steps', recording)).toMatchObject({ code: 1, stdout: expect.stringMatching(/still there\n$/) });
-  write('ok', '0');
-  expect(await sim('--steps', recording)).toMatchObject({ code: 0, stdout: expect.stringMatching(/is gone\n$/) });
-  write('no', '0');
   expect(await sim('--steps', recording)).toMatchObject({
-    code: 4,
-    stdout: expect.stringContaining('no longer sends ok'),
+    code: 1,
+    stdout: expect.stringMatching(/still there\nto watch.*\n$/),
   });
+  const search = ['--steps', recording, '--seeds', '5..6', '--cores', '1', '--strokes'];
+  expect(await sim(...search)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^the replay of .* FAILED/) });
+  write('ok', '0');
+  expect(await sim('--steps', recording)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/is gone\n.* --seeds 1\.\.1000\n$/),
+  });
+  write('no', '0');
+  const { code, stdout } = await sim('--steps', recording);
+  expect([code, stdout.match(/no longer sends ok|unknown/g)]).toEqual([4, ['no longer sends ok']]);
+  expect(stdout).toContain('at the start: n0 sent ok to n1; now it sends no to n1');
+  expect(await sim(...search)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('in the replay (1 step skipped) and 2 runs with random steps'),
+  });
+  expect(await sim(...search, '--out', recording)).toMatchObject({ code: 2, stdout: '' });
   expect(await sim('--steps', recording, '--seed', '2')).toMatchObject({ code: 2, stdout: '' });
   expect(await sim('--steps', recording, '--record', recording)).toMatchObject({ code: 2, stdout: '' });
 });

@@ -7,7 +7,9 @@ type Counted = { readonly sightings: Partial<RunCounts> };
 
 export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs: number } {
   const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0, modelled = 0, unmodelled = 0 } = sightings;
-  return { runs: swarm + strokes, swarm, strokes, undecided, unchecked, modelled, unmodelled };
+  const { replays = 0, skippedSteps = 0 } = sightings;
+  const runs = swarm + strokes + replays;
+  return { runs, replays, skippedSteps, swarm, strokes, undecided, unchecked, modelled, unmodelled };
 }
 
 export function isNothingChecked(report: Counted): boolean {
@@ -20,13 +22,15 @@ export function protocolSummary(
   seedsAsked: number,
 ): readonly string[] {
   const { name, seeds, failed } = report;
-  const { swarm, strokes, undecided, unchecked, modelled, unmodelled } = runCountsOf(report);
+  const { swarm, strokes, undecided, unchecked, modelled, unmodelled, replays, skippedSteps } = runCountsOf(report);
+  const skipped = skippedSteps === 0 ? '' : ` (${formatQuantity(skippedSteps / replays, 'step')} skipped)`;
   const kinds = [
     ...(swarm > 0 ? [`${formatQuantity(swarm, 'run')} with random faults`] : []),
     ...(strokes > 0 ? [`${formatQuantity(strokes, 'run')} with random steps`] : []),
   ];
   const part = seeds < seedsAsked ? ` (${formatThousands(seeds)} of ${formatThousands(seedsAsked)} seeds)` : '';
-  const all = `${kinds.join(' and ')}${part}`;
+  const replay = replays === 0 ? '' : `the replay${skipped}${['', ' and ', ', '][kinds.length]}`;
+  const all = `${replay}${kinds.join(' and ')}${part}`;
   if (failed > 0) return [`${name}: ${formatQuantity(failed, 'seed')} FAILED in ${all}`];
   if (modelled > 0)
     return [

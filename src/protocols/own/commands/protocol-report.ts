@@ -11,7 +11,7 @@ import { assumptionsOf } from '../core/assumptions.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { stepNumbersOf } from '../lab/schedule.js';
-import { shrinkFailure } from '../lab/search.js';
+import { type ShrunkRun, shrinkFailure } from '../lab/search.js';
 import { hindranceText } from '../check/checks.js';
 import { recordingLine } from '../../../schema/released-names.js';
 import type { TraceRecord } from '../../../schema/trace.js';
@@ -42,6 +42,8 @@ export type ShownRun = {
   readonly shrunk: { readonly isByHand: boolean; readonly eventsBefore: number } | null;
   /** The numbers by which `--steps` knows the steps. */
   readonly numbers?: ReadonlyMap<TraceRecord, number>;
+  /** Words to print beside some steps. */
+  readonly remarks?: ReadonlyMap<TraceRecord, string>;
   /** What repeats the run, if its seed does not. */
   readonly command?: string;
 };
@@ -61,7 +63,10 @@ export function shrunkRunOf(
   run: ProtocolRun,
   setup = setupOf(job, seed),
 ): ShownRun {
-  const smaller = shrinkFailure(setup, mode, run);
+  return shownRunOf(seed, mode, run, shrinkFailure(setup, mode, run));
+}
+
+export function shownRunOf(seed: number, mode: RunMode, run: ProtocolRun, smaller: ShrunkRun | null): ShownRun {
   if (smaller === null) return { seed, mode, run, shrunk: null };
   const shrunk = { isByHand: smaller.isByHand, eventsBefore: run.events };
   return { seed, mode, run: smaller.run, shrunk, numbers: stepNumbersOf(smaller.run.records) };
@@ -82,7 +87,7 @@ export const stepsCommandOf = (file: string, recording: string): string =>
 /** Returns the line that tells how to check a fix, if the saved run has a failure to look for. */
 export function stepsAdvice({ file }: ProtocolJob, { run, shrunk }: ShownRun, recording: string | null): string[] {
   if (recording === null || (shrunk === null && run.verdict.state !== 'violated')) return [];
-  return [`after an edit, take the same steps again: ${stepsCommandOf(file, recording)}`];
+  return [`after an edit, replay these steps: ${stepsCommandOf(file, recording)}`];
 }
 
 export function printWarnings(file: string, warnings: Iterable<string>): void {
@@ -124,17 +129,15 @@ export function saveRun(
 const repeatCommandOf = (job: ProtocolJob, { seed, mode, shrunk, command }: ShownRun): string =>
   command ?? `${commandOf(job, seed, mode)}${shrunk === null ? '' : ' --shrink'}`;
 
-export function printStepsAndVerdict(job: ProtocolJob, shown: ShownRun): void {
+export function printSteps(job: ProtocolJob, shown: ShownRun): void {
   const { options } = job;
-  const { seed, run, shrunk } = shown;
+  const { run, shrunk } = shown;
   const { records, verdict } = run;
-  const command = repeatCommandOf(job, shown);
   if (shrunk !== null) printLines([shrunkText(shrunk, shown, assumptionsOf(job.protocol))], options);
   const lines = options.json === true ? records.map(recordingLine) : stepLines(shown, options.seeds === undefined);
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
   if (options.json !== true && verdict.state !== 'violated' && run.outcome.state === 'failed')
     printLines(stateLines(run), options);
-  printResult(verdict, resultOf(run), `${seed} (repeat with: ${command})`, options);
 }
 
 /** Prints the steps, the verdict, and the commands that open `recording` and take its steps again. */
@@ -142,7 +145,8 @@ export function printRun(job: ProtocolJob, shown: ShownRun, recording: string | 
   const { options } = job;
   const { run } = shown;
   const [{ verdict }, command] = [run, repeatCommandOf(job, shown)];
-  printStepsAndVerdict(job, shown);
+  printSteps(job, shown);
+  printResult(verdict, resultOf(run), `${shown.seed} (repeat with: ${command})`, options);
   const advice = stepsAdvice(job, shown, recording);
   if (options.json === true) {
     printLines(advice, options);

@@ -1,9 +1,12 @@
 /** What `sim --seeds` runs and prints for a user's protocol. The first failure is shrunk, and saved as a recording. */
+import { createHash } from 'node:crypto';
 import { unclaimedFaults } from '../../../checker/verdict/verdict.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { assumptionNames } from '../view/own-protocol-words.js';
 import { noFaults } from '../lab/protocol-faults.js';
-import { isFailure, type ProtocolFailure, runInMode, searchModes } from '../lab/search.js';
+import { shellQuoted } from '../../../views/words/words.js';
+import type { Schedule } from '../lab/schedule.js';
+import { type ProtocolFailure, type ProtocolSeed, runTrial, searchModes } from '../lab/search.js';
 import { notRepeatedWarning } from '../lab/shrink.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { repetitionOf, verdictOfSearch, worstFailure } from '../../../sim/seeds/search.js';
@@ -25,7 +28,7 @@ import {
   saveRun,
   setupOf,
   type ShownRun,
-  shrunkRunOf,
+  shownRunOf,
   stepsAdvice,
   stepsCommandOf,
 } from './protocol-report.js';
@@ -33,16 +36,31 @@ import type { Sweep, SweepResult } from '../../../cli/prove/seeds.js';
 import { reportExitCode } from '../../../cli/prove/seeds-report-file.js';
 import { idleFaultWarnings } from '../../../views/trace/idle-faults.js';
 
-export function protocolSweep(job: ProtocolJob, code: UserFile, range: SeedRange): Sweep<ProtocolFailure> {
+/** `replay` is the recording of `--steps`. The first seed begins with it. */
+export function protocolSweep(
+  job: ProtocolJob,
+  code: UserFile,
+  range: SeedRange,
+  replay: Schedule | null,
+): Sweep<ProtocolFailure> {
   const { file, given, options } = job;
   const chosen = runModeOf(options);
   const modes: readonly RunMode[] = chosen !== 'plain' ? [chosen] : given === noFaults ? searchModes : ['swarm'];
   const ofFile = { name: file, fileDigest: userFileDigest(file), ...assumedBy(job) };
+  const ofSteps = replay && { stepsDigest: createHash('sha256').update(JSON.stringify(replay.steps)).digest('hex') };
+  const steps = options.steps === undefined ? '' : ` ${shellQuoted(['--steps', options.steps])}`;
+  const command = commandOf(job, null, chosen) + steps;
+  const runsOf = (seed: number): ProtocolSeed => ({
+    modes,
+    given,
+    repetition: repetitionOf(seed, range, options.repeatEvery),
+    replay: seed === range.first ? replay : null,
+  });
   return {
-    subject: { command: commandOf(job, null, chosen), slotWord: 'slots', sights: [], ...ofFile },
-    taskOf: (seed) => ({ file, code, seed, modes, given, repetition: repetitionOf(seed, range, options.repeatEvery) }),
+    subject: { command, slotWord: 'slots', sights: [], ...ofFile, ...ofSteps },
+    taskOf: (seed) => ({ file, code, seed, ...runsOf(seed) }),
     reportedFailureOf: (failure) => ({ seed: failure.seed, code: codeOf(failure), lines: failureLines(job, failure) }),
-    print: (result) => printSweep(job, result),
+    print: (result) => printSweep(job, result, runsOf),
   };
 }
 
@@ -54,7 +72,8 @@ const codeOf = ({ verdict, outcome, difference }: ProtocolFailure): number =>
 /** A report file holds lines of limited length. */
 const lineLengthMax = 2_000;
 
-function failureLines(job: ProtocolJob, { seed, mode, verdict, outcome, difference }: ProtocolFailure): string[] {
+function failureLines(job: ProtocolJob, failure: ProtocolFailure): string[] {
+  const { seed, verdict, outcome, difference } = failure;
   const [violation] = verdict.violations;
   const unknown = verdict.state === 'unknown' ? `safety is unknown: ${verdict.unknown[0]}` : null;
   const reason = violation === undefined ? unknown : `${violation.property} is VIOLATED: ${violation.text}`;
@@ -62,14 +81,24 @@ function failureLines(job: ProtocolJob, { seed, mode, verdict, outcome, differen
     `seed ${seed} FAILED`,
     ...unclaimedFaults(verdict).map((sentence) => `  ${sentence}`),
     `  ${(difference ?? reason ?? outcome.text).slice(0, lineLengthMax)}`,
-    `  see it: ${commandOf(job, seed, mode)}${isShrunk({ verdict, outcome }) ? ' --shrink' : ''}`,
+    `  see it: ${failureCommandOf(job, failure)}`,
   ];
+}
+
+function failureCommandOf(job: ProtocolJob, failure: ProtocolFailure): string {
+  const [{ seed, mode }, { steps }] = [failure, job.options];
+  if (steps !== undefined && mode === 'plain') return `${stepsCommandOf(job.file, steps)} --seeds ${seed}..${seed}`;
+  return `${commandOf(job, seed, mode)}${isShrunk(failure) ? ' --shrink' : ''}`;
 }
 
 const isShrunk = ({ verdict, outcome }: Pick<ProtocolFailure, 'verdict' | 'outcome'>): boolean =>
   verdict.state === 'violated' || outcome.state === 'failed';
 
-function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): string | null {
+function printSweep(
+  job: ProtocolJob,
+  result: SweepResult<ProtocolFailure>,
+  runsOf: (seed: number) => ProtocolSeed,
+): string | null {
   const { options } = job;
   const { report, printReport, endedEarly } = result;
   const failure = worstFailure(report.failures, ({ verdict }) => verdict);
@@ -77,7 +106,7 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
   const file = options.record ?? options.out;
   // A run that was cut off took long, and its steps tell no more than its reason.
   const isWorthRepeating = failure?.difference === null && (isShrunk(failure) || file !== undefined);
-  const shown = isWorthRepeating ? runAgain(job, failure, warnings) : null;
+  const shown = isWorthRepeating ? runAgain(job, failure, runsOf(failure.seed), warnings) : null;
   printWarnings(job.file, warnings);
   if (shown === null && file !== undefined) printNotice(`there is no failing run to save in ${file}`);
   const saved = shown === null ? null : saveRun(job, shown);
@@ -86,7 +115,7 @@ function printSweep(job: ProtocolJob, result: SweepResult<ProtocolFailure>): str
     if (shown === null || options.keepGoing === true) printReport();
     if (shown !== null) {
       const verdict = verdictOfSearch(shown.run.verdict, endedEarly);
-      printLines([headlineOf(shown)], options);
+      printLines([headlineOf(job, shown)], options);
       printRun(job, { ...shown, run: { ...shown.run, verdict } }, saved?.file ?? null);
     }
   }
@@ -99,20 +128,27 @@ function assumedBy({ protocol }: ProtocolJob): { readonly assumptions?: readonly
 }
 
 /** Returns the failing run, shrunk. Returns null if the seed does not fail again. */
-function runAgain(job: ProtocolJob, { seed, mode }: ProtocolFailure, warnings: Set<string>): ShownRun | null {
-  const setup = setupOf(job, seed);
-  const run = runInMode(setup, mode, job.given);
-  if (!isFailure(setup, mode, run)) {
+function runAgain(
+  job: ProtocolJob,
+  failure: ProtocolFailure,
+  how: ProtocolSeed,
+  warnings: Set<string>,
+): ShownRun | null {
+  const { seed, mode } = failure;
+  const { run, isFailed, shrink } = runTrial(setupOf(job, seed), mode, how);
+  if (!isFailed) {
     warnings.add(notRepeatedWarning);
     return null;
   }
-  const shown = shrunkRunOf(job, seed, mode, run);
+  const shown = shownRunOf(seed, mode, run, shrink());
   for (const warning of shown.run.warnings) warnings.add(warning);
-  return shown;
+  return mode === 'plain' ? { ...shown, command: failureCommandOf(job, failure) } : shown;
 }
 
-const headlineOf = ({ seed, mode }: ShownRun): string =>
-  `seed ${seed} FAILED, in a run with random ${mode === 'strokes' ? 'steps' : 'faults'}`;
+function headlineOf({ options: { steps } }: ProtocolJob, { seed, mode }: ShownRun): string {
+  if (mode === 'plain') return `the replay of ${steps} FAILED`;
+  return `seed ${seed} FAILED, in a run with random ${mode === 'strokes' ? 'steps' : 'faults'}`;
+}
 
 function printJson(
   job: ProtocolJob,
@@ -137,11 +173,11 @@ function stateOfCode(code: number): string {
 }
 
 function failureJson(job: ProtocolJob, failure: ProtocolFailure, shown: ShownRun | null, recording: string | null) {
-  const { seed, mode, difference } = failure;
+  const { seed, difference } = failure;
   const { verdict, outcome } = shown?.run ?? failure;
   return {
     seed,
-    command: `${commandOf(job, seed, mode)}${isShrunk(failure) ? ' --shrink' : ''}`,
+    command: failureCommandOf(job, failure),
     ...(verdict.leftAssumptions === undefined ? {} : { leftAssumptions: verdict.leftAssumptions }),
     violations: verdict.violations,
     unknown: difference === null ? verdict.unknown : [difference],

@@ -3,6 +3,7 @@ import { clientsOf } from '../core/client-requests.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import { idleFaultsOf, runInMode, runOneSeed } from '../lab/search.js';
+import { doubtOf } from '../lab/take-steps.js';
 import { ownLayoutOf } from '../layout.js';
 import { ownPresetOf } from '../preset/preset.js';
 import { loadProtocol } from './load-protocol.js';
@@ -33,14 +34,21 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   const given = givenFaultsOf(file, protocol, options);
   if (typeof given === 'string') return exitWithUsageError(given);
   const job = { file, protocol, given, options };
-  if (options.steps !== undefined) return (await import('./sim-steps.js')).simulateSteps(job, options.steps);
+  const { steps } = options;
+  const read = steps === undefined ? null : await (await import('./load-steps.js')).loadSchedule(steps, protocol);
+  if (read?.ok === false) return exitWithUsageError(read.reason);
+  const schedule = read?.schedule ?? null;
   if (options.seeds !== undefined) {
+    const doubt = schedule && doubtOf(protocol, schedule);
+    if (doubt !== null) return exitWithUsageError(`${steps} cannot test a fix: ${doubt}`);
     const [{ simulateMany }, { protocolSweep }] = await Promise.all([
       import('../../../cli/prove/seeds.js'),
       import('./protocol-sweep.js'),
     ]);
-    return simulateMany(protocolSweep(job, loaded.file, options.seeds), options.seeds, options);
+    return simulateMany(protocolSweep(job, loaded.file, options.seeds, schedule), options.seeds, options);
   }
+  if (steps !== undefined && schedule !== null)
+    return (await import('./sim-steps.js')).simulateSteps(job, steps, schedule);
   const shown = runJob(job);
   printWarnings(file, shown.run.warnings);
   const saved = saveRun(job, shown);

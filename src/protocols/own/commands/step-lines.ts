@@ -26,9 +26,13 @@ type RunToPrint = {
   readonly run: ProtocolRun;
   readonly shrunk: Shrinking;
   readonly numbers?: ReadonlyMap<TraceRecord, number>;
+  readonly remarks?: ReadonlyMap<TraceRecord, string>;
 };
 
-export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFor: boolean): readonly string[] {
+export function stepLines(
+  { run, shrunk: given, numbers, remarks }: RunToPrint,
+  isAskedFor: boolean,
+): readonly string[] {
   // Steps that are taken again are printed as the search printed them.
   const shrunk = given ?? (numbers === undefined ? null : { isByHand: true });
   const traffic = createTrafficFormatter(new OwnTrafficWords(run, shrunk, numbers));
@@ -37,6 +41,7 @@ export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFo
   const all = run.records.map((record): Printed => {
     const [texts, number] = [[...traffic.formatRecord(record)], numbers?.get(record)];
     if (lastChanges.has(record) && texts.length > 0) texts.push(`${texts.pop()}  <- its last change`);
+    if (remarks?.has(record) && texts.length > 0) texts[0] += `  <- ${remarks.get(record)}`;
     const marks = [number === undefined ? '' : `${number}.`];
     return { record, texts, lines: texts.map((text, index) => `${(marks[index] ?? '').padStart(width)}${text}`) };
   });
@@ -48,7 +53,7 @@ export function stepLines({ run, shrunk: given, numbers }: RunToPrint, isAskedFo
   const isWhole = isAskedFor && shrunk === null && !run.isCutOff;
   return [
     ...linesOf(all.slice(0, byHand)),
-    ...(byHand > 0 && busy.length > 0 ? ['from here on, the network is sound:'] : []),
+    ...(byHand > 0 && busy.length > 0 ? ['from here on, the network has no faults:'] : []),
     ...(isWhole ? busy : endsOf(busy)),
     ...idleLines(all.slice(idleFrom)),
   ];

@@ -64,7 +64,7 @@ export function momentsOf(run: ProtocolRun, steps: readonly Step[], recordCounts
   return first === undefined ? taken : [...taken, { ...first, text: `${soundNetworkText} ${first.text}` }, ...later];
 }
 
-const soundNetworkText = 'The network is sound from here on, and Right goes to each change.';
+const soundNetworkText = 'From here on, the network has no faults, and Right goes to each change.';
 
 const isChange = (record: TraceRecord): boolean =>
   record.kind === 'step' &&

@@ -83,7 +83,6 @@ export function scheduleOf(
   const recorded = { ...ofRecords, history: whole ?? ofRecords.history };
   const { starts, steps } = stepsOf(recorded.history);
   const { seed, configuration } = run.preset;
-  const isStall = failure.kind === 'undone' || violation?.property === 'progress';
   return {
     seed,
     configuration,
@@ -94,11 +93,14 @@ export function scheduleOf(
     clientWaits: clientWaitsIn(recorded.history, configuration.clients),
     starts,
     origins: recorded.origins,
-    ...(isStall
+    ...(isStall(failure)
       ? splitAtLastFault(starts, steps, recorded)
       : { steps, stepsEndMs: 0, rest: [], lost: new Set(), longestTimerMs: 0 }),
   };
 }
+
+export const isStall = (failure: RecordedFailure): boolean =>
+  failure.kind === 'undone' || (failure.kind === 'violation' && failure.violation.property === 'progress');
 
 /** Returns the record of each step that a schedule of these records has, with its number. */
 export function stepNumbersOf(records: readonly TraceRecord[]): ReadonlyMap<TraceRecord, number> {

@@ -9,9 +9,9 @@ import { clientsOf } from '../core/client-requests.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol, walkProtocol } from './run-protocol.js';
 import { lastingHistoryOf } from './moves.js';
-import { scheduleOf } from './schedule.js';
-import { takeSteps } from './take-steps.js';
-import { shrinkFaults, shrinkSteps } from './shrink.js';
+import { isStall, type Schedule, scheduleOf } from './schedule.js';
+import { runSchedule, takeSteps } from './take-steps.js';
+import { shrinkFaults, shrinkSteps, withRandomsOf } from './shrink.js';
 import { type IdleFault, IdleFaults } from '../../../views/trace/idle-faults.js';
 
 /** `given` are the faults that the user asked for. A walk has no clock, and so cannot have them. */
@@ -90,7 +90,39 @@ export type ProtocolSeed = {
   readonly modes: readonly RunMode[];
   readonly given: ProtocolFaults;
   readonly repetition: Repetition;
+  /** A recording to replay before the seed's own runs. That run has the mode 'plain', so `modes` must not. */
+  readonly replay?: Schedule | null;
 };
+
+/** One run of a search. */
+type Trial = {
+  readonly run: ProtocolRun;
+  readonly isFailed: boolean;
+  readonly counts: Partial<RunCounts>;
+  shrink(): ShrunkRun | null;
+};
+
+export function runTrial(setup: ProtocolSetup, mode: RunMode, { given, replay }: ProtocolSeed): Trial {
+  if (replay && mode === 'plain') return runReplay(setup, replay);
+  const run = runInMode(setup, mode, given);
+  const counts = { swarm: Number(mode !== 'strokes'), strokes: Number(mode === 'strokes') };
+  return { run, counts, isFailed: isFailure(setup, mode, run), shrink: () => shrinkFailure(setup, mode, run) };
+}
+
+/** A correct fix often makes some steps impossible, so that is no failure here. */
+function runReplay(setup: ProtocolSetup, schedule: Schedule): Trial {
+  const { run, taker } = runSchedule(setup, schedule, 'skipping');
+  const isUndone = run.outcome.state === 'failed';
+  return {
+    run,
+    counts: { replays: 1, skippedSteps: taker.skippedCount },
+    isFailed: (isUndone && isStall(schedule.failure)) || isFailure(setup, 'strokes', run),
+    shrink() {
+      if (run.verdict.state !== 'violated' && !isUndone) return null;
+      return { run: shrinkSteps(withRandomsOf(run, setup), run) ?? run, isByHand: true };
+    },
+  };
+}
 
 export type ProtocolFailure = {
   readonly seed: number;
@@ -103,36 +135,40 @@ export type ProtocolFailure = {
 
 /**
  * The `sightings` of a search: runs with a clock, walks, runs in which no node decided, runs that checked nothing, and
- * runs with answers that were checked against a model, or had none.
+ * runs with answers that were checked against a model, or had none. With a recording, also its replay and the steps
+ * that this skipped.
  */
-export type RunCounts = Record<'swarm' | 'strokes' | 'undecided' | 'unchecked' | 'modelled' | 'unmodelled', number>;
+export type RunCounts = Record<
+  'swarm' | 'strokes' | 'undecided' | 'unchecked' | 'modelled' | 'unmodelled' | 'replays' | 'skippedSteps',
+  number
+>;
 
 const leftWarning = "the faults that you have added leave the protocol's assumptions";
 
 /** One seed of a user's protocol. `onRun` sees each run, but not its repetition. */
 export function runProtocolSeed(
   setup: ProtocolSetup,
-  { modes, given, repetition }: ProtocolSeed,
-  onRun?: (mode: RunMode, run: ProtocolRun, isFailed: boolean) => void,
+  how: ProtocolSeed,
+  onRun?: (trial: Trial) => void,
 ): SeedsReport<ProtocolFailure> {
-  const { seed } = setup;
+  const [{ seed }, { modes, given, repetition }] = [setup, how];
   const runIn = (mode: RunMode): SeedRun<ProtocolFailure> => {
-    const run = runInMode(setup, mode, given);
+    const trial = runTrial(setup, mode, how);
+    const { run } = trial;
     const { verdict, outcome, events, warningTopics } = run;
     const warnings = verdict.leftAssumptions === undefined ? run.warnings : [leftWarning, ...run.warnings];
-    const sightings: RunCounts = {
-      swarm: Number(mode !== 'strokes'),
-      strokes: Number(mode === 'strokes'),
+    const sightings = {
+      ...trial.counts,
       undecided: Number(!run.hasDecision),
       unchecked: Number(verdict.state === 'unknown'),
       modelled: Number(run.answers === 'checked'),
       unmodelled: Number(run.answers === 'no-model'),
     };
-    const failure = isFailure(setup, mode, run) ? { seed, mode, verdict, outcome, difference: null } : null;
-    onRun?.(mode, run, failure !== null);
+    const failure = trial.isFailed ? { seed, mode, verdict, outcome, difference: null } : null;
+    onRun?.(trial);
     const repeat = (): ReturnType<SeedRun<ProtocolFailure>['repeat']> => {
       // A failure is reported as it is, and it may have taken long.
-      const differing = failure === null ? firstDifference(run, runInMode(setup, mode, given)) : null;
+      const differing = failure === null ? firstDifference(run, runTrial(setup, mode, how).run) : null;
       if (differing === null) return null;
       const text = differenceText(seed, differing, run);
       return { text, failure: { seed, mode, verdict, outcome, difference: text } };
@@ -140,7 +176,7 @@ export function runProtocolSeed(
     const idleFaults = idleFaultsOf(run, given);
     return { events, decrees: 0, sightings, verdict, warnings, warningTopics, idleFaults, failure, repeat };
   };
-  return trySeed(modes, runIn, repetition);
+  return trySeed(how.replay ? ['plain', ...modes] : modes, runIn, repetition);
 }
 
 function differenceText(seed: number, record: TraceRecord, { configuration }: ProtocolRun): string {

@@ -1,4 +1,7 @@
 /** Makes a failing run small enough to follow: by fewer faults, or by fewer steps. */
+import { pushAll } from '../../../collections/long-lists.js';
+import { getOrAdd } from '../../../collections/update.js';
+import type { NodeId } from '../../../paxos/ballot.js';
 import { shorterLists } from '../../../sim/shrink/shorter-lists.js';
 import { hasEffect } from '../../../views/trace/step.js';
 import { ManualStage } from './manual-stage.js';
@@ -8,7 +11,7 @@ import { isSameViolation, type ProtocolRun, type ProtocolSetup, runOnStage, runP
 
 export const notRepeatedWarning =
   'the failure did not happen again with the same seed, so the protocol is not deterministic. ' +
-  'Keep all state in the nodes, and use host.random() and host.now() for chance and time';
+  'Keep all state in the nodes, and use host.random() and host.now() for randomness and time';
 
 /** Runs without a violation are alike if both leave work undone, and no more stands in the way of the other. */
 function isAlike({ protocol }: ProtocolSetup, one: ProtocolRun, other: ProtocolRun): boolean {
@@ -98,6 +101,23 @@ export function shrinkSteps(setup: ProtocolSetup, violating: ProtocolRun): Proto
   }
   if (best.moves.some(({ atMs }) => atMs > 0)) keepsViolation(withoutWaiting(best.moves));
   return best.run;
+}
+
+/** Gives the nodes the random numbers of this run, which came from a recording and not from the seed. */
+export function withRandomsOf({ history }: ProtocolRun, setup: ProtocolSetup): ProtocolSetup {
+  const drawnByStart = new Map<NodeId, number[][]>();
+  for (const { node, input, effects } of history.filter((happening) => happening.kind === 'step')) {
+    const starts = getOrAdd(drawnByStart, node, () => []);
+    if (input.type === 'boot') starts.push([]);
+    for (const effect of effects) if (effect.type === 'read') pushAll(starts.at(-1) ?? [], effect.randoms);
+  }
+  return {
+    ...setup,
+    hostOf(node, start, { now, random }) {
+      const drawn = drawnByStart.get(node)?.[start - 1]?.values();
+      return { now, random: () => drawn?.next().value ?? random() };
+    },
+  };
 }
 
 /** Tells those who read the recording where its steps end. */

@@ -6,7 +6,7 @@
  * - What the recording does not know, and cannot come later, comes first: an earlier timer of the node, or an earlier
  *   message on a link that keeps its order and loses nothing.
  *
- * If nothing fits, the step cannot be taken, and the run ends. Nothing similar ever takes its place.
+ * If nothing fits, the step cannot be taken, and the run ends; a search skips it. Nothing similar takes its place.
  */
 import { getOrAdd } from '../../../collections/update.js';
 import { hashNumbers, seededRandom } from '../../../faults/random.js';
@@ -22,6 +22,9 @@ import { onTimeMs, type Schedule } from './schedule.js';
 import type { StageOptions } from './stage.js';
 import { clientTimerName, createMessageIds, firstStart, type Reading, type Step, stepWords, typeOf } from './steps.js';
 
+/** What happens at a step that cannot be taken: the run ends, or goes on without it. */
+export type ReplayMode = 'exact' | 'skipping';
+
 /** Yields after each event. Returns why the step cannot be taken, or null. */
 type Attempt = Generator<void, string | null>;
 
@@ -31,6 +34,7 @@ export class StepTaker {
   /** For each step, the number of records before its own event. */
   readonly ownRecordCounts: number[] = [];
   refusal: { readonly step: Step; readonly reason: string } | null = null;
+  skippedCount = 0;
   /** The steps before which something came that the recording does not know. */
   readonly precededSteps = new Set<number>();
   /** The first step, or start, that drew more random numbers than the recording has for it. */
@@ -50,6 +54,7 @@ export class StepTaker {
   constructor(
     private readonly schedule: Schedule,
     private readonly records: readonly TraceRecord[],
+    private readonly mode: ReplayMode,
   ) {
     const { starts, steps, rest } = schedule;
     this.#known = new Set([...starts.values(), ...steps, ...rest].flatMap(({ sent }) => sent.map(({ id }) => id)));
@@ -101,6 +106,10 @@ export class StepTaker {
       this.recordCounts.push(this.records.length);
       const reason = yield* this.#take(stage, step);
       if (reason === null) continue;
+      if (this.mode === 'skipping') {
+        this.skippedCount++;
+        continue;
+      }
       this.refusal = { step, reason };
       stage.cutOffReason = `step ${step.number} cannot be taken (${stepWords(step, configuration.names)}): ${reason}`;
       return;
@@ -135,7 +144,7 @@ export class StepTaker {
   }
 
   *#take(stage: ManualStage, step: Step): Attempt {
-    if (step.lacks !== null) return `the recording lacks ${step.lacks}`;
+    if (step.lacks !== null && this.mode === 'exact') return `the recording lacks ${step.lacks}`;
     if (step.type === 'message') return yield* this.#takeMessage(stage, step);
     if (step.type === 'timer') return yield* this.#takeTimer(stage, step);
     const { nodes } = stage;

@@ -2,12 +2,13 @@
 import type { TraceRecord } from '../../../schema/trace.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import { modelOf } from '../core/user-model.js';
+import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults } from './protocol-faults.js';
 import { isSameViolation, type ProtocolRun, type ProtocolSetup, runOnStage } from './run-protocol.js';
-import type { Schedule } from './schedule.js';
+import { isStall, type Schedule } from './schedule.js';
 import type { StageOptions } from './stage.js';
-import { StepTaker } from './step-taker.js';
-import { firstStart, type Step } from './steps.js';
+import { type ReplayMode, StepTaker } from './step-taker.js';
+import { firstStart, type Step, stepWords } from './steps.js';
 
 /** Only 'gone' is a pass. It is also the ending if neither the recording nor this run has a failure. */
 export type Ending = 'still there' | 'another failure' | 'gone' | 'not taken' | 'unknown';
@@ -17,39 +18,68 @@ export type TakenSteps = {
   readonly ending: Ending;
   /** The ending as a sentence. */
   readonly text: string;
+  /** The same in the words that the library has released. */
+  readonly libraryText: string;
   /** Sentences about the ways in which the run differs from the recording, though the steps do not show it. */
   readonly notes: readonly string[];
   /** The number of records before the first step, and after each one that was taken. */
   readonly recordCounts: readonly number[];
   /** The record of each step that was taken, with its number. */
   readonly numbers: ReadonlyMap<TraceRecord, number>;
+  /** These steps, and those that were followed after the last fault of a stall. */
+  readonly stepsByRecord: ReadonlyMap<TraceRecord, Step>;
 };
 
 export function takeSteps(given: Omit<ProtocolSetup, 'seed'>, schedule: Schedule): TakenSteps {
-  // A run may be repeated, if the machine was too busy for it.
-  let taker = new StepTaker(schedule, []);
-  const createStage = (options: StageOptions, records: readonly TraceRecord[]) => {
-    taker = new StepTaker(schedule, records);
-    return taker.createStage(options);
-  };
-  const setup: ProtocolSetup = { ...given, seed: schedule.seed, hostOf: (node, start) => taker.hostOf(node, start) };
-  const run = runOnStage(setup, createStage, { ...noFaults, clientWaits: schedule.clientWaits });
+  const { protocol } = given;
+  const { run, taker } = runSchedule(given, schedule, 'exact');
   const numbers = new Map<TraceRecord, number>();
-  for (const [index, step] of schedule.steps.slice(0, taker.ownRecordCounts.length).entries()) {
+  const stepsByRecord = new Map<TraceRecord, Step>();
+  for (const [index, step] of [...schedule.steps, ...schedule.rest].slice(0, taker.ownRecordCounts.length).entries()) {
     const record = recordOf(step, run.records, taker.ownRecordCounts[index] ?? 0);
-    if (record !== undefined) numbers.set(record, step.number);
+    if (record === undefined) continue;
+    stepsByRecord.set(record, step);
+    if (index < schedule.steps.length) numbers.set(record, step.number);
   }
   const taken = Math.min(taker.ownRecordCounts.length, schedule.steps.length);
-  const ending = endingOf(setup, schedule, run, taker.refusal !== null, taken);
+  const ending = endingOf(protocol, schedule, run, taker.refusal !== null, taken);
+  const doubt = doubtOf(protocol, schedule);
+  const [unknown] = run.verdict.unknown.map((reason) => `safety is unknown: ${reason}`);
   return {
     // The steps themselves show when the clients ask.
     run: { ...run, faults: noFaults },
     ending,
-    text: endingText(ending, schedule, run, taken, doubtOf(setup, schedule)),
+    text:
+      refusalText(schedule, taker) ?? endingText(ending, schedule, run, taken, doubt ?? unknown ?? null, 'replayed'),
+    libraryText: endingText(ending, schedule, run, taken, doubt, 'taken'),
     notes: notesOf(schedule, taker),
     recordCounts: Array.from({ length: taken + 1 }, (_, index) => taker.recordCounts[index] ?? run.records.length),
     numbers,
+    stepsByRecord,
   };
+}
+
+export function runSchedule(
+  given: Omit<ProtocolSetup, 'seed'>,
+  schedule: Schedule,
+  mode: ReplayMode,
+): { readonly run: ProtocolRun; readonly taker: StepTaker } {
+  // A run may be repeated, if the machine was too busy for it.
+  let taker = new StepTaker(schedule, [], mode);
+  const createStage = (options: StageOptions, records: readonly TraceRecord[]) => {
+    taker = new StepTaker(schedule, records, mode);
+    return taker.createStage(options);
+  };
+  const setup: ProtocolSetup = { ...given, seed: schedule.seed, hostOf: (node, start) => taker.hostOf(node, start) };
+  const run = runOnStage(setup, createStage, { ...noFaults, clientWaits: schedule.clientWaits });
+  return { run, taker };
+}
+
+function refusalText({ steps, configuration }: Schedule, { refusal }: StepTaker): string | null {
+  if (refusal === null) return null;
+  const { step, reason } = refusal;
+  const words = stepWords(step, configuration.names);
+  return `step ${step.number} of ${steps.length} cannot be replayed (${words}): ${reason}`;
 }
 
 function recordOf({ type }: Step, records: readonly TraceRecord[], from: number): TraceRecord | undefined {
@@ -63,7 +93,7 @@ function recordOf({ type }: Step, records: readonly TraceRecord[], from: number)
 }
 
 function endingOf(
-  setup: ProtocolSetup,
+  protocol: UserProtocol,
   schedule: Schedule,
   run: ProtocolRun,
   isRefused: boolean,
@@ -71,10 +101,9 @@ function endingOf(
 ): Ending {
   const { failure, steps } = schedule;
   const [violation] = run.verdict.violations;
-  const wasStall =
-    failure.kind === 'undone' || (failure.kind === 'violation' && failure.violation.property === 'progress');
+  const wasStall = isStall(failure);
   if (violation !== undefined) {
-    const isSame = failure.kind === 'violation' && isSameViolation(setup.protocol, failure.violation, violation);
+    const isSame = failure.kind === 'violation' && isSameViolation(protocol, failure.violation, violation);
     return isSame || (wasStall && violation.property === 'progress') ? 'still there' : 'another failure';
   }
   if (isRefused) return 'not taken';
@@ -83,11 +112,11 @@ function endingOf(
   // As after a walk, only requests are owed, and only if nothing stands in the way.
   const isWorkOwed = schedule.configuration.clients.length > 0 && run.obstacles.length === 0;
   if (run.outcome.state === 'failed' && isWorkOwed) return 'another failure';
-  return run.verdict.state === 'unknown' || doubtOf(setup, schedule) !== null ? 'unknown' : 'gone';
+  return run.verdict.state === 'unknown' || doubtOf(protocol, schedule) !== null ? 'unknown' : 'gone';
 }
 
 /** Returns why a run without a failure proves nothing, or null. */
-function doubtOf({ protocol }: ProtocolSetup, { failure, invariants }: Schedule): string | null {
+export function doubtOf(protocol: UserProtocol, { failure, invariants }: Schedule): string | null {
   if (failure.kind === 'unknown') return `the recording shows no failure to look for: ${failure.reason}`;
   if (failure.kind !== 'violation') return null;
   const { property, text } = failure.violation;
@@ -104,10 +133,11 @@ function endingText(
   run: ProtocolRun,
   taken: number,
   doubt: string | null,
+  verb: 'taken' | 'replayed',
 ): string {
   const { verdict, outcome } = run;
-  const all = taken === 1 ? 'the 1 step was taken' : `all ${formatQuantity(taken, 'step')} were taken`;
-  const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} taken`;
+  const all = taken === 1 ? `the 1 step was ${verb}` : `all ${formatQuantity(taken, 'step')} were ${verb}`;
+  const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} ${verb}`;
   const done = steps.length === 0 ? 'the recording needs no steps' : taken === steps.length ? all : part;
   const { violation = null } = failure.kind === 'violation' ? failure : {};
   const recorded = violation === null || violation.property === 'progress' ? 'stall' : 'violation';

@@ -95,7 +95,8 @@ export function stateWords(json: string, earlierJson = '{}'): string {
   return changed.map((name) => `${name}=${fields.get(name) ?? 'undefined'}`).join(' ');
 }
 
-function fieldsOf(json: string): ReadonlyMap<string, string> | null {
+/** Returns the JSON of each field, or null if this is no object. */
+export function fieldsOf(json: string): ReadonlyMap<string, string> | null {
   if (!json.startsWith('{')) return null;
   try {
     return new Map(Object.entries(JSON.parse(json)).map(([name, value]) => [name, JSON.stringify(value)]));
