@@ -13,7 +13,7 @@ import { freeUdpPort, freeUdpPorts } from '../free-port.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
-const manual = ['library', 'own-protocol']
+const manual = ['library', 'protocol-reference']
   .map((page) => readFileSync(path.join(root, `docs/${page}.md`), 'utf8'))
   .join('');
 const examples = [...manual.matchAll(/```js\n\/\/ (\S+\.mjs)\n([\s\S]*?)```/g)].map(([, name = '', text = '']) => ({

@@ -57,7 +57,8 @@ function refused(command: ShownCommand): ShownCommand {
 /** In this folder, `npx paxos-tui` runs the built program. */
 function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
-  for (const name of ['bin', 'tmp']) mkdirSync(join(folder, name));
+  for (const name of ['bin', 'tmp', 'node_modules']) mkdirSync(join(folder, name));
+  symlinkSync(join(mainPath, '../..'), join(folder, 'node_modules/paxos-tui'));
   symlinkSync(process.execPath, join(folder, 'bin/node'));
   const start = `PAXOS_TUI_COMMAND='npx paxos-tui' exec node '${mainPath}' "$@"`;
   const npx = `#!/bin/sh\ntest "$1" = paxos-tui && shift && ${start}\n`;

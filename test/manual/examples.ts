@@ -13,10 +13,12 @@ export type ShownCommand = {
 
 /**
  * A block is `sh` (commands), `console` (commands with output), a file with its name in a first comment or after the
- * language, or `text` that only illustrates. Any other block could hide an untested example, so it is an error.
+ * language, a `diff` of such a file, or `text` that only illustrates.
+ * Any other block could hide an untested example, so it is an error.
  */
 export function examplesOf(page: string): (ShownFile | ShownCommand)[] {
   const blocks = [...page.matchAll(/^ *```(\S*) ?(.*)\n([\s\S]*?)^ *```$/gm)];
+  const files = new Map<string, string>();
   return blocks.flatMap(([, language, fileName = '', text = '']): (ShownFile | ShownCommand)[] => {
     if (language === 'sh')
       return text
@@ -29,10 +31,21 @@ export function examplesOf(page: string): (ShownFile | ShownCommand)[] {
         return parts.flatMap((line, at) => (at % 2 === 0 ? commandOf(line, parts[at + 1] ?? '') : []));
     }
     const name = fileName || /^(?:#!.*\n)?(?:#|\/\/) (\S+\.\w+)\n/.exec(text)?.[1];
-    if (name !== undefined) return [{ kind: 'file', name, text }];
+    if (name !== undefined) {
+      const whole = language === 'diff' ? patched(files.get(name) ?? '', text) : text;
+      files.set(name, whole);
+      return [{ kind: 'file', name, text: whole }];
+    }
     if (language === 'text' && !/^(?:\$|npx|paxos-tui) /m.test(text)) return [];
     throw new Error(`this block is neither commands nor a named file:\n${text}`);
   });
+}
+
+/** A diff has one hunk. Without old lines, it adds to the end of the file. */
+function patched(file: string, diff: string): string {
+  const [before = '', after = ''] = [/^\+.*\n|^./gm, /^-.*\n|^./gm].map((other) => diff.replaceAll(other, ''));
+  if (!file.includes(before)) throw new Error(`the file lacks these lines:\n${before}`);
+  return before === '' ? file + after : file.replace(before, () => after);
 }
 
 function commandOf(text: string, output: string | null): ShownCommand {
