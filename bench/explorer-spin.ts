@@ -24,7 +24,7 @@ export function compareWithSpin(root: string): void {
   try {
     copyFileSync(join(root, 'bench/two-phase.pml'), join(folder, 'model.pml'));
     const file = 'test/protocols/own/explore/two-phase.mjs';
-    const explore = `MANAGERS=${managers} "${process.execPath}" dist/main.js explore ${file}`;
+    const explore = `MANAGERS=${managers} "${process.execPath}" dist/main.js explore ${file} --crash 0`;
     for (let run = 0; run < runs; run++) {
       ours.push(secondsOf(explore, root, `search complete: checked ${statesOfModel.toLocaleString('en')} states`));
       if (!hasSpin) continue;

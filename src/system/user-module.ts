@@ -9,7 +9,14 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { canHookRequire, importAnew, type ReadModule, requireThroughHooks } from './modules/hooks.js';
+import {
+  canHookRequire,
+  importAnew,
+  type Instrument,
+  instrumentRequired,
+  type ReadModule,
+  requireThroughHooks,
+} from './modules/hooks.js';
 import { loadProblemText, unaidedProblemText } from './modules/load-problem.js';
 import {
   digestOfBytes,
@@ -45,21 +52,23 @@ const requiredByPath = new Map<string, UserModule>();
 const loadLimitMs = 10_000;
 
 /** Loads the file and its imports anew. `print` gets what they print meanwhile. */
-export async function importUserModule(file: string, print: Print): Promise<UserModule> {
-  const { result, rejection } = await withUnhandledRejection(() => importModule(file, print));
+export async function importUserModule(file: string, print: Print, instrument?: Instrument): Promise<UserModule> {
+  const { result, rejection } = await withUnhandledRejection(() => importModule(file, print, instrument));
   if (rejection === null) return result;
   throw new Error(`a promise that nothing awaits was rejected while the file was loaded: ${rejection}`);
 }
 
-async function importModule(file: string, print: Print): Promise<UserModule> {
-  const load = new ModuleLoad(file);
+async function importModule(file: string, print: Print, instrument?: Instrument): Promise<UserModule> {
+  const load = new ModuleLoad(file, instrument);
   const changed = load.files().filter(({ path, digest }) => digest !== (loadedDigests.get(path) ?? digest));
   if (changed.length > 0) await refuseEndlessLoad(load.path);
   const isNew = load.files().every(({ path }) => !loadedDigests.has(path));
   if (!isNew) for (const path of loadedDigests.keys()) delete load.require.cache[path];
   const release = quietly(print);
+  const restore = instrument && instrumentRequired(instrument);
   try {
-    const plain = isNew && load.isOrdinary() ? attempt(() => load.require(load.path)) : null;
+    const isPlain = isNew && instrument === undefined && load.isOrdinary();
+    const plain = isPlain ? attempt(() => load.require(load.path)) : null;
     if (plain?.ok === true) return load.finish(plain.exports);
     if (plain !== null && Object(plain.error).code !== 'ERR_REQUIRE_ASYNC_MODULE') throw plain.error;
     const exports = load.exportsOf(await withinLimit(importAnew(load.path, load.read)));
@@ -71,6 +80,7 @@ async function importModule(file: string, print: Print): Promise<UserModule> {
     throw new Error(loadProblemText(error, file, load.files()), { cause: error });
   } finally {
     load.remember();
+    restore?.();
     release();
   }
 }
@@ -130,7 +140,10 @@ class ModuleLoad {
   readonly #sources: Map<string, SourceFile>;
   readonly #requiredBefore: ReadonlySet<string>;
 
-  constructor(file: string) {
+  constructor(
+    file: string,
+    private readonly instrument: Instrument = (source) => source,
+  ) {
     const stats = statSync(file, { throwIfNoEntry: false });
     if (stats === undefined) throw new Error('there is no such file');
     if (!stats.isFile() && !stats.isDirectory()) throw new Error('is not a file');
@@ -163,7 +176,8 @@ class ModuleLoad {
     this.hooked.set(path, runnable.format);
     // In the other thread's hooks, only a file that Node.js reads itself gets the whole of `require`.
     const isNative = runnable.format === 'commonjs' && file.encoding === 'UTF-8' && !isTypeScript(path);
-    return isNative && !canHookRequire ? { format: 'commonjs' } : runnable;
+    if (isNative && !canHookRequire) return { format: 'commonjs' };
+    return runnable.format === 'json' ? runnable : { ...runnable, source: this.instrument(runnable.source) };
   };
 
   /** Returns what `require` would give for this namespace. */

@@ -1,6 +1,6 @@
 /** The shortcuts with which the state of a node is read must not hide a change. */
 import { expect, test } from 'vitest';
-import { assignedNamesOf, mayCaptureThis } from '../../src/system/object-state/function-text.js';
+import { assignedNamesOf, mayCaptureThis, reportsNothing } from '../../src/system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../src/system/object-state/shared-objects.js';
 import { StateWriter } from '../../src/system/object-state/state-writer.js';
 
@@ -16,23 +16,53 @@ test.each([
   "[x, a = ']'] = b",
   'for (x of a);',
   'for ([x] of a);',
-  'eval(a)',
+  'a = () => { x = 1 }',
+  'a = /[/*]/; x = 1',
+  '\\u0078 = 1',
 ])('%s may assign to x', (text) => {
-  expect(assignedNamesOf(text) ?? ['x']).toContain('x');
+  for (const head of ['() =>', 'function ()', 'async *f()', 'get a()', '#f()'])
+    expect(assignedNamesOf(`${head} { ${text} }`)).toContain('x');
 });
 
-test.each(['x === 1', 'x <= 1', 'a.x = x', 'this.a[x] = 1', '[this.x, this.a] = [x, 1]', 'x => x + 1', 'ax = 1'])(
-  '%s does not assign to x',
-  (text) => expect(assignedNamesOf(text)).not.toContain('x'),
+test.each(['() => eval(a)', 'function () { arguments[0] = 1 }', '() => %'])('%s may assign to anything', (text) =>
+  expect(assignedNamesOf(text)).toBeNull(),
 );
+
+test.each([
+  'x === 1',
+  'x <= 1',
+  'a.x = x',
+  'this.a[x] = 1',
+  '[this.x, this.a] = [x, 1]',
+  'x => x + 1',
+  'ax = 1',
+  '"x = 1"',
+  '({ x: a = x } = b)',
+  'this.#x = super.x ?? new.target ?? import.meta',
+])('%s does not assign to x', (text) => expect(assignedNamesOf(`() => { ${text} }`) ?? ['x']).not.toContain('x'));
 
 test.each([
   ['() => this.a', true],
   ['a => f(this)', true],
   ['() => this instanceof A', true],
+  ['größe => this', true],
+  ['() => /"/.test(this.a + "")', true],
+  ['() => ({ a() { return this; } })', false],
+  ['function () { [native code] }', false],
   ['a() { return this.a; }', false],
   ['() => { /* not this. */ return "this"; }', false],
 ])('%s captures this: %s', (text, captures) => expect(mayCaptureThis(text)).toBe(captures));
+
+test.each([
+  ['(all) => { all.length > 0; }', true],
+  ['(all) => { all.every((n) => { return n.expected; }); }', true],
+  ['(all) => all.forEach((n) => { if (n.bad) return false; })', true],
+  ['"one leader"(all) { /* return */ all.length > 0; }', true],
+  ['(all) => { for (const n of all) if (n.bad) return false; }', false],
+  ['(all) => all.forEach((n) => assert.ok(n))', false],
+  ['(all) => { if (all.bad) throw new Error(); }', false],
+  ['(all) => check(all)', false],
+])('%s reports nothing: %s', (text, isMute) => expect(reportsNothing(text)).toBe(isMute));
 
 /** Returns a writer that has left its first, thorough writings behind. */
 function seasonedWriter(create: () => object): StateWriter {

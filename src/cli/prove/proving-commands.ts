@@ -311,6 +311,9 @@ General options that also apply:
 What is explored for a file (see docs/protocol-reference.md):
   - Messages may arrive in any order, twice or never, unless the file assumes
     otherwise. Agreement, the invariants and the model's answers are checked.
+  - Without --timers and --crash, a random search for safety violations comes
+    first, for 1,000 seeds or a third of the time limit.
+  - A failing run is shrunk, but a shorter one may exist.
   - The search raises its bounds on timeouts and crashes automatically, the
     cheapest first. It never raises a bound that you set. Retransmission timers
     are unlimited unless you pass --timers.
@@ -362,7 +365,7 @@ Examples:
 
 Exit codes:
   0    every state was visited, and every property holds
-  1    a property is violated; the shortest run that violates it is printed
+  1    a property is violated; a run that violates it is printed
   2    bad usage or input
   4    no violation was found, but a limit ended the search; or, for a file, the
        result is unknown

@@ -95,6 +95,22 @@ export function requireThroughHooks(path: string, read: ReadModule): object {
   }
 }
 
+/** Changes the source of a file before it runs. */
+export type Instrument = (source: string) => string;
+
+/** The hooks do not see what `require` loads. Until the result is called, those files are instrumented too. */
+export function instrumentRequired(instrument: Instrument): () => void {
+  type Compiler = { _compile(source: string, ...others: unknown[]): unknown };
+  const compiler = nodeModule.prototype as unknown as Compiler;
+  const { _compile: compile } = compiler;
+  compiler._compile = function (source, ...others) {
+    return compile.apply(this, [instrument(source), ...others]);
+  };
+  return () => {
+    compiler._compile = compile;
+  };
+}
+
 function beginLoad(path: string, read: ReadModule): string {
   latest = { read };
   if (!areHooksSet) setHooks();

@@ -1,38 +1,69 @@
-/**
- * What the source text of a function rules out. Without a parser, both functions err on the safe side: a wrong "may"
- * costs time, or makes a result unknown.
- */
-
-const name = String.raw`(?<![\p{IDC}$]|[^.]\.)[\p{IDS}_$][\p{IDC}$]*`;
-const operator = String.raw`(?:\*\*|<<|>>>?|&&|\|\||\?\?|[-+*/%&|^])?=(?![=>])`;
-const names = new RegExp(name, 'gu');
-/** A comment may stand between a name and its operator. */
-const beforeAssignment = new RegExp(String.raw`${name}(?=[\s)]*(?:${operator}|\+\+|--|/[*/]|\b(?:of|in)\b))`, 'gu');
-const afterIncrement = new RegExp(String.raw`(?<=(?:\+\+|--|\*/)[\s(]*)${name}`, 'gu');
-const endOfPattern = /[\]}]\s*(?:=(?![=>])|(?:of|in)\b)/g;
+/** What the source text of a function rules out. A text that cannot be parsed rules out nothing. */
+import type { AnyNode } from 'acorn';
+import { childrenOf, isArrowWithThis, isEval, nodesIn, syntaxOf } from './syntax.js';
 
 /** Returns the variables to which the function may assign. Null if it may assign to any. */
 export function assignedNamesOf(text: string): readonly string[] | null {
-  if (/\b(?:eval|arguments)\b|\\u/.test(text)) return null;
-  const patterns = [...text.matchAll(endOfPattern)].map(({ index }) => patternEndingAt(text, index));
-  return [beforeAssignment, afterIncrement]
-    .flatMap((expression) => text.match(expression) ?? [])
-    .concat(patterns.flatMap((pattern) => pattern.match(names) ?? []));
+  if (isNative(text)) return [];
+  const code = functionOf(text);
+  if (code === null) return null;
+  const nodes = nodesIn(code);
+  // In sloppy code, `arguments[0] = 1` assigns to a parameter.
+  if (nodes.some((node) => isEval(node) || (node.type === 'Identifier' && node.name === 'arguments'))) return null;
+  return nodes.flatMap((node) => {
+    if (node.type === 'UpdateExpression') return namesOfTarget(node.argument);
+    return node.type === 'AssignmentExpression' || node.type === 'ForInStatement' || node.type === 'ForOfStatement'
+      ? namesOfTarget(node.left)
+      : [];
+  });
 }
 
-/** Returns a destructuring pattern, or more than it. The index of a field, as in `this.votes[id] = 1`, is none. */
-function patternEndingAt(text: string, end: number): string {
-  let depth = 0;
-  for (let at = end; at >= 0 && !`'"\`/`.includes(text.charAt(at)); at--) {
-    depth += Number(']}'.includes(text.charAt(at))) - Number('[{'.includes(text.charAt(at)));
-    if (depth === 0) return /\.[\w$]+\[$/.test(text.slice(Math.max(0, at - 100), at + 1)) ? '' : text.slice(at, end);
-  }
-  return text.slice(0, end);
-}
-
-/** Whether this is an arrow function that may use the `this` of the place where it was written. */
 export function mayCaptureThis(text: string): boolean {
-  const code = text.replace(/\/\*[\s\S]*?\*\/|\/\/.*|(['"])(?:\\.|(?!\1).)*\1/g, '');
-  // In code, no other word follows `this`, but `in` and `instanceof`. In a template's text, one does.
-  return /^(?:async\s*)?(?:\(|[\w$]+\s*=>)/.test(code) && /\b(?:this|super)\b(?! +(?!in)\w)/.test(code);
+  if (isNative(text)) return false;
+  const code = functionOf(text);
+  return code === null || isArrowWithThis(code);
 }
+
+/** Whether the function has no result, no `throw` and no assertion. A callback's `return` is not its own. */
+export function reportsNothing(text: string): boolean {
+  const code = functionOf(text);
+  if (code?.type !== 'ArrowFunctionExpression' && code?.type !== 'FunctionExpression') return false;
+  const own = nodesIn(code.body, (node) => ('params' in node ? [] : childrenOf(node)));
+  const results = code.expression
+    ? [code.body]
+    : own.flatMap((node) => (node.type === 'ReturnStatement' ? (node.argument ?? []) : []));
+  const isAssertName = (node: AnyNode): boolean =>
+    node.type === 'Identifier' && (node.name.startsWith('assert') || node.name.startsWith('expect'));
+  const asserts = (node: AnyNode): boolean =>
+    node.type === 'ThrowStatement' || (node.type === 'CallExpression' && nodesIn(node.callee).some(isAssertName));
+  return results.every(isForEach) && !nodesIn(code).some(asserts);
+}
+
+const isNative = (text: string): boolean => text.endsWith(') { [native code] }');
+
+/** The text is that of an expression, or of a method in a literal or a class. */
+function functionOf(text: string): AnyNode | null {
+  for (const expression of [text, `{${text}}`, `class {${text}}`]) {
+    // `new.target` needs a function around it.
+    const [before, after] = ['function f() { (', ') }'];
+    const program = syntaxOf(before + expression + after);
+    const node = program && nodesIn(program).find(({ start }) => start === before.length);
+    if (!node) continue;
+    return expression === text ? node : (nodesIn(node).find(({ type }) => type === 'FunctionExpression') ?? null);
+  }
+  return null;
+}
+
+function namesOfTarget(node: AnyNode): readonly string[] {
+  if (node.type === 'Identifier') return [node.name];
+  if (node.type === 'AssignmentPattern') return namesOfTarget(node.left);
+  if (node.type === 'Property') return namesOfTarget(node.value);
+  const isPattern = node.type === 'ArrayPattern' || node.type === 'ObjectPattern' || node.type === 'RestElement';
+  return isPattern ? childrenOf(node).flatMap(namesOfTarget) : [];
+}
+
+const isForEach = (node: AnyNode): boolean =>
+  node.type === 'CallExpression' &&
+  node.callee.type === 'MemberExpression' &&
+  node.callee.property.type === 'Identifier' &&
+  node.callee.property.name === 'forEach';

@@ -3,6 +3,7 @@
  * It asks the inspector of this process, in memory; no port is opened.
  */
 import type { Runtime, Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
 
 type Variable = readonly [name: string, value: unknown];
 
@@ -46,9 +47,11 @@ export function hiddenPartsOf(objects: readonly object[]): readonly HiddenParts[
     const properties = ask<Properties>('Runtime.getProperties', { objectId, ownProperties: true });
     const { internalProperties = [], privateProperties = [] } = properties;
     const at = internalProperties.find(({ name }) => name === '[[FunctionLocation]]')?.value?.value;
+    // A private accessor has no value.
+    const fields = privateProperties.filter(({ value }) => value !== undefined);
     return {
       place: at === undefined ? '' : `${at.scriptId}:${at.lineNumber}:${at.columnNumber}`,
-      properties: [...internalProperties.filter(({ name }) => wantedInternals.has(name)), ...privateProperties],
+      properties: [...internalProperties.filter(({ name }) => wantedInternals.has(name)), ...fields],
     };
   });
   callOnTray(
@@ -77,11 +80,13 @@ export function hiddenPartsOf(objects: readonly object[]): readonly HiddenParts[
 function nameTray(): string | undefined {
   ask('Runtime.releaseObjectGroup', { objectGroup });
   const name = 'paxosTuiTray';
-  Reflect.set(globalThis, name, tray);
+  // Under Jest, our `globalThis` is not the one that the inspector sees.
+  const mainRealm: object = runInThisContext('globalThis');
+  Reflect.set(mainRealm, name, tray);
   try {
     return ask<Runtime.EvaluateReturnType>('Runtime.evaluate', { expression: name, objectGroup }).result.objectId;
   } finally {
-    Reflect.deleteProperty(globalThis, name);
+    Reflect.deleteProperty(mainRealm, name);
   }
 }
 

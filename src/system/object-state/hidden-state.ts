@@ -21,7 +21,6 @@ export type Hidden = HiddenParts | HeldObject | null;
 /** What is known of all functions with one text. */
 export type Source = {
   readonly id: number;
-  readonly text: string;
   /** The inspector does not show the `this` that an arrow function has captured. */
   readonly capturesThis: boolean;
   /** By the name of the field that holds such a function, and by the functions beside it. */
@@ -54,7 +53,7 @@ export class HiddenState {
       const assigned = assignedNamesOf(text);
       if (assigned === null) this.#assigned = null;
       for (const name of assigned ?? []) this.#assigned?.add(name);
-      return { id: this.#sources.size, text, capturesThis: mayCaptureThis(text), habits: new Map() };
+      return { id: this.#sources.size, capturesThis: mayCaptureThis(text), habits: new Map() };
     });
     this.#sourcesOfFunctions.set(code, source);
     return source;

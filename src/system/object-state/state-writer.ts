@@ -7,16 +7,18 @@
  */
 import { types } from 'node:util';
 import { getOrAdd } from '../../collections/update.js';
+import { capturedThisOf, thisReaders } from './captured-this.js';
 import { type HeldObject, type Hidden, HiddenState } from './hidden-state.js';
 import { isObject, membersOf } from './shared-objects.js';
 
 /** `unreadable` completes "the node holds ...". `advice` is a sentence, if keeping to plain data is not the cure. */
 type Written = { readonly text: string } | { readonly unreadable: string; readonly advice?: string };
 
-type Part = HeldObject & { readonly role: 'field' | 'variable' | 'prototype' };
+/** `fields` are those of the root in which the object lies, such as `state` and `state.votes`. */
+type Part = HeldObject & { readonly role: 'field' | 'variable' | 'prototype'; readonly fields: readonly string[] };
 
-/** Enough for the name of a field, and the indentation before it. */
-const fieldTextMax = 200;
+const fieldDepthMax = 2;
+const noFields: readonly string[] = [];
 const partsMax = 100_000;
 const thoroughWritingsAtFirst = 50;
 const builtInFieldsOfFunctions = new Set<PropertyKey>(['length', 'name', 'arguments', 'caller']);
@@ -31,10 +33,13 @@ export class StateWriter {
   #parts: Part[] = [];
   #holder: object | null = null;
   #writings = 0;
+  #fields = noFields;
+  /** Null unless `fieldsOf` is running. */
+  #fieldTexts: Map<string, string> | null = null;
 
   constructor(private readonly shared: ReadonlySet<unknown>) {
     const isWeak = (each: unknown): each is WeakSet<object> => types.isWeakMap(each) || types.isWeakSet(each);
-    this.#sharedWeakCollections = [...this.shared].filter(isWeak);
+    this.#sharedWeakCollections = [...this.shared].filter((each) => each !== thisReaders).filter(isWeak);
     this.#hidden = new HiddenState(shared);
   }
 
@@ -44,9 +49,21 @@ export class StateWriter {
 
   /** `ours` are functions that we have handed to the code. A thorough writing takes no shortcut. */
   write(root: object, ours: readonly unknown[], isThorough: boolean): Written {
-    const isEarly = ++this.#writings <= thoroughWritingsAtFirst;
+    return this.#write(root, ours, ++this.#writings <= thoroughWritingsAtFirst || isThorough);
+  }
+
+  /** Returns a text for the value of each field and variable. It serves statistics, and ignores identities. */
+  fieldsOf(root: object, ours: readonly unknown[]): ReadonlyMap<string, string> {
+    const texts = new Map<string, string>();
+    this.#fieldTexts = texts;
+    this.#write(root, ours, this.#writings <= thoroughWritingsAtFirst);
+    this.#fieldTexts = null;
+    return texts;
+  }
+
+  #write(root: object, ours: readonly unknown[], isThorough: boolean): Written {
     this.#numbers = new Map(ours.map((each, index) => [each, index]));
-    [this.#parts, this.#holder] = [[], null];
+    [this.#parts, this.#holder, this.#fields] = [[], null, noFields];
     let text = this.#reference(root, 'this', 'field');
     const parts = this.#parts;
     // One question to the inspector serves all the parts that are known by then.
@@ -62,12 +79,12 @@ export class StateWriter {
       const hiding = round.filter(
         ({ object, role }) => (role !== 'prototype' || typeof object === 'function') && this.#hidden.mayHide(object),
       );
-      const hidden = hiding.length === 0 ? [] : this.#hidden.read(hiding, isThorough || isEarly);
+      const hidden = hiding.length === 0 ? [] : this.#hidden.read(hiding, isThorough);
       if ('name' in hidden)
         return { unreadable: `a function in "${hidden.name}" that shares its variables with others only at times` };
       for (const [at, part] of hiding.entries()) text += this.#hiddenText(part, hidden[at] ?? null);
     }
-    const arrow = parts.find((part) => typeof part.object === 'function' && this.#hasUnseenThis(part));
+    const arrow = parts.find(({ object }) => typeof object === 'function' && this.#hasUnseenThis(object));
     if (arrow === undefined) return { text };
     return {
       unreadable: `an arrow function in "${arrow.name}" whose "this" cannot be seen`,
@@ -76,6 +93,22 @@ export class StateWriter {
   }
 
   #reference(value: unknown, name: string, role: Part['role']): string {
+    const text = this.#textOf(value, name, role);
+    // The number of an object depends on the other fields.
+    if (this.#fieldTexts !== null) this.#addToFields(text[0] === '^' ? '*' : text);
+    return text;
+  }
+
+  #addToFields(text: string): void {
+    for (const field of this.#fields) this.#fieldTexts?.set(field, `${this.#fieldTexts.get(field) ?? ''},${text}`);
+  }
+
+  #enterField(outer: readonly string[], name: string | null): void {
+    const isNamed = this.#fieldTexts !== null && name !== null && outer.length < fieldDepthMax;
+    this.#fields = isNamed ? [...outer, [...outer.slice(-1), name].join('.')] : outer;
+  }
+
+  #textOf(value: unknown, name: string, role: Part['role']): string {
     if (typeof value === 'string') return `${value.length}"${value}`;
     if (typeof value === 'bigint') return `${value}n`;
     if (!isObject(value) && typeof value !== 'symbol') return Object.is(value, -0) ? '-0' : String(value);
@@ -86,15 +119,17 @@ export class StateWriter {
     if (isShared && (role !== 'field' || typeof value !== 'object')) return identity;
     this.#numbers.set(value, this.#numbers.size);
     if (typeof value === 'symbol') return `*${this.#reference(value.description, name, role)}`;
-    this.#parts.push({ object: value, holder: this.#holder, name, role });
+    this.#parts.push({ object: value, holder: this.#holder, name, role, fields: this.#fields });
     return `*${identity}`;
   }
 
   /** Returns null for a kind of object whose content JavaScript does not show. */
-  #contentOf({ object, name, role }: Part): string | null {
+  #contentOf({ object, name, role, fields }: Part): string | null {
     this.#holder = object;
+    this.#fields = fields;
     const inner = types.isProxy(object) ? null : this.#innerTextOf(object, name, role);
     if (inner === null) return this.shared.has(object) ? '{}' : null;
+    if (inner[0] !== '(') this.#addToFields(inner);
     const prototype = this.#reference(Object.getPrototypeOf(object), name, 'prototype');
     let text = `{${prototype}${Object.isExtensible(object) ? ' ' : '!'}${inner}`;
     const isFunction = typeof object === 'function';
@@ -105,6 +140,7 @@ export class StateWriter {
       const { value, get, set, writable, enumerable, configurable } =
         Object.getOwnPropertyDescriptor(object, key) ?? {};
       const field = isList ? name : String(key);
+      this.#enterField(fields, isList ? null : field);
       const flags = writable && enumerable && configurable ? '' : `${writable}/${enumerable}/${configurable}`;
       const content =
         writable === undefined
@@ -112,6 +148,9 @@ export class StateWriter {
           : this.#reference(value, field, isFunction && key === 'prototype' ? 'prototype' : 'field');
       text += `,${this.#reference(key, field, 'field')}:${flags}=${content}`;
     }
+    this.#fields = fields;
+    const captured = isFunction ? capturedThisOf(object) : null;
+    if (captured !== null) text += `,t=${this.#reference(captured.value, name, 'variable')}`;
     for (const [index, weak] of this.#sharedWeakCollections.entries())
       if (weak.has(object))
         text += `,w${index}=${'get' in weak ? this.#reference(weak.get(object), name, 'field') : ''}`;
@@ -135,33 +174,20 @@ export class StateWriter {
     return `v${object.byteOffset} ${object.byteLength} ${this.#reference(object.buffer, name, 'field')}`;
   }
 
-  #hiddenText({ object, name: field }: Part, hidden: Hidden): string {
+  #hiddenText({ object, name: field, fields }: Part, hidden: Hidden): string {
     if (hidden === null) return '';
     if ('object' in hidden) return `<${this.#numbers.get(object)}=${this.#numbers.get(hidden.object)}>`;
     this.#holder = object;
-    const variables = hidden.own.map(
-      ([name, value]) =>
-        `${name}=${this.#reference(value, name[0] === '[' ? field : name, name[0] === '#' ? 'field' : 'variable')}`,
-    );
+    const variables = hidden.own.map(([name, value]) => {
+      const [isBound, isPrivate] = [name[0] === '[', name[0] === '#'];
+      this.#enterField(isBound || isPrivate ? fields : noFields, isBound ? null : name);
+      return `${name}=${this.#reference(value, isBound ? field : name, isPrivate ? 'field' : 'variable')}`;
+    });
     return `<${this.#numbers.get(object)} ${hidden.place} ${variables}>`;
   }
 
-  /**
-   * An arrow function's `this` counts as seen only if it is the object that holds the function: the class or a method
-   * of that object must assign this very text to this very field.
-   */
-  #hasUnseenThis({ object: arrow, holder, name }: Part): boolean {
-    const { capturesThis, text } = this.#hidden.sourceOf(arrow);
-    if (!capturesThis) return false;
-    const assignsIt = (method: unknown): boolean => {
-      const source = typeof method === 'function' ? this.#hidden.sourceOf(method) : null;
-      const [before = '', after] = source === null || source.capturesThis ? [] : source.text.split(text);
-      const [, field] = /(?:\bthis\.|[{};\n]\s*)(#?[\p{IDC}$]+)\s*=\s*$/u.exec(before.slice(-fieldTextMax)) ?? [];
-      return after !== undefined && field === name;
-    };
-    for (let owner = holder; owner !== null && owner !== Object.prototype; owner = Object.getPrototypeOf(owner))
-      if (Object.values(Object.getOwnPropertyDescriptors(owner)).some(({ value }) => assignsIt(value))) return false;
-    return true;
+  #hasUnseenThis(code: object): boolean {
+    return this.#hidden.sourceOf(code).capturesThis && capturedThisOf(code) === null;
   }
 }
 

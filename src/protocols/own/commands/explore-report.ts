@@ -1,6 +1,6 @@
 /** Prints what `explore FILE` has shown. A failure is shrunk, printed and saved like that of a random search. */
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
-import { defaultSeed, type RunOptions } from '../../../cli/basics/run-options.js';
+import type { RunOptions } from '../../../cli/basics/run-options.js';
 import { printNotice } from '../../../cli/basics/say.js';
 import { exitCodeWithRecording } from '../../../cli/output/record-file.js';
 import { printLines } from '../../../cli/output/verdict-lines.js';
@@ -12,7 +12,7 @@ import { modelOf } from '../core/user-model.js';
 import { protocolWarnings } from '../core/user-protocol.js';
 import type { GivenBounds } from '../lab/explore/file-bounds.js';
 import type { FileSearch } from '../lab/explore/file-search.js';
-import type { ReplayedFind } from '../lab/explore/replay-find.js';
+import type { RandomSearch } from '../lab/explore/random-search.js';
 import { assumptionNames } from '../view/own-protocol-words.js';
 import {
   boundJson,
@@ -23,7 +23,7 @@ import {
   summaryLines,
   unconfirmedText,
 } from './explore-words.js';
-import { printRun, printWarnings, type ProtocolJob, saveRun, type ShownRun, shrunkRunOf } from './protocol-report.js';
+import { printRun, printWarnings, type ProtocolJob, saveRun, type ShownRun } from './protocol-report.js';
 import { ownCommand } from '../../../system/own-command.js';
 
 /** `given` are the bounds of the command line. */
@@ -31,46 +31,67 @@ export type FileExploreOptions = RunOptions &
   Pick<ExploreOptions, 'statesMax' | 'out'> & { readonly timeLimit?: number; readonly given: GivenBounds };
 
 /** `reason` says why the search could not go on. `failure` is a run that is violated, or cannot be judged. */
-export type Ending = { readonly end: ExploreEnd; readonly reason?: string; readonly failure?: ReplayedFind };
+export type Ending = {
+  readonly end: ExploreEnd;
+  readonly reason?: string;
+  readonly failure?: ShownRun;
+  /** Whether the random search has found the failure. */
+  readonly isRandom?: boolean;
+};
 
 type Explored = {
   readonly job: ProtocolJob;
   readonly options: FileExploreOptions;
   readonly search: FileSearch;
+  readonly random: RandomSearch | null;
   readonly limits: ExploreLimits;
   readonly costs: ExploreLimits;
 };
 
 const namesShownMax = 10;
-const nothingCheckedText =
-  'nothing was checked: no node decided anything, no model judged an answer, and the protocol exports no invariants';
+const fieldsShownMax = 5;
+const nothingCheckedText = (ineffectiveInvariants: readonly string[]): string =>
+  'nothing was checked: no node decided anything, no model judged an answer, and ' +
+  (ineffectiveInvariants.length === 0 ? 'the protocol exports no invariants' : 'no invariant returns true or false');
 
 /** Returns the exit code. */
 export function reportExploration(explored: Explored, ending: Ending): number {
   const { job, options, search, limits, costs } = explored;
   const summary = summaryOf(explored, ending);
   const { end, states } = summary;
-  const shown = ending.failure === undefined ? null : shownRunOf(explored, ending.failure);
+  const { failure = null, isRandom = false } = ending;
+  const shown = failure === null || isRandom ? failure : { ...failure, command: exploreCommandOf(explored) };
   const saved = shown === null ? null : saveRun(job, shown);
-  printWarnings(job.file, new Set([...protocolWarnings(job.protocol), ...search.graph.warnings]));
-  if (options.json === true) printJson(explored, summary, shown, saved?.file ?? null);
+  printWarnings(
+    job.file,
+    new Set([...protocolWarnings(job.protocol), ...search.graph.warnings, ...(shown?.run.warnings ?? [])]),
+  );
+  if (options.json === true) printJson(explored, summary, ending, saved?.file ?? null);
   else if (shown === null) printLines(summaryLines(summary, limits), options);
   else {
     const what = end === 'violated' ? 'a violation' : 'a run that cannot be judged';
-    printLines([`found ${what} after ${formatCount(states, 'state')}`], options);
+    const how = isRandom
+      ? `at random, with seed ${shown.seed}; a shorter run may exist`
+      : `after ${formatCount(states, 'state')}`;
+    printLines([`found ${what} ${how}`], options);
     printRun(job, shown, saved?.file ?? null);
   }
   if (shown === null) tellOfIdleOptions(explored, end);
-  printNotice(`${formatCount(search.steps, 'step')} in ${costs.seconds.toFixed(1)} s, on 1 core`);
+  const work = shown !== null && isRandom ? formatCount(shown.seed, 'seed') : formatCount(search.steps, 'step');
+  printNotice(`${work} in ${costs.seconds.toFixed(1)} s, on 1 core`);
   const code = end === 'violated' ? exitCodes.propertyViolated : exitCodes.verdictUnknown;
   return exitCodeWithRecording(saved?.problem ?? null, end === 'complete' ? exitCodes.success : code);
 }
 
 function summaryOf({ job: { protocol }, options, search }: Explored, { end, reason, failure }: Ending): ExploreSummary {
-  const { graph, states, checked, unconfirmed } = search;
+  const { graph, states, checked, unconfirmed, ineffectiveInvariants } = search;
   const isVain = end === 'complete' && checked.length === 0 && unconfirmed === null;
   // Any of these leaves no bound complete. A find that is not confirmed spoils only the bounds that include it.
-  const doubt = reason ?? failure?.run.verdict.unknown[0] ?? graph.doubt ?? (isVain ? nothingCheckedText : null);
+  const doubt =
+    reason ??
+    failure?.run.verdict.unknown[0] ??
+    graph.doubt ??
+    (isVain ? nothingCheckedText(ineffectiveInvariants) : null);
   const unknown = end === 'violated' ? null : (doubt ?? (unconfirmed === null ? null : unconfirmedText(unconfirmed)));
   return {
     end: end === 'complete' && unknown !== null ? 'unknown' : end,
@@ -80,7 +101,10 @@ function summaryOf({ job: { protocol }, options, search }: Explored, { end, reas
     unknown,
     checked,
     assumptions: assumptionNames(assumptionsOf(protocol)),
+    fields: graph.fieldValues.ranked().slice(0, fieldsShownMax),
+    messages: graph.messageCount,
     leftOut: leftOutOf({
+      ineffectiveInvariants,
       drawsMax: graph.drawsMax,
       hasInvariants: checked.includes('invariants'),
       lacksModel: requestCountOf(requestListsOf(protocol)) > 0 && modelOf(protocol) === null,
@@ -88,7 +112,7 @@ function summaryOf({ job: { protocol }, options, search }: Explored, { end, reas
   };
 }
 
-function shownRunOf({ job, options }: Explored, { run, setup }: ReplayedFind): ShownRun {
+function exploreCommandOf({ job, options }: Explored): string {
   const { crashes, timeouts, timeoutsByName } = options.given;
   const words = [
     ...(crashes === null ? [] : ['--crash', `${crashes}`]),
@@ -96,25 +120,26 @@ function shownRunOf({ job, options }: Explored, { run, setup }: ReplayedFind): S
     ...[...timeoutsByName].flatMap(([name, count]) => ['--timers', `${name}=${count}`]),
     ...(options.timeLimit === undefined ? [] : ['--time-limit', `${options.timeLimit}`]),
   ];
-  const command = `${ownCommand} ${shellQuoted(['explore', job.file, ...words])}`;
-  return { ...shrunkRunOf(job, defaultSeed, 'strokes', run, setup), command };
+  return `${ownCommand} ${shellQuoted(['explore', job.file, ...words])}`;
 }
 
 function printJson(
   explored: Explored,
   summary: ExploreSummary,
-  shown: ShownRun | null,
+  { failure: shown, isRandom }: Ending,
   recording: string | null,
 ): void {
-  const { end, given, states, complete, checked, assumptions, leftOut, unknown } = summary;
+  const { end, given, states, complete, checked, assumptions, leftOut, unknown, fields } = summary;
   const { steps, depth, frontier } = explored.search;
   const bounds = { ...given, timeoutsByName: Object.fromEntries(given.timeoutsByName) };
   const counts = { states, depth, steps, frontier, ...explored.costs, cores: 1 };
   const claims = { complete: complete.map(boundJson), checked, assumptions, leftOut, unknown };
   const violation =
     shown && end === 'violated' ? { findings: shown.run.verdict.violations, depth: shown.run.events, recording } : null;
+  const failedSeed = shown && isRandom ? shown.seed : null;
+  const randomSearch = explored.random && { seeds: failedSeed ?? explored.random.seeds, failedSeed };
   process.stdout.write(
-    `${JSON.stringify({ end, file: explored.job.file, bounds, ...counts, ...claims, violation })}\n`,
+    `${JSON.stringify({ end, file: explored.job.file, bounds, ...counts, ...claims, violation, randomSearch, fields })}\n`,
   );
 }
 

@@ -1,8 +1,10 @@
 /** What `explore FILE` says about its bounds, and about how it has ended. */
 import { formatCount, formatList, formatMegabytes, formatThousands } from '../../../views/words/words.js';
+import type { FieldCount } from '../lab/explore/field-values.js';
 import type { FileBound, GivenBounds } from '../lab/explore/file-bounds.js';
 import type { CountedBound } from '../lab/explore/file-search.js';
 import { triedRandoms, variedDrawsMax } from '../lab/explore/node-graph.js';
+import { randomSeedsMax } from '../lab/explore/random-search.js';
 
 /** 'stopped' is by a signal, and 'full' at --states-max. */
 export type ExploreEnd = 'complete' | 'violated' | 'unknown' | 'stopped' | 'full' | 'time' | 'memory';
@@ -20,6 +22,9 @@ export type ExploreSummary = {
   readonly checked: readonly string[];
   readonly assumptions: readonly string[];
   readonly leftOut: readonly string[];
+  /** The fields with the most distinct values, and the number of distinct messages. */
+  readonly fields: readonly FieldCount[];
+  readonly messages: number;
 };
 
 function countText(count: number, one: string, several: string): string {
@@ -46,7 +51,12 @@ export function boundJson({ crashes, timeouts, states }: CountedBound): object {
   return { crashes, ...(byName === null ? { timeouts } : { timeoutsByName: byName }), states };
 }
 
-export function leftOutOf(facts: { drawsMax: number; hasInvariants: boolean; lacksModel: boolean }): string[] {
+export function leftOutOf(facts: {
+  drawsMax: number;
+  hasInvariants: boolean;
+  lacksModel: boolean;
+  ineffectiveInvariants: readonly string[];
+}): string[] {
   const tried = formatList(triedRandoms.toSorted().map(String));
   return [
     'progress',
@@ -56,6 +66,9 @@ export function leftOutOf(facts: { drawsMax: number; hasInvariants: boolean; lac
       ? [`all but one random number after the first ${variedDrawsMax} of a step`]
       : []),
     ...(facts.hasInvariants ? ['invariants while a node is paused'] : []),
+    ...facts.ineffectiveInvariants.map(
+      (name) => `the invariant ${findingWords(name)}, which does not return true or false`,
+    ),
     ...(facts.lacksModel ? ['the answers (there is no model)'] : []),
     'state outside the nodes, as in variables of the module',
   ];
@@ -78,14 +91,22 @@ export function summaryLines(summary: ExploreSummary, limits: ExploreLimits): re
   return [
     headlineOf(summary, limits),
     ...(complete.length > 0 ? shown : unknown === null ? [noBoundText] : []),
+    ...(end === 'complete' || end === 'unknown' ? [] : growthLines(summary)),
     ...(unknown === null ? [] : [`safety is unknown: ${unknown}`]),
     ...(unknown !== null ? [] : end === 'time' ? [`${longer}; ${elsewhere}`] : end === 'memory' ? [elsewhere] : []),
   ];
 }
 
-const noBoundText =
-  'not even the runs without timeouts and crashes are all checked. ' +
-  'A field that grows with each copy of a message, such as a counter, makes their states endless';
+const noBoundText = 'not even the runs without timeouts and crashes are all checked';
+
+function growthLines({ fields, messages }: ExploreSummary): readonly string[] {
+  const width = formatThousands(fields[0]?.values ?? 0).length;
+  return [
+    ...(fields.length === 0 ? [] : ['the fields with the most distinct values:']),
+    ...fields.map(({ field, node, values }) => `  ${formatThousands(values).padStart(width)}  ${field} in n${node}`),
+    ...(messages === 0 ? [] : [`distinct messages: ${formatThousands(messages)}`]),
+  ];
+}
 
 function headlineOf({ end, states, given }: ExploreSummary, { seconds, bytes }: ExploreLimits): string {
   const checked = `checked ${formatCount(states, 'state')}`;
@@ -95,13 +116,21 @@ function headlineOf({ end, states, given }: ExploreSummary, { seconds, bytes }: 
     return `search complete: ${checked}${isAllGiven ? '' : '; raising the bounds adds no state'}`;
   }
   const cause = {
-    stopped: 'interrupted',
+    stopped: 'was interrupted',
     full: 'reached the --states-max limit',
     time: `reached the time limit of ${seconds} s`,
     memory: `reached the memory limit of ${formatMegabytes(bytes)}`,
   }[end];
-  return `${cause}: ${checked}; no violation so far`;
+  return `the search is unfinished: it ${cause} after ${formatCount(states, 'state')}`;
 }
+
+export const randomStartText = (seconds: number): string =>
+  `starting with a random search for safety violations: ` +
+  `${formatCount(randomSeedsMax, 'seed')} or ${Number(seconds.toFixed(2))} s`;
+
+export const unrepeatedRandomText =
+  'a random run failed, but a freshly loaded file did not repeat it. Keep all state in the nodes, not in variables ' +
+  'of the module, and use host.random() and host.now() for randomness and time';
 
 export const unconfirmedText = (finding: string): string =>
   `the search found a run that breaks ${findingWords(finding)}, but the simulator did not repeat it. ` +
@@ -110,7 +139,7 @@ export const unconfirmedText = (finding: string): string =>
 
 export const timersOrderedText = (finding: string): string =>
   `a run that breaks ${findingWords(finding)} did not repeat in the simulator, where each node's timers keep their ` +
-  'order. The search begins anew, with that order';
+  'order. The search restarts with that order';
 
 const findingWords = (finding: string): string =>
   JSON.stringify(finding.length <= 200 ? finding : `${finding.slice(0, 200)}...`);

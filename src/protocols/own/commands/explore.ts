@@ -9,6 +9,8 @@ import { exitWithUsageError } from '../../../cli/basics/say.js';
 import { createProgressLine } from '../../../cli/output/progress-line.js';
 import { printLines } from '../../../cli/output/verdict-lines.js';
 import { errorMessageOf, unfinishedCallText, userCodeLimitMs } from '../../../paxos/user-error.js';
+import { withThisReported } from '../../../system/object-state/captured-this.js';
+import { reportsNothing } from '../../../system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../../system/object-state/shared-objects.js';
 import { StateWriter } from '../../../system/object-state/state-writer.js';
 import { type OutsideReadings, watchOutsideReadings } from '../../../system/outside-readings.js';
@@ -19,18 +21,21 @@ import { printable } from '../../../views/words/printable.js';
 import { formatCount, formatMegabytes } from '../../../views/words/words.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { FileSearch, type SearchEvent } from '../lab/explore/file-search.js';
-import { replayFind } from '../lab/explore/replay-find.js';
+import { RandomSearch, randomSeedsMax } from '../lab/explore/random-search.js';
 import { noFaults } from '../lab/protocol-faults.js';
+import { confirmFailure, type ExploreJob, Unloadable } from './explore-failure.js';
 import { type Ending, type FileExploreOptions, reportExploration } from './explore-report.js';
 import {
   boundText,
   countedBoundText,
   type ExploreEnd,
   type ExploreLimits,
+  randomStartText,
   timersOrderedText,
+  unrepeatedRandomText,
 } from './explore-words.js';
 import { loadProtocol } from './load-protocol.js';
-import { printWarnings, type ProtocolJob, setupOf } from './protocol-report.js';
+import { commandOf, printWarnings, setupOf } from './protocol-report.js';
 
 export const exploredBytesMax = 2_000_000_000;
 const defaultSeconds = 60;
@@ -44,19 +49,25 @@ export async function exploreProtocolFile(file: string, options: FileExploreOpti
   const problem = whyNotWritable('--out', options.out) ?? whyNotWritable('--record', options.record);
   if (problem !== null) return exitWithUsageError(problem);
   const readings = watchOutsideReadings();
+  const globals = Object.keys(globalThis);
   try {
     const loaded = await loadProtocol(file, file);
     if (!loaded.ok) return exitWithUsageError(loaded.reason);
     const { protocol } = loaded;
     printWarnings(file, [...loaded.printed, ...loaded.warnings]);
-    const writer = stateWriterOf(protocol);
+    // The exhaustive search has a load of its own, which the random search does not touch.
+    const instrumented = await loadProtocol(file, file, withThisReported);
+    if (!instrumented.ok) return exitWithUsageError(instrumented.reason);
+    const writer = stateWriterOf(instrumented.exported as UserProtocol);
     if (typeof writer === 'string') return exitWithUsageError(writer);
-    return await new FileExploration({ file, protocol, given: noFaults, options }, options, writer, readings).run();
+    const job = { file, protocol, given: noFaults, options, globals };
+    return await new FileExploration(job, options, instrumented.protocol, writer, readings).run();
   } finally {
     readings.close();
   }
 }
 
+/** Give it the user's own object: through a function of ours, it would inspect this whole program. */
 function stateWriterOf(protocol: UserProtocol): StateWriter | string {
   // A node may keep a function of the console that it is given.
   const release = captureConsole(() => {});
@@ -71,6 +82,8 @@ function stateWriterOf(protocol: UserProtocol): StateWriter | string {
 
 class FileExploration {
   readonly #search: FileSearch;
+  /** Null if bounds are given, to which random runs would not keep. */
+  readonly #random: RandomSearch | null;
   readonly #limits: ExploreLimits;
   readonly #interruption: Interruption = watchForInterruption();
   readonly #progress = createProgressLine(process.stderr, () => performance.now(), Number.POSITIVE_INFINITY);
@@ -81,17 +94,23 @@ class FileExploration {
   #hasToldDoubt = false;
 
   constructor(
-    private readonly job: ProtocolJob,
+    private readonly job: ExploreJob,
     private readonly options: FileExploreOptions,
+    instrumented: UserProtocol,
     writer: StateWriter,
     readings: OutsideReadings,
   ) {
     const watch = {
       stateOf: writer.write.bind(writer),
+      fieldsOf: writer.fieldsOf.bind(writer),
+      reportsNothing,
       noteStart: writer.noteStart.bind(writer),
       takeReading: () => readings.take(),
     };
-    this.#search = new FileSearch(setupOf(job, defaultSeed), watch, options.given);
+    const setup = setupOf(job, defaultSeed);
+    const { crashes, timeouts, timeoutsByName } = options.given;
+    this.#search = new FileSearch({ ...setup, protocol: instrumented }, watch, options.given);
+    this.#random = crashes === null && timeouts === null && timeoutsByName.size === 0 ? new RandomSearch(setup) : null;
     // Node.js ends a process whose heap is full, and the system one that takes more than its container has.
     const available = Math.min(totalmem(), process.constrainedMemory() || Infinity);
     const bytes = Math.min(exploredBytesMax, available / 2, getHeapStatistics().heap_size_limit * 0.7);
@@ -103,16 +122,7 @@ class FileExploration {
     this.#print(
       `exploring ${this.job.file} for up to ${seconds} s, in up to ${formatMegabytes(bytes)}; ctrl-c stops it`,
     );
-    let ending: Ending | null = null;
-    for (let sliceEndMs = 0; ending === null; ) {
-      if (performance.now() >= sliceEndMs) {
-        this.#showProgress();
-        await yieldToSignals();
-        sliceEndMs = performance.now() + sliceMs;
-      }
-      const limit = this.#reachedLimit();
-      ending = limit === null ? await this.#handle(this.#work(sliceEndMs)) : { end: limit };
-    }
+    const ending = await this.#searchBothWays();
     this.#progress.clear();
     const signal = this.#interruption.receivedSignal();
     const { job, options } = this;
@@ -120,9 +130,58 @@ class FileExploration {
       seconds: (performance.now() - this.#startMs) / 1000,
       bytes: Math.max(0, process.memoryUsage.rss() - this.#bytesAtStart),
     };
-    const explored = { job, options, search: this.#search, limits: this.#limits, costs };
+    const explored = { job, options, search: this.#search, random: this.#random, limits: this.#limits, costs };
     const code = signal === 'SIGPIPE' ? exitCodes.verdictUnknown : reportExploration(explored, ending);
     return ending.end === 'stopped' && signal !== null ? reportInterruption(signal) : code;
+  }
+
+  async #searchBothWays(): Promise<Ending> {
+    try {
+      return (this.#random && (await this.#searchAtRandom(this.#random))) ?? (await this.#searchEveryState());
+    } catch (error) {
+      if (error instanceof Unloadable) return { end: 'unknown', reason: error.message };
+      throw error;
+    }
+  }
+
+  /** Returns null if the exhaustive search is to follow. */
+  async #searchAtRandom(random: RandomSearch): Promise<Ending | null> {
+    const seconds = this.#limits.seconds / 3;
+    this.#print(randomStartText(seconds));
+    while (random.seeds < randomSeedsMax && performance.now() - this.#startMs < seconds * 1000) {
+      this.#showProgress(() => `random search at seed ${random.seeds + 1}`);
+      await yieldToSignals();
+      if (this.#reachedLimit() !== null) break;
+      const found = random.advance();
+      if (found === null) continue;
+      const failure = await confirmFailure(this.job, found.mode, found);
+      if (failure !== null) return { end: 'violated', failure, isRandom: true };
+      this.#search.graph.doubt = unrepeatedRandomText;
+      return null;
+    }
+    const { seeds, otherFailure: other } = random;
+    this.#print(`the random search found no safety violation in ${formatCount(seeds, 'seed')}`);
+    if (other !== null)
+      this.#print(`  a run stalled or could not be judged; see it: ${commandOf(this.job, other.seed, other.mode)}`);
+    return null;
+  }
+
+  async #searchEveryState(): Promise<Ending> {
+    let ending: Ending | null = null;
+    for (let sliceEndMs = 0; ending === null; ) {
+      if (performance.now() >= sliceEndMs) {
+        this.#showProgress(() => {
+          const { states, presentBound } = this.#search;
+          const sizes = `${formatCount(states, 'state')}, ${formatMegabytes(process.memoryUsage.rss())}`;
+          return `${sizes}; at ${boundText(presentBound)}`;
+        });
+        await yieldToSignals();
+        sliceEndMs = performance.now() + sliceMs;
+      }
+      const limit = this.#reachedLimit();
+      ending = limit === null ? await this.#handle(this.#work(sliceEndMs)) : { end: limit };
+    }
+    return ending;
   }
 
   #reachedLimit(): ExploreEnd | null {
@@ -175,12 +234,9 @@ class FileExploration {
     }
     if (event?.type === 'timers-ordered') this.#print(timersOrderedText(event.finding));
     if (event?.type === 'bound') this.#printBound(event);
-    if (event?.type !== 'find' || this.#search.confirm(event) === null) return null;
-    // The search has left its traces in the variables of the module.
-    const { file } = this.job;
-    const loaded = await loadProtocol(file, file);
-    if (!loaded.ok) return { end: 'unknown', reason: loaded.reason };
-    const failure = replayFind(setupOf({ ...this.job, protocol: loaded.protocol }, defaultSeed), event.moves);
+    const found = event?.type === 'find' ? this.#search.confirm(event) : null;
+    if (found === null) return null;
+    const failure = await confirmFailure(this.job, 'strokes', found);
     if (failure !== null) return { end: failure.run.verdict.state === 'violated' ? 'violated' : 'unknown', failure };
     const reason = 'a run failed, but not once the file was loaded anew. Keep all state in the nodes';
     return { end: 'unknown', reason: `${reason}, not in variables of the module` };
@@ -194,13 +250,10 @@ class FileExploration {
     this.#print(`${word} ${countedBoundText({ ...bound, states: states() })}`);
   }
 
-  #showProgress(): void {
-    const { states, presentBound } = this.#search;
-    this.#progress.show((elapsedMs) => {
-      const time = `${Math.floor(elapsedMs / 1000)} of ${this.#limits.seconds} s`;
-      const sizes = `${formatCount(states, 'state')}, ${formatMegabytes(process.memoryUsage.rss())}`;
-      return printable(`${time}, ${sizes}; at ${boundText(presentBound)}`);
-    });
+  #showProgress(place: () => string): void {
+    this.#progress.show((elapsedMs) =>
+      printable(`${Math.floor(elapsedMs / 1000)} of ${this.#limits.seconds} s, ${place()}`),
+    );
   }
 
   #print(line: string): void {

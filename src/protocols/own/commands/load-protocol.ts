@@ -4,6 +4,7 @@ import { printNotice } from '../../../cli/basics/say.js';
 import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile } from '../../../schema/control.js';
 import { takeLateRejections } from '../../../system/escaped-work.js';
+import type { Instrument } from '../../../system/modules/hooks.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { importUserModule } from '../../../system/user-module.js';
 import { PrintedLines } from '../../../paxos/printed-lines.js';
@@ -13,6 +14,8 @@ import type { UserProtocol } from '../core/user-protocol.js';
 export type LoadedProtocol = {
   readonly ok: true;
   readonly protocol: UserProtocol;
+  /** The user's own object. `protocol` may be our wrapper around it. */
+  readonly exported?: unknown;
   readonly file: UserFile;
   /** What the file has printed while it was loaded. */
   readonly printed: readonly string[];
@@ -23,14 +26,22 @@ export type LoadedProtocol = {
 export async function loadProtocol(
   name: string,
   path: string,
+  instrument?: Instrument,
 ): Promise<LoadedProtocol | { readonly ok: false; readonly reason: string }> {
   const printed = new PrintedLines();
   process.off('exit', printLateRejections).on('exit', printLateRejections);
   try {
-    const module = await importUserModule(path, printed.add);
+    const module = await importUserModule(path, printed.add, instrument);
     const { digests, warnings } = module;
     const protocol = readProtocol(module, runUserCode);
-    return { ok: true, protocol, file: { path: resolve(path), digests }, printed: printed.take(), warnings };
+    return {
+      ok: true,
+      protocol,
+      exported: module.main,
+      file: { path: resolve(path), digests },
+      printed: printed.take(),
+      warnings,
+    };
   } catch (error) {
     return { ok: false, reason: `${name}: ${errorMessageOf(error)}` };
   }

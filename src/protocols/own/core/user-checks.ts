@@ -21,15 +21,19 @@ export class UserChecks {
   runningCheck: string | null = null;
   /** Whether the running check gets nodes that we have made up. What it prints then would mislead. */
   isSeekingCulprits = false;
+  /** The invariants that gave a result which counts as "holds", but was hardly meant so. */
+  readonly ineffective = new Set<string>();
   /** The invariants whose code shows no way to report a violation, such as `(nodes) => { nodes.length > 0 }`. */
   readonly #mute: ReadonlySet<NodesCheck>;
   /** Null in format 1, where a second parameter with a default value must keep that value. */
   readonly #all: readonly SeenNode[] | null;
 
+  /** Workers load no parser, so only the explorer brings a better `isMute`. */
   constructor(
     private readonly protocol: UserProtocol,
     private readonly source: NodeSource,
     private readonly warn: (text: string) => void,
+    isMute: (code: string) => boolean = lacksResultWords,
   ) {
     this.invariantNames = Object.keys(protocol.invariants ?? {});
     this.#all = formatOf(protocol) === 1 ? null : allNodesOf(protocol, source);
@@ -51,10 +55,11 @@ export class UserChecks {
       }
       const { result, failure, assertion = null } = this.#evaluate(name, holds, nodes);
       if (failure !== null) return { broken, failure };
+      const isMute = result === undefined && this.#mute.has(holds);
+      if (isMute || typeof result === 'string') this.ineffective.add(sentence);
       if (typeof result === 'string')
         this.warn(`your ${name} returned a text, which counts as "holds"; return false to report a violation`);
-      else if (result === undefined && this.#mute.has(holds))
-        this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
+      else if (isMute) this.warn(`your ${name} returned nothing, which counts as "holds"; it seems to lack a "return"`);
       else if (result !== undefined && !result)
         broken.push({
           invariant: result === false ? sentence : `${sentence} (${falsyText(result)})`,
@@ -152,5 +157,5 @@ function assertionText(error: unknown): string {
   return place === null ? shown : `${shown} (at ${place})`;
 }
 
-const isMute = (code: string): boolean =>
+const lacksResultWords = (code: string): boolean =>
   code.endsWith('}') && !/\b(?:return|throw|assert|expect|native code)/.test(code);

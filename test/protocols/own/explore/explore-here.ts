@@ -4,6 +4,7 @@ import type { GivenBounds } from '../../../../src/protocols/own/lab/explore/file
 import { FileSearch, type SearchEvent } from '../../../../src/protocols/own/lab/explore/file-search.js';
 import type { CodeWatch } from '../../../../src/protocols/own/lab/explore/node-graph.js';
 import type { ProtocolRun } from '../../../../src/protocols/own/lab/run-protocol.js';
+import { reportsNothing } from '../../../../src/system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../../../src/system/object-state/shared-objects.js';
 import { StateWriter } from '../../../../src/system/object-state/state-writer.js';
 import { runUserCode } from '../../../../src/system/user-code.js';
@@ -21,7 +22,13 @@ export const noBounds: GivenBounds = { crashes: null, timeouts: null, timeoutsBy
 export function watchOf(protocol: UserProtocol, takeReading: CodeWatch['takeReading'] = () => null): CodeWatch {
   // A test file reaches the whole test runner.
   const writer = new StateWriter(sharedObjectsOf([protocol.create, protocol], 10));
-  return { stateOf: writer.write.bind(writer), noteStart: writer.noteStart.bind(writer), takeReading };
+  return {
+    stateOf: writer.write.bind(writer),
+    fieldsOf: writer.fieldsOf.bind(writer),
+    reportsNothing,
+    noteStart: writer.noteStart.bind(writer),
+    takeReading,
+  };
 }
 
 export function exploreProtocol(

@@ -264,6 +264,34 @@ describe('what cannot be seen makes the result unknown', () => {
   });
 });
 
+test.each<[string, () => () => boolean]>([
+  [
+    'state.count',
+    using(
+      () => ({ count: 0, fixed: [1] }),
+      (state) => ++state.count === 3,
+    ),
+  ],
+  [
+    'state.#count',
+    using(
+      () => new PrivateCounter(),
+      (counter) => counter.next(),
+    ),
+  ],
+  [
+    'state.seen',
+    using(
+      () => ({ seen: new Set() }),
+      ({ seen }) => seen.add({}).size === 3,
+    ),
+  ],
+])('the distinct values of %s are counted', (field, createCounter) => {
+  const { graph } = exploreProtocol(countingIn(createCounter)).search;
+  const values = graph.localCount;
+  expect(graph.fieldValues.ranked()).toEqual(['state', field].map((name) => ({ field: name, node: 0, values })));
+});
+
 type Timed = UserNode & { fired: string[] };
 
 /** `short` is set at the start, or once a message has come. */

@@ -94,9 +94,14 @@ export class FileSearch {
     const { clients, invariants } = this.#space;
     return [
       ...(this.graph.hasDecided ? ['agreement'] : []),
-      ...(invariants.checks.invariantNames.length > 0 ? ['invariants'] : []),
+      ...(invariants.checks.invariantNames.length > this.ineffectiveInvariants.length ? ['invariants'] : []),
       ...(clients.model !== null && clients.hasAnswered ? ['linearizability'] : []),
     ];
+  }
+
+  /** The invariants that returned nothing, or a string, where true or false was due. */
+  get ineffectiveInvariants(): readonly string[] {
+    return [...this.#space.invariants.checks.ineffective];
   }
 
   /** The invariant or the function of the model that is running, as after an interruption. */

@@ -11,6 +11,7 @@ import type { RunningCode } from '../../../../paxos/user-error.js';
 import { ProtocolMachine } from '../../core/protocol-machine.js';
 import { recordsOfDisk } from '../../core/saved-data.js';
 import type { UserProtocol } from '../../core/user-protocol.js';
+import { FieldValues } from './field-values.js';
 
 /** What only the system around us can tell about a user's code. */
 export type CodeWatch = {
@@ -20,9 +21,13 @@ export type CodeWatch = {
     ours: readonly unknown[],
     isThorough: boolean,
   ): { readonly text: string } | { readonly unreadable: string; readonly advice?: string };
+  /** The value of each field as a text. */
+  fieldsOf(node: object, ours: readonly unknown[]): ReadonlyMap<string, string>;
+  /** Whether an invariant with this code shows no way to report a violation. */
+  reportsNothing(code: string): boolean;
   /** Is told of each start, with all that `create` has got. Starts with one key are alike. */
   noteStart(node: object, given: readonly unknown[], key: string): void;
-  /** Returns what has read the real clock or real chance since the last call, such as `Math.random()`, or null. */
+  /** Returns what has read the real clock or real randomness since the last call, such as `Math.random()`, or null. */
   takeReading(): string | null;
 };
 
@@ -87,6 +92,7 @@ export class NodeGraph {
   /** Why no result can be called complete, although the search can go on. */
   doubt: string | null = null;
   readonly warnings = new Set<string>();
+  readonly fieldValues = new FieldValues();
   work = 0;
   /** The most random numbers that one step has drawn. */
   drawsMax = 0;
@@ -111,7 +117,7 @@ export class NodeGraph {
 
   constructor(
     private readonly protocol: UserProtocol,
-    private readonly watch: CodeWatch,
+    readonly watch: CodeWatch,
   ) {
     for (let id = 0; id < protocol.nodes; id++)
       this.#locals.push({ id, node: nodeId(id), disk: null, timers: none, origin: null, reactions: [] });
@@ -119,6 +125,10 @@ export class NodeGraph {
 
   get localCount(): number {
     return this.#locals.length - this.protocol.nodes;
+  }
+
+  get messageCount(): number {
+    return this.#inputs.items.filter(({ type }) => type === 'message').length;
   }
 
   /** The user's function that is running, as after an interruption. */
@@ -331,6 +341,9 @@ export class NodeGraph {
     const local = { id: this.#locals.length, node, disk: copy.disk, timers, origin: null, reactions: [] };
     this.#localsByHash.add(a, b, local.id);
     this.#locals.push(local);
+    for (const [field, text] of this.watch.fieldsOf(copy.machine.node ?? {}, copy.machine.hostFunctions))
+      this.fieldValues.add(node, field, text);
+    this.fieldValues.add(node, '(pending timers)', JSON.stringify([...copy.timers.values()].sort()));
     return local;
   }
 

@@ -8,7 +8,7 @@ import type { Machine } from '../../../../paxos/machine-options.js';
 import type { Datagram } from '../../../../sim/world/process.js';
 import { requestListsOf } from '../../core/client-requests.js';
 import type { ClientWait } from '../../core/protocol-client.js';
-import type { NodeHost } from '../../core/user-protocol.js';
+import type { NodeHost, UserProtocol } from '../../core/user-protocol.js';
 import { ManualStage, type PendingTimer } from '../manual-stage.js';
 import { noFaults } from '../protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runOnStage } from '../run-protocol.js';
@@ -19,7 +19,12 @@ import type { ClusterMove, Echo, NodeMove } from './cluster-space.js';
 import type { SentInput } from './node-graph.js';
 
 /** `setup` has the run's random numbers, for those who shrink it. */
-export type ReplayedFind = { readonly run: ProtocolRun; readonly setup: ProtocolSetup };
+export type ReplayedFind = {
+  readonly run: ProtocolRun;
+  readonly setup: ProtocolSetup;
+  /** Does the same run once, with another load of the file. */
+  repeat(protocol: UserProtocol): ProtocolRun;
+};
 
 /** Real random numbers are never equal. A find that needs equal ones, as for two nonces, must not be confirmed. */
 const randomSpread = 0.001;
@@ -36,7 +41,10 @@ export function replayFind(setup: ProtocolSetup, allMoves: readonly ClusterMove[
       const replay = new Replay(setup, moves, earliestMs, moveMs);
       const { run } = replay;
       const isFailing = run.verdict.state === 'violated' || run.isCutOff || run.answers === 'unjudged';
-      if (isFailing && run.verdict.leftAssumptions === undefined) return { run, setup: replay.repeatingSetup() };
+      const repeat = (protocol: UserProtocol): ProtocolRun =>
+        new Replay({ ...setup, protocol }, moves, earliestMs, moveMs).run;
+      if (isFailing && run.verdict.leftAssumptions === undefined)
+        return { run, setup: replay.repeatingSetup(), repeat };
       if (replay.delay === null) break;
       earliestMs.set(replay.delay.move, replay.delay.untilMs);
     }
