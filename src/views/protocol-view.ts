@@ -24,6 +24,7 @@ import { valueBytesMax } from '../schema/wire/messages.js';
 import { protocolLayouts } from '../protocols/layouts.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import type { SituationReader } from './quiz/situation.js';
+import type { MemberConfiguration } from '../paxos/members.js';
 
 export type ProtocolView = {
   /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
@@ -46,8 +47,8 @@ export type ProtocolView = {
   /** The short text that an event leaves on its node's lifeline in an exported diagram. */
   readonly markOf: MarkOfEvent;
   readonly explanations?: Explanations;
-  /** For the questions of the key Q. It is called once for a run, and its result once for each process. */
-  readSituations?(layout: ClusterLayout): () => SituationReader;
+  /** Reads one process for the questions of Q. One that is read from the middle has missed the `known` members. */
+  readSituations?(layout: ClusterLayout, known: readonly MemberConfiguration[]): SituationReader;
 };
 
 type ClientRequestRules = {

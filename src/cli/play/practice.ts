@@ -41,7 +41,8 @@ const downMs = 900;
 /** Now and then, a node crashes just after it has proposed. That leaves votes behind for the next ballot to find. */
 function simulate(preset: Preset, random: Random): PracticeRun {
   const records: TraceRecord[] = [];
-  const odds = crashOdds[decisionUnitOf(preset.configuration)];
+  const unit = decisionUnitOf(preset.configuration);
+  let isOver = false;
   const crash = (node: NodeId): void => {
     if (!isUp(world.nodes, node)) return;
     endNode(world.nodes, node, 'kill', false);
@@ -49,10 +50,11 @@ function simulate(preset: Preset, random: Random): PracticeRun {
   };
   const onRecord = (record: TraceRecord): void => {
     records.push(record);
-    if (record.kind === 'step' && hasEffect(record, 'propose') && random.between(1, odds) === 1)
+    isOver ||= unit === 'decree' && record.kind === 'step' && hasEffect(record, 'decide');
+    if (record.kind === 'step' && hasEffect(record, 'propose') && random.between(1, crashOdds[unit]) === 1)
       world.schedule(world.nowMs() + random.between(1, 20), () => crash(record.node));
   };
   const world = createWorld({ preset, seed: random.next(), createMachine, pace: simulatedPace('full'), onRecord });
-  world.runUntil(() => false, limits);
+  world.runUntil(() => isOver, limits);
   return { preset, records };
 }

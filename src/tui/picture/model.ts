@@ -15,7 +15,7 @@ export type Span = {
   readonly isValue?: boolean;
   /** What the value is the decision of, such as "slot 3". Two values that decide the same are red. */
   readonly decides?: string;
-  /** What else the text tells: a vote or proposal for "slot 3", a 'promise', or a client's 'answer'. */
+  /** What else the text tells: a vote or proposal for "slot 3", a 'promise', a 'lag', or a client's 'answer'. */
   readonly about?: string;
   /** Whether it is part of a violation (`violation.ts`). It is red then. */
   readonly isWrong?: boolean;

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { textRow } from './cards.js';
-import { type Card, type Picture, span } from './model.js';
+import { type Card, type CardRow, type Picture, span } from './model.js';
 import { faultMarksOf, type Network } from './network.js';
 
 const unknown = span('?', 'faint');
@@ -12,10 +12,16 @@ const coveredCard = ({ node, name, presence, trouble, side }: Card): Card => ({
   ...{ rows: [textRow('', unknown)], summary: textRow('', unknown), brief: unknown },
 });
 
+/** Only an observer knows how far a replica lags behind the others. */
+const withoutLag = (row: CardRow): CardRow =>
+  row.type === 'text' ? { ...row, spans: row.spans.filter(({ about }) => about !== 'lag') } : row;
+
+const ownCard = (card: Card): Card => ({ ...card, rows: card.rows.map(withoutLag), summary: withoutLag(card.summary) });
+
 export const pictureSeenBy = (self: NodeId, { groups, log, cornerText, labelOf }: Picture): Picture => ({
   groups: groups.map((group) => ({
     ...group,
-    cards: group.cards.map((card) => (card.node === self ? card : coveredCard(card))),
+    cards: group.cards.map((card) => (card.node === self ? ownCard(card) : coveredCard(card))),
   })),
   log: log && { ...log, nodes: [self] },
   captions: [],

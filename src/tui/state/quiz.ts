@@ -29,8 +29,9 @@ export const withQuestion = (state: State, quiz: Quiz, question: Quiz['question'
 });
 
 /** Asks about one of the events that a step has passed: the kind that was asked least, and of those the richest. */
-export function askAboutStep(state: State, { events, cluster: { preset } }: RunFacts, after: number): State {
+export function askAboutStep(state: State, { events, cluster }: RunFacts, after: number): State {
   const { quiz, atEvent } = state;
+  const { preset } = cluster;
   if (quiz?.isStepping !== true) return state;
   const last = atEvent ?? events.total;
   if (preset === null || last <= after) return withQuestion(state, quiz, null);
@@ -39,7 +40,7 @@ export function askAboutStep(state: State, { events, cluster: { preset } }: RunF
   if (refusal !== null) return withFooterNotice({ ...state, quiz: null }, refusal, 'warning');
   const timesAsked = ({ situation }: FoundSituation): number =>
     quiz.answers.filter(({ rule, move }) => rule === situation.rule && move === situation.move).length;
-  const [found] = situationsBetween(events, preset, after, last).toSorted(
+  const [found] = situationsBetween(events, cluster, after, last).toSorted(
     (one, other) => timesAsked(one) - timesAsked(other) || richnessOf(other.situation) - richnessOf(one.situation),
   );
   if (found === undefined) return withQuestion(state, quiz, null);

@@ -66,7 +66,8 @@ function select(
     const run = simulate();
     const find = createSituationFinder(run.preset);
     const found = run.records.flatMap((record, index) => find(record, index + 1));
-    candidates = [...candidates, ...found.map((each) => ({ ...each, ...run }))];
+    const wanted = found.filter(({ situation }) => rules.includes(situation.rule));
+    candidates = [...candidates, ...wanted.map((each) => ({ ...each, ...run }))];
     // The choice between two reported values is the heart of Paxos, and rare.
     const lacksRivals = rules.includes('propose') && candidates.every((each) => reportedValueCount(each.situation) < 2);
     if (count < runCount || lacksRivals) continue;

@@ -4,6 +4,7 @@ import { protocolViewOf } from '../../protocols/views.js';
 import type { Preset } from '../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Situation, SituationReader } from './situation.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
 
 export type FoundSituation = { readonly event: number; readonly step: StepRecord; readonly situation: Situation };
 
@@ -18,18 +19,20 @@ export function whyNoQuestions({ configuration, quirks = [], trace = 'steps' }: 
     : 'Questions need each step of the nodes, which this run does not record. Start it with "--set trace=steps".';
 }
 
-/** Returns a function that takes the records of a run in order. */
-export function createSituationFinder({
-  configuration,
-}: Preset): (record: TraceRecord, event: number) => readonly FoundSituation[] {
-  const createReader = protocolViewOf(configuration).readSituations?.(configuration);
+/** Returns a function that takes the records of a run in order. If they begin in its middle, pass its `members`. */
+export function createSituationFinder(
+  { configuration }: Preset,
+  members: readonly MemberConfiguration[] = [],
+): (record: TraceRecord, event: number) => readonly FoundSituation[] {
+  const createReader = protocolViewOf(configuration).readSituations;
   const processes = new Map<NodeId, { incarnation: number; sequence: number; read: SituationReader }>();
   return (record, event) => {
     const { node, incarnation, sequence } = record;
     if (node === null || createReader === undefined) return [];
     const known = processes.get(node);
     // After a missing record, what the node knows would be a guess.
-    const read = known?.incarnation === incarnation && sequence === known.sequence + 1 ? known.read : createReader();
+    const isNext = known?.incarnation === incarnation && sequence === known.sequence + 1;
+    const read = isNext ? known.read : createReader(configuration, known === undefined ? members : []);
     processes.set(node, { incarnation, sequence, read });
     return record.kind === 'step' ? read(record).map((situation) => ({ event, step: record, situation })) : [];
   };

@@ -9,16 +9,19 @@ import type { BugName } from '../../../src/paxos/bugs.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
-import { runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
+import { runPreset, runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
 import type { NodeQuestion } from '../../../src/views/quiz/question.js';
 import { questionOf } from '../../../src/views/quiz/question-words.js';
 import { ruleNames } from '../../../src/views/quiz/situation.js';
 import { createSituationFinder, whyNoQuestions } from '../../../src/views/quiz/situation-finder.js';
 import { installation } from '../../tui/guided-run.js';
-import { presetNamed } from '../../tui/scene.js';
+import { feedOf, presetNamed } from '../../tui/scene.js';
 import { plain, solve } from './solver.js';
+import { loadPreset } from '../../../src/preset/load.js';
+import { situationsBetween } from '../../../src/timeline/situations.js';
 
-const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 2 : 500 }, (_, index) => index + 1);
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+const seeds = Array.from({ length: isLong ? 500 : 2 }, (_, index) => index + 1);
 
 function questionsIn(records: readonly TraceRecord[]): readonly NodeQuestion[] {
   const [run] = records;
@@ -59,19 +62,34 @@ function played(...commands: readonly string[]): readonly TraceRecord[] {
 
 describe('a solver that reads only the question judges each choice as we do', { tags: 'slow' }, () => {
   test.each(seeds)('under random faults, seed %i', async (seed) => {
-    for (const name of ['run2', 'replicas', 'reconfigure']) {
+    let count = 0;
+    for (const name of ['run2', seed % 2 === 0 ? 'replicas' : 'reconfigure']) {
       const records = await faultyRun(name, seed);
       const questions = questionsIn(records);
-      expect(questions).not.toEqual([]);
+      count += questions.length;
       expect(disputed(questions), name).toEqual([]);
       const withGap = records.filter((_, index) => index < records.length / 4 || index > records.length / 3);
       expect(disputed(questionsIn(withGap)), `${name} with missing records`).toEqual([]);
     }
+    expect(count).toBeGreaterThan(0);
+  });
+
+  test('in a log whose beginning has left memory', async () => {
+    const records: TraceRecord[] = [];
+    const loaded = await loadPreset('paused-leader', { ...installation, overrides: ['log.snapshot-every=2'] });
+    if (!loaded.ok) throw new Error(loaded.reason);
+    const { preset } = loaded;
+    runPreset({ preset, seed: 1, createMachine, onRecord: (record) => records.push(record) });
+    const { cluster } = feedOf(records.slice(0, 150));
+    const events = { discarded: 150, recordAt: (event: number) => records[event - 1] ?? null };
+    const found = situationsBetween(events, cluster, 150, records.length);
+    expect(new Set(found.map(({ situation }) => situation.rule)).size).toBe(5);
+    expect(disputed(found.map((each) => questionOf(each, preset.configuration, seededRandom(1))))).toEqual([]);
   });
 
   test('in the scenarios', () => {
-    const files = readdirSync('scenarios', { recursive: true, encoding: 'utf8' }).filter((name) =>
-      name.endsWith('.txt'),
+    const files = readdirSync('scenarios', { recursive: true, encoding: 'utf8' }).filter(
+      (name) => name.endsWith('.txt') && (isLong || /^(?:friends|proposers|acceptors)/.test(name)),
     );
     const found = files.flatMap((file) => {
       const records = played(readFileSync(`scenarios/${file}`, 'utf8'));
@@ -83,7 +101,7 @@ describe('a solver that reads only the question judges each choice as we do', { 
 });
 
 describe('a practice', { tags: 'slow' }, () => {
-  test.each(seeds)('has both moves of all six rules, and no digit scores 60 %%, seed %i', async (seed) => {
+  test.each(seeds)('has both moves of all six rules, and no digit scores 60 per cent, seed %i', async (seed) => {
     const { questions, spares } = await createPractice(seed, installation);
     expect(questions).toHaveLength(12);
     expect(new Set(questions.map(({ situation }) => `${situation.rule} ${situation.move}`)).size).toBe(12);

@@ -25,13 +25,17 @@ export function createDecreeSituationReader(layout: ClusterLayout): SituationRea
   const decrees = new Map<Decree, Knowledge>();
   const knowledgeOf = (decree: Decree): Knowledge => getOrAdd(decrees, decree, () => new Knowledge());
   let firstWholeDecree = Number.POSITIVE_INFINITY;
+  let openDecree = 0;
   return (step) => {
     const { input, effects } = step;
     if (input.type === 'boot') firstWholeDecree = 0;
+    if (input.type === 'open-decree') openDecree = Math.max(openDecree, input.decree);
     // A message can arrive just before its decree opens.
     if (input.type === 'open-decree') firstWholeDecree = Math.min(firstWholeDecree, input.decree + 1);
+    // The picture shows only the open decree.
+    const firstDecree = Math.max(firstWholeDecree, openDecree);
     const situation =
-      input.type === 'message' && 'decree' in input.message && input.message.decree >= firstWholeDecree
+      input.type === 'message' && 'decree' in input.message && input.message.decree >= firstDecree
         ? readMessage(knowledgeOf(input.message.decree), input.from, input.message, step, layout)
         : null;
     for (const event of [...(input.type === 'boot' ? readDisk(input.recovered) : []), ...effects.map(readEffect)]) {

@@ -24,7 +24,7 @@ export const decreesView: ProtocolView = {
   silence: decreeSilence,
   diagramWords: { valueText: (value) => value, leadershipPhrase: 'wins the election', chosenText: chosenDecreeText },
   explanations: { ofLastRecord: explainLastOf, lines: explainEachOf },
-  readSituations: (layout) => () => createDecreeSituationReader(layout),
+  readSituations: createDecreeSituationReader,
 };
 
 function chosenDecreeText(

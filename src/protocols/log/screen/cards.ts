@@ -115,7 +115,7 @@ function replicaContent(node: NodeView, isUnderLoad: boolean, facts: RunFacts): 
   const executed = textRow(
     'executed',
     span(lastAppliedSlot === null ? '' : slotsUpTo(lastAppliedSlot)),
-    span(lag > 1 ? ` lag ${formatThousands(lag)}` : '', 'warn'),
+    withTopic('lag', span(lag > 1 ? ` lag ${formatThousands(lag)}` : '', 'warn')),
   );
   const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(' ');
   const promise = withTopic('promise', span(ballotText(node.promisedBallot, facts)));

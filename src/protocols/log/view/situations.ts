@@ -21,13 +21,9 @@ import { isMembersOperation } from '../core/membership/membership.js';
 
 type MessageOf<Type> = Extract<Message, { type: Type }>;
 
-/** The readers of a run share its configurations, by number. One that begins in the middle would never see them. */
-export function logSituationReaders(): () => SituationReader {
-  const configurations = new Map<number, MemberConfiguration>();
-  return () => {
-    const reader = new ReplicaReader(configurations);
-    return (step) => reader.read(step);
-  };
+export function createLogSituationReader(known: readonly MemberConfiguration[]): SituationReader {
+  const reader = new ReplicaReader(new Map(known.map((each) => [each.number, each])));
+  return (step) => reader.read(step);
 }
 
 const refusalsMax = 1_000;

@@ -16,7 +16,7 @@ import { problemOfOperation } from '../../slots/view/typed-command.js';
 import { replicaSentences } from './replica-sentences.js';
 import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
-import { logSituationReaders } from './situations.js';
+import { createLogSituationReader } from './situations.js';
 
 export const replicatedLogView: ProtocolView = {
   news: slotNews({ noun: 'command', hasResults: true }),
@@ -29,7 +29,7 @@ export const replicatedLogView: ProtocolView = {
   silence: slotSilence(logTimerWaits.heartbeat.maxMs),
   diagramWords: { ...plainDiagramWords, messageAction: slotMessageAction },
   markOf: slotMark,
-  readSituations: logSituationReaders,
+  readSituations: (_layout, known) => createLogSituationReader(known),
 };
 
 function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome {
