@@ -1,7 +1,7 @@
 /** What `explore FILE` says about its bounds, and about how it has ended. */
 import { formatCount, formatList, formatMegabytes, formatThousands } from '../../../views/words/words.js';
 import type { FieldCount } from '../lab/explore/field-values.js';
-import type { FileBound, GivenBounds } from '../lab/explore/file-bounds.js';
+import { type FileBound, type GivenBounds, isAnyGiven } from '../lab/explore/file-bounds.js';
 import type { CountedBound } from '../lab/explore/file-search.js';
 import { triedRandoms, variedDrawsMax } from '../lab/explore/node-graph.js';
 import { randomSeedsMax } from '../lab/explore/random-search.js';
@@ -113,7 +113,8 @@ function headlineOf({ end, states, given }: ExploreSummary, { seconds, bytes }: 
   if (end === 'unknown' || end === 'violated') return `the search has ended: ${checked}`;
   if (end === 'complete') {
     const isAllGiven = given.crashes !== null && given.timeouts !== null;
-    return `search complete: ${checked}${isAllGiven ? '' : '; raising the bounds adds no state'}`;
+    const raised = isAnyGiven(given) ? 'the bounds that you did not set' : 'the bounds';
+    return `search complete: ${checked}${isAllGiven ? '' : `; raising ${raised} adds no state`}`;
   }
   const cause = {
     stopped: 'was interrupted',

@@ -20,6 +20,7 @@ import { whyNotWritable } from '../../../system/writable.js';
 import { printable } from '../../../views/words/printable.js';
 import { formatCount, formatMegabytes } from '../../../views/words/words.js';
 import type { UserProtocol } from '../core/user-protocol.js';
+import { isAnyGiven } from '../lab/explore/file-bounds.js';
 import { FileSearch, type SearchEvent } from '../lab/explore/file-search.js';
 import { RandomSearch, randomSeedsMax } from '../lab/explore/random-search.js';
 import { noFaults } from '../lab/protocol-faults.js';
@@ -108,9 +109,8 @@ class FileExploration {
       takeReading: () => readings.take(),
     };
     const setup = setupOf(job, defaultSeed);
-    const { crashes, timeouts, timeoutsByName } = options.given;
     this.#search = new FileSearch({ ...setup, protocol: instrumented }, watch, options.given);
-    this.#random = crashes === null && timeouts === null && timeoutsByName.size === 0 ? new RandomSearch(setup) : null;
+    this.#random = isAnyGiven(options.given) ? null : new RandomSearch(setup);
     // Node.js ends a process whose heap is full, and the system one that takes more than its container has.
     const available = Math.min(totalmem(), process.constrainedMemory() || Infinity);
     const bytes = Math.min(exploredBytesMax, available / 2, getHeapStatistics().heap_size_limit * 0.7);

@@ -32,7 +32,9 @@ test('a complete search names its bounds, and what it leaves out', async () => {
   const { code, stdout } = await run('explore', twoPhase, '--crash', '0');
   expect(code).toBe(0);
   expect(stdout).toContain('\ncomplete for 1 timeout of "go" and no crash: 7 states\n');
-  expect(stdout).toContain('\nsearch complete: checked 288 states; raising the bounds adds no state\n');
+  expect(stdout).toContain(
+    '\nsearch complete: checked 288 states; raising the bounds that you did not set adds no state\n',
+  );
   expect(stdout).toMatch(/^left out: progress, clocks, other random numbers\n[\s\S]*variables of the module$/m);
 });
 

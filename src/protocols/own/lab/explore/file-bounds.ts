@@ -18,6 +18,9 @@ export type FileBound = {
   readonly timeouts: number | readonly (readonly [name: string | null, count: number])[];
 };
 
+export const isAnyGiven = ({ crashes, timeouts, timeoutsByName }: GivenBounds): boolean =>
+  crashes !== null || timeouts !== null || timeoutsByName.size > 0;
+
 export const crashResource = 0;
 const otherTimeouts = 1;
 /** Each name with a bound of its own multiplies the number of bounds. */
