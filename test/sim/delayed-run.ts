@@ -41,10 +41,17 @@ export class DelayedRun {
   constructor(
     private readonly preset: Preset,
     seed: number,
+    machines = createMachine,
   ) {
     this.#leftWork = new LeftWork(preset.configuration);
     const onRecord = (record: TraceRecord): void => this.#fold(record);
-    this.world = createWorld({ preset, seed, createMachine, pace: loopbackPace, onRecord });
+    this.world = createWorld({
+      preset: { ...preset, pace: 'full' },
+      seed,
+      createMachine: machines,
+      pace: loopbackPace,
+      onRecord,
+    });
   }
 
   delay(delayed: Delayed, ms: number): void {

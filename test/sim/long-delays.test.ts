@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import type { RuleMessageType } from '../../src/faults/settings.js';
+import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { type Delayed, DelayedRun, eachLink, eachType } from './delayed-run.js';
@@ -94,4 +95,16 @@ test('a long duel ends within a minute of the delay, and the next decree has sho
   expect(run.finishWork(60_000)).toBeLessThan(Infinity);
   run.addWork();
   expect(run.finishWork(5_000)).toBeLessThan(Infinity);
+});
+
+test('a delay does not hide the stall of proposers that ignore promises', async () => {
+  const run = new DelayedRun(await load('multicast'), 1, (options) => {
+    const machine = createMachine(options);
+    return {
+      step: (input) => (input.type === 'message' && input.message.type === 'slot-promise' ? [] : machine.step(input)),
+    };
+  });
+  run.delay({ types: ['slot-promise'] }, 1_000);
+  run.pass(75_000);
+  expect(run.judge.verdict().violations).toMatchObject([{ property: 'progress' }]);
 });
