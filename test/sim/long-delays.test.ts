@@ -87,6 +87,20 @@ test('after a healthy minute, a broadcast replaces one new leader after the othe
   }
 });
 
+test('leaders that keep failing do not keep the grace period of a broadcast alive', async () => {
+  const run = survive(await load('multicast'), { types: ['slot-promise'] }, 12_000, 'start', 1);
+  run.world.setRules([]);
+  const healedMs = run.world.nowMs();
+  while (run.world.nowMs() - healedMs < 90_000) {
+    const node = run.leader ?? expect.unreachable();
+    run.world.act({ type: 'pause', node });
+    run.addWork();
+    expect(run.finishWork(run.world.nowMs() - healedMs < 45_000 ? 30_000 : 2_000)).toBeLessThan(Infinity);
+    run.world.act({ type: 'resume', node });
+    run.pass(5_000);
+  }
+});
+
 test('a long duel ends within a minute of the delay, and the next decree has short back-offs', async () => {
   const run = new DelayedRun(await load('duel'), 1);
   run.delay({ types: ['promise'] }, 600_000);

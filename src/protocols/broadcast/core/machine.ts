@@ -21,7 +21,7 @@ import {
   sendDecisions,
 } from './acceptor-reports.js';
 import { groupMembersOf } from './configurations.js';
-import { recordAnswer } from './patience.js';
+import { recordAnswer, recordBallotProgress } from './patience.js';
 import { countVotes, handleCampaignTimer, handleLeaderTimer, handlePromise, proposeNext } from './leader.js';
 import {
   startSubmitting,
@@ -194,10 +194,12 @@ function handleAsProposer(proposer: Proposer, { from, disk = '', message }: Mess
       break;
     case 'slot-promise':
       recordAnswer(patience, message.ballot);
+      if (message.ballot.round === proposer.highestRound) recordBallotProgress(patience);
       handlePromise(proposer, from, disk, message, effects);
       break;
     case 'broadcast-accepted':
       recordAnswer(patience, message.ballot);
+      if (message.ballot.round === proposer.highestRound) recordBallotProgress(patience);
       countVotes(proposer, from, disk, message, effects);
       break;
     case 'slot-rejected':

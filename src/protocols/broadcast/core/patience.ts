@@ -17,8 +17,11 @@ export type Patience = {
   latenessMs: number;
   /** When this proposer began the newest ballot, or first heard of it. */
   newestBallotMs: number;
-  /** When a ballot was last given up, an answer was late, or the grace period held back a timeout. */
-  troubleMs: number;
+  /** Whether the grace period has held back a timeout, and the newest ballot has made no progress since. */
+  hasDeferred: boolean;
+  /** When an answer last proved to be slow. Silence proves nothing, or failing leaders would prolong their own grace. */
+  slowAnswerMs: number;
+  abandonedMs: number;
 };
 
 /** Less is normal: an acceptor still reports a leader for half a second after its last message. */
@@ -36,19 +39,28 @@ export const createPatience = (self: NodeId): Patience => ({
   abandonedRounds: new Map(),
   latenessMs: 0,
   newestBallotMs: 0,
-  troubleMs: 0,
+  hasDeferred: false,
+  slowAnswerMs: 0,
+  abandonedMs: 0,
 });
 
 export function tickPatience(patience: Patience): void {
   const { minMs, maxMs } = probeWait(patience.self);
   patience.nowMs += (minMs + maxMs) / 2;
-  if (patience.nowMs - patience.troubleMs < forgetAfterMs) return;
-  patience.abandonedRounds.clear();
+  if (patience.nowMs - patience.slowAnswerMs < forgetAfterMs) return;
   patience.latenessMs = 0;
+  if (patience.nowMs - patience.abandonedMs >= forgetAfterMs) patience.abandonedRounds.clear();
 }
 
 export function recordNewBallot(patience: Patience): void {
   patience.newestBallotMs = patience.nowMs;
+  patience.hasDeferred = false;
+}
+
+/** Called for a promise or a vote in the newest round. If that needed the grace period, the network is still slow. */
+export function recordBallotProgress(patience: Patience): void {
+  if (patience.hasDeferred) patience.slowAnswerMs = patience.nowMs;
+  patience.hasDeferred = false;
 }
 
 export function recordAbandonedBallot(patience: Patience, { round }: Ballot): void {
@@ -56,7 +68,7 @@ export function recordAbandonedBallot(patience: Patience, { round }: Ballot): vo
   const [oldest = round] = abandonedRounds.keys();
   if (abandonedRounds.size === abandonedRoundsMax) abandonedRounds.delete(oldest);
   abandonedRounds.set(round, nowMs);
-  patience.troubleMs = nowMs;
+  patience.abandonedMs = nowMs;
 }
 
 /** Takes the ballot of the message that an acceptor has answered. */
@@ -66,7 +78,7 @@ export function recordAnswer(patience: Patience, ballot: Ballot | null): void {
   const latenessMs = nowMs - (abandonedRounds.get(ballot.round) ?? nowMs);
   if (latenessMs < latenessMinMs) return;
   patience.latenessMs = Math.max(patience.latenessMs, latenessMs);
-  patience.troubleMs = nowMs;
+  patience.slowAnswerMs = nowMs;
 }
 
 /**
@@ -77,6 +89,6 @@ export function deferTimeout(patience: Patience, waitingSinceMs = 0): boolean {
   const { abandonedRounds, latenessMs, newestBallotMs, nowMs } = patience;
   const graceMs = abandonedRounds.size < abandonedRoundsMin ? 0 : Math.min(2 * latenessMs, graceMaxMs);
   if (nowMs >= Math.max(newestBallotMs, waitingSinceMs) + graceMs) return false;
-  patience.troubleMs = nowMs;
+  patience.hasDeferred = true;
   return true;
 }
