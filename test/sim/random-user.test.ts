@@ -33,7 +33,7 @@ test.each(parts)('users %i..%i see no violation, get their work done, and save t
   }
   expect(problems.join('\n')).toBe('');
   const kinds = ['propose', 'next-decree', 'kill', 'restart', 'wipe', 'pause', 'pause-cluster', 'faults', 'save'];
-  const more = ['burst', 'restart-client', 'holds', 'blocked'];
+  const more = ['burst', 'long-delay', 'restart-client', 'holds', 'blocked'];
   if (last - first >= 39) expect([...tried]).toEqual(expect.arrayContaining([...targets, ...kinds, ...more]));
 });
 

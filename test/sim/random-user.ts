@@ -12,7 +12,7 @@ import { installationAt } from '../../src/cli/basics/installation.js';
 import { loadRun } from '../../src/cli/basics/load-run.js';
 import { createRunSaver } from '../../src/cli/dashboard/run-saver.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
-import { type FaultRule, type FaultSettings, noFault } from '../../src/faults/settings.js';
+import { type FaultRule, type FaultSettings, noFault, type RuleMessageType } from '../../src/faults/settings.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { type LoadedProtocol, loadProtocol } from '../../src/protocols/own/commands/load-protocol.js';
@@ -26,6 +26,7 @@ import type { CreateUserCode } from '../../src/sim/monitored-world.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { readFirstRecords } from '../../src/tui/run-saver.js';
+import { ruleMessageTypeOf } from '../../src/views/words/json-words.js';
 import { createHandClock } from './hand-clock.js';
 import { LeftWork } from './left-work.js';
 
@@ -100,6 +101,7 @@ class User {
   readonly #wiped = new Set<NodeId>();
   /** The number of members in the latest configuration that each node has reported. */
   readonly #memberCounts = new Map<NodeId, number>();
+  readonly #sentTypes = new Set<RuleMessageType>();
   /** Whether this user loses more disks than a quorum can spare. The work may then stay undone. */
   readonly #isReckless: boolean;
   #network: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
@@ -201,6 +203,18 @@ class User {
     await this.#propose();
     this.#awaitWork('a new request is not done without any fault');
     if (this.#oneIn(4)) this.#waitLong();
+    if (this.createUserCode === undefined && this.#oneIn(3)) await this.#delayOneType();
+  }
+
+  /** The work must get done while the delay lasts. */
+  async #delayOneType(): Promise<void> {
+    this.kinds.add('long-delay');
+    const ms = this.random.between(1_000, 15_000);
+    const types = [pick(this.random, [...this.#sentTypes])];
+    await this.#setNetwork({ rules: [{ ...noFault, types, delayMinMs: ms, delayMaxMs: ms }] });
+    if (this.#oneIn(2)) await this.#restart(this.#anyNode(), false);
+    await this.#propose();
+    this.#awaitWork('the work is not done while one type of message is slow', recoveryMs + 30 * ms);
   }
 
   #isDone(): boolean {
@@ -214,12 +228,12 @@ class User {
     if (!this.#isDone() || this.#oneIn(4)) this.#wait(this.random.between(ms, 1.3 * ms));
   }
 
-  #awaitWork(complaint: string): void {
+  #awaitWork(complaint: string, withinMs = recoveryMs): void {
     let waitedMs = 0;
     do {
       this.#pass(500);
       waitedMs += 500;
-    } while (waitedMs < recoveryMs && !this.#isDone());
+    } while (waitedMs < withinMs && !this.#isDone());
     this.deeds.push(`wait ${waitedMs}ms`);
     if (!this.#isDone())
       this.#problem ??= `${complaint}: ${this.#expectation.state(0).text}; ${this.#judge.verdict().stuck}`;
@@ -380,7 +394,8 @@ class User {
     if (record.kind === 'run') this.#runRecords = [record];
     if (record.kind !== 'step') return;
     for (const effect of record.effects)
-      if (effect.type === 'configured') this.#memberCounts.set(record.node, effect.configuration.members.length);
+      if (effect.type === 'send') this.#sentTypes.add(ruleMessageTypeOf(effect.message));
+      else if (effect.type === 'configured') this.#memberCounts.set(record.node, effect.configuration.members.length);
   }
 
   #anyNode(): NodeId {

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../../src/checker/judge.js';
 import { noFault } from '../../../../src/faults/settings.js';
-import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
+import { type Ballot, isSameBallot, type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
 import { logSettingsOf } from '../../../../src/paxos/layout.js';
 import type { Input } from '../../../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../../src/paxos/machine-options.js';
@@ -15,6 +15,7 @@ import { logBugSetupOf } from '../../../../src/protocols/log/lab/bug-setups.js';
 import { defaultLogProfile } from '../../../../src/protocols/log/lab/schedule/log-faults.js';
 import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
+import { hasFailed } from '../../../../src/sim/schedules/rounds.js';
 import { presetNamed } from '../../../sim/judged.js';
 import { appends, runToAnswers, startCluster } from './log-cluster.js';
 import { logSwarmPreset } from './log-swarm-preset.js';
@@ -52,8 +53,8 @@ test('the only replica that reaches all others leads, although a phase-1 quorum 
   }
 });
 
-/** The broken replicas below are caught within 25 seeds. */
-const [seeds, soundSeeds] = process.env.PAXOS_TUI_LONG === undefined ? [25, 8] : [2_000, 2_000];
+/** The broken replicas below are caught within 100 seeds. */
+const [seeds, soundSeeds] = process.env.PAXOS_TUI_LONG === undefined ? [100, 8] : [2_000, 2_000];
 const lasting = { ...defaultLogProfile, runsPerPermanentFault: 1 };
 
 /** Returns the seeds that leave unfinished work after the temporary faults have ended. */
@@ -162,4 +163,32 @@ test('a leader that counts heartbeat replies from before it was paused is caught
 
 test('replicas that wait only a fixed time for pre-vote replies are caught', { tags: 'slow' }, async () => {
   expect(await stuckIn('replicas', createHasty, seeds, 1)).toHaveLength(1);
+});
+
+/** A broken replica that ignores rejections of its earlier ballots, and so never learns that its accepts are slow. */
+function createImpatient(options: MachineOptions): Machine {
+  const machine = createMachine(options);
+  let current: Ballot | null = null;
+  return {
+    step: (input) => {
+      const rejected = input.type === 'message' && input.message.type === 'slot-rejected' ? input.message.ballot : null;
+      if (rejected !== null && !isSameBallot(current, rejected)) return [];
+      const effects = machine.step(input);
+      for (const effect of effects) {
+        if (effect.type === 'scout') current = effect.ballot;
+        if (effect.type === 'leader-changed' && !isSameBallot(current, effect.ballot)) current = null;
+      }
+      return effects;
+    },
+  };
+}
+
+test('replicas that take a slow type of message for a lost one are caught', { tags: 'slow' }, async () => {
+  const preset = smallPresetOf(await presetNamed('replicas'));
+  const isStuck = (seed: number, machines: (options: MachineOptions) => Machine): boolean =>
+    hasFailed(runLogSchedule({ preset, seed, createMachine: machines, logProfile: lasting, onRecord: () => {} }));
+  let seed = 1;
+  while (seed < 300 && !isStuck(seed, createImpatient)) seed++;
+  expect(seed).toBeLessThan(300);
+  expect(isStuck(seed, createMachine), `seed ${seed}`).toBe(false);
 });

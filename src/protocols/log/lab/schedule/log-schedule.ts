@@ -20,6 +20,7 @@ import type { WorldOptions } from '../../../../sim/world/nodes.js';
 import { drawFaultRules, pick } from '../../../../sim/schedules/faults.js';
 import { canFormQuorums, findVoterWithoutLeader, configurationsInUse } from './voters.js';
 import {
+  delayOneMessageType,
   drawFewestReplicas,
   injectPermanentFaults,
   pauseLeaderAndLoseMembers,
@@ -82,6 +83,10 @@ export function runLogSchedule(options: LogScheduleOptions): ScheduleOutcome {
       if (healed.unfinishedWork !== null || !healed.mustFinish || !hasPermanentFaults(options.seed, drawsFrom))
         return healed;
       const its = seededRandom(hashNumbers(options.seed, healed.events));
+      if (hasLongDelay(options.seed)) {
+        const linkDelayMs = delayOneMessageType(logFaultContext, healthyNodes, its);
+        return linkDelayMs === null ? healed : awaitRecovery({ ...logFaultContext, linkDelayMs }, healthyNodes, true);
+      }
       const remaining = (shouldPauseLeader(options.seed) ? pauseLeaderAndLoseMembers : injectPermanentFaults)(
         logFaultContext,
         healthyNodes,
@@ -165,11 +170,14 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
  */
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
 
+/** Whether the permanent fault is `delayOneMessageType` instead. */
+const hasLongDelay = (seed: number): boolean => hashNumbers(seed, 0xde1a) % 6 === 0;
+
 /**
  * Runs until the healthy clients have their answers and the healthy replicas have the same log.
  *
- * `isWhole` means that the run has no permanent fault. All healthy voting members must then also follow the same
- * leader. We cannot require this after a permanent fault, which may cut a member's link to the leader.
+ * `isWhole` means that no permanent fault loses messages. All healthy voting members must then also follow the same
+ * leader. We cannot require this after such a fault, which may cut a member's link to the leader.
  */
 function awaitRecovery(
   faultContext: LogFaultContext,

@@ -3,7 +3,7 @@
  * makes progress even if the cluster never becomes fault-free. Examples:
  * - Some links stay cut in one direction.
  * - Only as many members remain as a quorum needs.
- * - All links are slow.
+ * - All links are slow, or one type of message takes many seconds.
  */
 import { isolationRules } from '../../../../faults/rules.js';
 import { isSameBallot, type NodeId } from '../../../../paxos/ballot.js';
@@ -267,6 +267,31 @@ const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => 
   proposeOperations(logFaultContext, remaining, random);
   return isDispensable ? remaining : healthyNodes;
 };
+
+const delayedMessageTypes = [...faultMessageTypes, 'pre-vote', 'pre-vote-reply', 'client-reply'] as const;
+
+/**
+ * Delays one type of message by 1 to 15 s. Half of the time, the leader is cut off for a while, so that an election
+ * meets the delay too. Returns the delay, or null if the fault does not apply to this cluster.
+ */
+export function delayOneMessageType(
+  logFaultContext: LogFaultContext,
+  healthyNodes: ReadonlySet<NodeId>,
+  random: Random,
+): number | null {
+  if (!canInjectPermanentFault(logFaultContext, healthyNodes)) return null;
+  const delayMs = random.between(1_000, 15_000);
+  const types = [pick(random, delayedMessageTypes)];
+  const rules = [...logFaultContext.rules, { ...noFault, types, delayMinMs: delayMs, delayMaxMs: delayMs }];
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  if (leader !== null && random.between(0, 1) === 0) {
+    setRules(logFaultContext, [...rules, ...isolationRules(leader)]);
+    advanceTime(logFaultContext, random.between(1_000, 3_000));
+  }
+  setRules(logFaultContext, rules);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return delayMs;
+}
 
 /**
  * Returns the leader that all healthy voters follow. Returns null if they do not all follow the same leader, or if that
