@@ -73,6 +73,11 @@ export type WorldOptions = {
   readonly joinSends?: typeof joinSends;
   /** What a user's protocol assumes. The network keeps to it, unless a fault says otherwise. */
   readonly assumptions?: Assumptions;
+  /**
+   * A link that every datagram crosses before any fault applies. Returns how long the datagram takes there, or null if
+   * the link drops it. Tests use it to limit the network's rate.
+   */
+  readonly bottleneck?: (datagram: Datagram, nowMs: number) => number | null;
 };
 
 export type SimulatedNode = {

@@ -107,7 +107,19 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
     nowMs: () => clock.nowMs,
     sendDatagram: (datagram) => {
       pause.noteSent(datagram);
-      scheduleDelivery(heap, clock.nowMs, settings, links, pause.isPaused ? pausedPace : pace, datagram, orderedLinks);
+      const queuedMs = options.bottleneck === undefined ? 0 : options.bottleneck(datagram, clock.nowMs);
+      if (queuedMs === null)
+        heap.push(clock.nowMs, { type: 'datagram', datagram, deliveryFault: { fate: 'lost', delayMs: 0 } });
+      else
+        scheduleDelivery(
+          heap,
+          clock.nowMs + queuedMs,
+          settings,
+          links,
+          pause.isPaused ? pausedPace : pace,
+          datagram,
+          orderedLinks,
+        );
     },
     setTimer: (node, incarnation, timer, minMs, maxMs) => {
       const delayMs = random.between(minMs, maxMs) * pace.timeScale;
