@@ -32,10 +32,13 @@ export type OtherOutcome = { readonly line: number } & (
 
 export function compareReplay(replay: Replay): Comparison {
   const comparison = compareAsWritten(replay);
-  const { blocks, statesFormat, names, replayEarlier } = replay;
+  const { blocks, statesFormat, names, earlierReplays } = replay;
   if (comparison.passes || !statesFormat || names === null) return comparison;
-  const earlier = replayEarlier?.();
-  if (earlier?.ok !== true || !compareAsWritten(earlier).passes) return comparison;
+  const hasPassedEarlier = earlierReplays.some((replayEarlier) => {
+    const earlier = replayEarlier();
+    return earlier.ok && compareAsWritten(earlier).passes;
+  });
+  if (!hasPassedEarlier) return comparison;
   const verdicts = blocks.filter((block) => findingOf(block) === 'verdict');
   const otherOutcome = verdicts.flatMap((block) => otherFinding(block, names) ?? [])[0] ?? null;
   return { ...comparison, passes: otherOutcome === null, otherOutcome };

@@ -35,8 +35,8 @@ export type ProtocolScenarios = {
   readonly messageParser: MessageParser;
   /** Whether the node has the disk with which it became a member. Absent if the supervisor keeps track of that. */
   hasMemberDisk?(cluster: ScenarioCluster, node: NodeId): boolean;
-  /** Creates a node as it behaved in an earlier release with the same format. Absent if the nodes have not changed. */
-  readonly createEarlierMachine?: CreateMachine;
+  /** The nodes as they behaved in earlier releases with the same format. Absent if the nodes have not changed. */
+  readonly earlierMachines?: readonly CreateMachine[];
 };
 
 export type ScenarioCommand<Type extends Move['type']> = (

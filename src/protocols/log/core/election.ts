@@ -28,6 +28,7 @@ import {
 } from '../../../paxos/ballot.js';
 import { type Effect, persist, send, setTimer } from '../../../paxos/effect.js';
 import type { MemberConfiguration, Member } from '../../../paxos/members.js';
+import { isReceivingDecisions } from './catch-up-timeout.js';
 import { startLeader } from './leader.js';
 import { memberOf } from './membership/membership.js';
 import type { LogMessage } from '../../../paxos/message.js';
@@ -43,7 +44,16 @@ import {
   currentAndLaterConfigurations,
 } from './state.js';
 import { lacksVotes, recordGivingWay } from './missing-votes.js';
-import { electionTimeoutAt, logTimerWaits, prepareSendsAt, prepareSendsMax, waitingClientTicksMax } from './timing.js';
+import { isPatienceOver, patienceMs, recordBallotInUse, recordSlowReply } from './patience.js';
+import {
+  electionTimeoutAt,
+  firstHeartbeatWaitMaxMs,
+  preVotesWhileCatchingUpMax,
+  logTimerWaits,
+  prepareSendsAt,
+  prepareSendsMax,
+  waitingClientTicksMax,
+} from './timing.js';
 import { update } from '../../../collections/update.js';
 
 // Election step 1: following a leader, and the election timeout.
@@ -54,6 +64,7 @@ export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effec
   // follower does not. A slow network delays heartbeats without widening the interval between them.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
+  replica.leadership.awaitsHeartbeatSinceMs = null;
   resetElectionTimer(replica, effects);
 }
 
@@ -75,9 +86,15 @@ export function followAccept(replica: Replica, ballot: Ballot, effects: Effect[]
  * Whether to wait for another election timeout, although no heartbeat has come. An accept counts only if it is recent.
  * Otherwise a leader that dies just after an accept would be replaced after two timeouts. A replica has no clock, so
  * the catch-up timer tells what is recent.
+ *
+ * On a slow network, only the first heartbeat of a ballot needs patience. The later ones follow at the usual interval.
  */
-const isLeaderAlive = ({ leadership }: Replica): boolean =>
-  leadership.hasHeardCandidate || (leadership.hasHeardAccept && leadership.isTickShort);
+const isLeaderAlive = ({ leadership, patience }: Replica): boolean =>
+  leadership.hasHeardCandidate ||
+  (leadership.hasHeardAccept && leadership.isTickShort) ||
+  (leadership.awaitsHeartbeatSinceMs !== null &&
+    patience.nowMs - leadership.awaitsHeartbeatSinceMs <
+      Math.min(patienceMs(patience.replies), firstHeartbeatWaitMaxMs));
 
 /**
  * Treats the owner of `ballot` as a live leader. The owner may still be a candidate, whose ballot we have just
@@ -89,6 +106,7 @@ export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]
   replica.highestRound = Math.max(replica.highestRound, ballot.round);
   if (!isSameBallot(leadership.leaderBallot, ballot)) {
     leadership.leaderBallot = ballot;
+    leadership.awaitsHeartbeatSinceMs = replica.patience.nowMs;
     effects.push({ type: 'leader-changed', ballot });
     resetElectionTimer(replica, effects);
   } else {
@@ -211,6 +229,7 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { preVoteGranters, preVoteRepliers } = leadership.preVote;
   if (preVoteGranters.size < configuration.quorums.phase1 || preVoteRepliers.size < configuration.quorums.phase2)
     return;
+  if (leadership.preVote.attemptCount <= preVotesWhileCatchingUpMax && isBusyCatchingUp(replica)) return;
   leadership.preVote = null;
   leadership.suspendedLeader = null;
   replica.highestRound++;
@@ -218,6 +237,13 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   effects.push(persist({ type: 'log-round', round: replica.highestRound }));
   startScout(replica, { round: replica.highestRound, node: memberId }, effects);
 }
+
+/**
+ * A replica that is far behind does not campaign while it is catching up. Each promise would bring it all the slots
+ * that it lacks in one burst, which a narrow link cannot carry.
+ */
+const isBusyCatchingUp = ({ learner, logSettings, catchUpTimeout, patience }: Replica): boolean =>
+  learner.endSlot - learner.appliedBelow > logSettings.window && isReceivingDecisions(catchUpTimeout, patience.nowMs);
 
 // Phase 1. It runs once per ballot, for all slots together, and keeps its state in a `Scout`.
 //
@@ -244,6 +270,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
     promiseStartByConfiguration: new Map(),
   };
   replica.scout = scout;
+  recordBallotInUse(replica.patience, ballot);
   sendPrepare(replica, scout, 0, effects);
   return scout;
 }
@@ -272,27 +299,16 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
  * timer is still set, and will start the next pre-vote.
  */
 export function handlePrepareTimer(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): void {
-  const { leadership, leader, bugs } = replica;
-  const { electionBackoff } = leadership;
-  const sendsMax = bugs.has('gives-up-too-soon') ? prepareSendsMax : prepareSendsAt(electionBackoff);
+  const { leadership, patience, leader, bugs } = replica;
+  const sendsMax = bugs.has('gives-up-too-soon')
+    ? prepareSendsMax
+    : prepareSendsAt(leadership.electionBackoff, patienceMs(patience.replies));
   if (leader !== null || attempt < sendsMax) {
     sendPrepare(replica, scout, attempt, effects);
     return;
   }
-  leadership.abandonedCampaign = { ballot: scout.ballot, electionBackoff };
   stepDown(replica);
   effects.push({ type: 'leader-changed', ballot: null });
-}
-
-/**
- * Handles a promise for an earlier ballot of this replica. If we gave up waiting for it, the next campaign waits
- * longer. Pre-votes alone would not show this: they write nothing, so a slow disk delays only the promise.
- */
-export function recordLatePromise({ leadership }: Replica, ballot: Ballot): void {
-  const { abandonedCampaign: abandoned } = leadership;
-  if (abandoned === null || compareBallots(ballot, abandoned.ballot) > 0) return;
-  leadership.electionBackoff = Math.max(leadership.electionBackoff, abandoned.electionBackoff + 1);
-  leadership.abandonedCampaign = null;
 }
 
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
@@ -384,6 +400,7 @@ const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): bool
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
   const { ballot } = leader;
   replica.leadership.leaderBallot = ballot;
+  recordBallotInUse(replica.patience, ballot);
   effects.push({ type: 'leader-changed', ballot });
   resetElectionTimer(replica, effects);
   sendHeartbeats(replica, leader, effects);
@@ -444,9 +461,12 @@ export function recordHeartbeatReply(
  * - A phase-2 quorum replies to heartbeats, but does not vote (missing-votes.ts).
  * - After a membership change, two checks in a row find that no phase-1 quorum of the new members has promised.
  * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
+ *
+ * If replies have lately been slow, the leader waits longer in the first three cases (patience.ts).
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
+  const { patience } = replica;
   const { ackedRound, ackedRoundAtLastCheck, unpromisedConfigurationNumber } = leader;
   leader.ackedRoundAtLastCheck = new Map(ackedRound);
   leader.unpromisedConfigurationNumber = null;
@@ -458,13 +478,21 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
     const isActive = ({ seat }: Member): boolean =>
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
     const lacksReplies = configuration.members.filter(isActive).length < configuration.quorums.phase2;
-    const isCutOff = lacksReplies && (leader.lackedRepliesAtLastCheck || !hasDecided);
+    const hasSilenceEnded = !lacksReplies && leader.lackedRepliesAtLastCheck && ackedRoundAtLastCheck !== null;
+    if (hasSilenceEnded) recordSlowReply(patience, leader.repliedAtMs);
+    if (!lacksReplies) leader.repliedAtMs = patience.nowMs;
+    const isCutOff =
+      lacksReplies && (leader.lackedRepliesAtLastCheck || !hasDecided) && isPatienceOver(patience, leader.repliedAtMs);
     leader.lackedRepliesAtLastCheck = lacksReplies;
     const isPromised = replica.scout !== null && hasPhase1Quorum(replica.scout, configuration);
-    if (!isPromised) leader.unpromisedConfigurationNumber = configuration.number;
-    const lacksPromises = !isPromised && unpromisedConfigurationNumber === configuration.number;
+    if (isPromised) leader.promisedAtMs = patience.nowMs;
+    else leader.unpromisedConfigurationNumber = configuration.number;
+    const lacksPromises =
+      !isPromised &&
+      unpromisedConfigurationNumber === configuration.number &&
+      isPatienceOver(patience, leader.promisedAtMs);
     const givesWay = lacksVotes(replica, leader);
-    if (givesWay) recordGivingWay(replica, leader);
+    if (givesWay) recordGivingWay(replica);
     if (isCutOff || givesWay || lacksPromises || isStuck) {
       if (isPromised && !isStuck) suspendLeadership(replica, leader);
       else stepDown(replica);
@@ -556,6 +584,7 @@ function stepDown(replica: Replica): void {
 function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
   if (leadership.leaderBallot === null) return;
   leadership.leaderBallot = null;
+  leadership.awaitsHeartbeatSinceMs = null;
   effects.push({ type: 'leader-changed', ballot: null });
 }
 

@@ -11,7 +11,14 @@ import { configurationAt } from './membership/membership.js';
 import { type Commander, type CommandQueue, type Leader, type Replica, type Scout, hasPromisesFor } from './state.js';
 import { resentDatagramsMax, smallBatchesInFlightMax } from '../../../paxos/settings/timing.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
-import { logTimerWaits } from './timing.js';
+import { congestionWindow, createFlow, extraTimeoutTicks } from './flow.js';
+import {
+  frameLength,
+  heartbeatsBeforeResendMax,
+  heartbeatsBeforeResendMin,
+  heartbeatsInQueue,
+  logTimerWaits,
+} from './timing.js';
 import { update } from '../../../collections/update.js';
 
 export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): Leader {
@@ -23,6 +30,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     commanders: new Map(),
     tick: 0,
     isResending: false,
+    flow: createFlow(heartbeatsInQueue, replica.leadership.congestionWindowMin),
     queue: createCommandQueue(),
     sessions: new Map(),
     nonce: 0,
@@ -36,6 +44,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     lastMissingLogReport: '',
     ackedRoundAtLastCheck: null,
     lackedRepliesAtLastCheck: false,
+    repliedAtMs: replica.patience.nowMs,
+    promisedAtMs: replica.patience.nowMs,
     hasClientsToTell: false,
     unpromisedConfigurationNumber: null,
     appliedAtLastCheck: null,
@@ -57,7 +67,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 
 /**
  * Proposes in as many slots as possible. The leader needs a quorum of promises for each slot, and stays within `window`
- * slots of the first unapplied slot. The value for a slot is:
+ * slots of the first unapplied slot, and within its congestion window (flow.ts). The value for a slot is:
  * - the value that a promise reported for the slot, if any;
  * - otherwise a no-op, if a promise reported a value for a later slot;
  * - otherwise a batch of waiting commands.
@@ -75,6 +85,8 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   const proposing: SlotProposal[] = [];
   const end = learner.appliedBelow + logSettings.window;
   let isFree = false;
+  const lengthMax = congestionWindow(leader.flow, leader.heartbeatsSent);
+  let length = lengthInFlight(leader);
   while (leader.nextSlot < end) {
     const slot = leader.nextSlot;
     // A membership change takes effect `window` slots later. So the members that vote on slot s are known only once
@@ -89,9 +101,12 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
       leader.nextSlot = slotPlus(slot, 1);
       continue;
     }
-    const value = valueForSlot(replica, leader, scout, slot, effects);
+    const hasRoom = length < lengthMax;
+    if (!hasRoom && slot < scout.endSlot) break;
+    const value = valueForSlot(replica, leader, scout, slot, hasRoom, effects);
     isFree = value === null;
     if (value === null) break;
+    length += value.value.length;
     leader.nextSlot = slotPlus(slot, 1);
     const isOld = replica.bugs.has('counts-old-members');
     const asked = isOld ? (membership.configurations[0] ?? configuration) : configuration;
@@ -101,6 +116,12 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   startCommanders(replica, leader, proposing, effects);
 }
 
+function lengthInFlight({ commanders }: Leader): number {
+  let length = 0;
+  for (const { value } of commanders.values()) length += value.length;
+  return length;
+}
+
 type ValueToPropose = { readonly value: string; readonly adoptedFrom: Ballot | null };
 
 function valueForSlot(
@@ -108,6 +129,7 @@ function valueForSlot(
   leader: Leader,
   scout: Scout,
   slot: Slot,
+  hasRoom: boolean,
   effects: Effect[],
 ): ValueToPropose | null {
   const { bugs, learner } = replica;
@@ -126,6 +148,7 @@ function valueForSlot(
   if (change !== null) return { value: change, adoptedFrom: null };
   // Only `window` slots may be in flight. While a membership change is waiting, keep one of those slots free for it.
   if (leader.pendingChange !== null && slot + 1 >= learner.appliedBelow + replica.logSettings.window) return null;
+  if (!hasRoom) return null;
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
@@ -182,8 +205,24 @@ function startCommanders(
   if (proposing.length === 0) return;
   const { ballot, commanders } = leader;
   const started: Commander[] = [];
+  let lengthAhead = lengthInFlight(leader);
   for (const { slot, value, adoptedFrom, configuration } of proposing) {
-    const commander = { slot, value, configuration, voters: new Set<NodeId>(), sentInTick: leader.tick };
+    const commander: Commander = {
+      slot,
+      value,
+      configuration,
+      voters: new Set(),
+      sentInTick: leader.tick,
+      transmission: {
+        firstSentInTick: leader.heartbeatsSent,
+        sentInTick: leader.heartbeatsSent,
+        lengthAhead,
+        isReplacement: false,
+        answeredBefore: leader.flow.answeredLength,
+      },
+      sentAfterNonce: leader.nonce,
+    };
+    lengthAhead += value.length;
     commanders.set(slot, commander);
     started.push(commander);
     effects.push({ type: 'propose', decree: slot, proposal: { ballot, value }, adoptedFrom });
@@ -195,8 +234,8 @@ function startCommanders(
 }
 
 /**
- * Resends the accepts of slots that have waited a full timer interval, to members that have not voted. Sends at most
- * `resentDatagramsMax` messages per call.
+ * Resends the accepts that have waited a full timer interval and seem lost, to members that have not voted. One call
+ * sends at most `resentDatagramsMax` messages, and one congestion window.
  */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
@@ -205,7 +244,12 @@ export function resendAccepts(replica: Replica, leader: Leader, attempt: number,
     return;
   }
   const due: Commander[] = [];
-  for (const commander of commanders.values()) if (commander.sentInTick < leader.tick) due.push(commander);
+  let room = congestionWindow(leader.flow, leader.heartbeatsSent);
+  for (const commander of commanders.values()) {
+    if (room <= 0 || commander.sentInTick >= leader.tick || !seemsLost(leader, commander)) continue;
+    due.push(commander);
+    room -= commander.value.length;
+  }
   leader.tick++;
   if (replica.bugs.has('recomputes-batch'))
     for (const each of due) update(each, { value: `${each.value}${nextBatch(leader.queue, 1, true) ?? ''}` });
@@ -214,14 +258,37 @@ export function resendAccepts(replica: Replica, leader: Leader, attempt: number,
   effects.push(setTimer({ type: 'commander-resend', ballot, attempt: next }, logTimerWaits.commanderResend, next));
 }
 
-/** Resends the accept of one slot, to the members that have not voted. */
+/** Resends the accept of one slot if it seems lost, to the members that have not voted. */
 export function resendAccept(replica: Replica, leader: Leader, commander: Commander, effects: Effect[]): void {
-  sendAccepts(replica, leader, [commander], 1, effects);
+  const waited = leader.heartbeatsSent - commander.transmission.sentInTick;
+  if (waited >= heartbeatsBeforeResendMin && seemsLost(leader, commander))
+    sendAccepts(replica, leader, [commander], 1, effects);
+}
+
+/**
+ * Whether the votes for an accept are overdue by the measured round trip. Even then, the accept may only be waiting in
+ * a queue, as long as the heartbeats that followed it are unanswered too. TCP detects loss in the same way (RACK).
+ * We skip that test if all accepts together fit in one frame.
+ */
+function seemsLost(leader: Leader, { transmission, sentAfterNonce, configuration }: Commander): boolean {
+  const waited = leader.heartbeatsSent - transmission.sentInTick;
+  if (waited >= heartbeatsBeforeResendMax) return true;
+  const mayBeQueued =
+    waited > 0 &&
+    lengthInFlight(leader) > frameLength &&
+    nonceAnsweredByQuorum(leader, configuration) <= sentAfterNonce;
+  return !mayBeQueued && waited >= extraTimeoutTicks(leader.flow);
+}
+
+/** Returns the latest round of heartbeats that a phase-2 quorum has answered. */
+export function nonceAnsweredByQuorum({ ackedRound }: Leader, { members, quorums }: MemberConfiguration): number {
+  const newestFirst = members.map(({ seat }) => ackedRound.get(seat) ?? 0).sort((a, b) => b - a);
+  return newestFirst[quorums.phase2 - 1] ?? 0;
 }
 
 function sendAccepts(
   replica: Replica,
-  { ballot }: Leader,
+  { ballot, heartbeatsSent, nonce }: Leader,
   commanders: readonly Commander[],
   datagramsMax: number,
   effects: Effect[],
@@ -235,7 +302,12 @@ function sendAccepts(
     let end = at + 1;
     while (end < commanders.length && fitsSameDatagram(replica, commanders[end - 1], commanders[end], to)) end++;
     const count = countFittingBatches(textAt, at, end);
-    const values = commanders.slice(at, at + count).map(({ value }) => value);
+    const sent = commanders.slice(at, at + count);
+    for (const commander of sent) {
+      commander.transmission.sentInTick = heartbeatsSent;
+      commander.sentAfterNonce = nonce;
+    }
+    const values = sent.map(({ value }) => value);
     effects.push(
       send(to, { type: 'slot-accept', ballot, first: first.slot, decided: replica.learner.appliedBelow, values }),
     );

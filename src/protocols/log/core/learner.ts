@@ -41,7 +41,9 @@ import { changeMembers, isMembersOperationIn } from './membership/membership.js'
 import { update } from '../../../collections/update.js';
 import { stepDownIfDecisionsPreempt } from './election.js';
 import type { LogMessage } from '../../../paxos/message.js';
-import { logTimerWaits } from './timing.js';
+import { advanceCatchUpTimeout, recordCatchUpReply, recordCatchUpRequest } from './catch-up-timeout.js';
+import { recordAnswer } from './flow.js';
+import { catchUpTickMs, frameLength, logTimerWaits } from './timing.js';
 import { countFittingBatches } from '../../../paxos/encoding/command.js';
 
 /** Records a decision. Returns true if it is new. */
@@ -89,6 +91,7 @@ export function countVotes(
     voters.add(member.seat);
     if (voters.size < configuration.quorums.phase2) continue;
     commanders.delete(slot);
+    recordAnswer(leader.flow, leader.heartbeatsSent, commander.transmission, value.length);
     decides = recordDecision(replica, slot, { ballot, value }, true, effects) || decides;
   }
   return decides;
@@ -256,7 +259,12 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   // for example.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
-  effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
+  requestDecisions(replica, from, effects);
+}
+
+function requestDecisions({ learner, catchUpTimeout, patience }: Replica, asked: NodeId, effects: Effect[]): void {
+  recordCatchUpRequest(catchUpTimeout, learner.appliedBelow, patience.nowMs);
+  effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
 }
 
 /**
@@ -271,16 +279,17 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
   const hasMore =
     maxSlot(learner.peersDecidedBelow, maxSlot(learner.endSlot, replica.acceptor.endSlot)) > learner.appliedBelow;
   const known = knownLeader(replica);
-  learner.isCatchingUp = false;
+  const isDue = advanceCatchUpTimeout(replica.catchUpTimeout, catchUpTickMs(attempt), !isStuck);
+  if (isDue) learner.isCatchingUp = false;
   learner.appliedAtLastTick = learner.appliedBelow;
-  let next = 0;
-  if (isStuck && (hasMore || known === null)) {
+  let next = isStuck && !isDue ? attempt : 0;
+  if (isDue && isStuck && (hasMore || known === null)) {
     const others = replicas.filter((node) => node !== self && node !== known);
     const isFollower = known !== null && known !== self;
     const turn = isFollower ? Math.floor(attempt / 2) : attempt;
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
-      effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
+      requestDecisions(replica, asked, effects);
       // To apply decisions from slot 0 on, this replica also needs the initial members. `join` asks for them.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
@@ -325,13 +334,17 @@ export function handleDecisions(
   const { learner } = replica;
   learner.endSlot = maxSlot(learner.endSlot, endSlot);
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, slotPlus(first, proposals.length));
-  learner.isCatchingUp = false;
   stepDownIfDecisionsPreempt(replica, first, proposals, effects);
   let isNews = false;
   for (const [index, proposal] of proposals.entries()) {
     isNews = recordDecision(replica, slotPlus(first, index), proposal, false, effects) || isNews;
   }
+  const isWasted = !isNews && proposals.reduce((length, { value }) => length + value.length, 0) > frameLength;
+  recordCatchUpReply(replica.catchUpTimeout, first, isWasted, replica.patience.nowMs);
+  // After a wasted reply, the reply to a later request may still be on its way.
+  if (!isWasted || replica.catchUpTimeout.request === null) learner.isCatchingUp = false;
   if (!isNews) return false;
+  replica.catchUpTimeout.newsAtMs = replica.patience.nowMs;
   effects.push(persist({ type: 'log-decided', first, proposals }));
   for (let slot = first; slot < first + proposals.length; slot = slotPlus(slot, 1)) {
     if (slot >= learner.durableBelow) learner.persistedDecisionSlots.add(slot);

@@ -67,7 +67,6 @@ import {
   handlePreVoteTimeout,
   sendHeartbeats,
   handlePrepareTimer,
-  recordLatePromise,
   sendPrepare,
   followAccept,
   followLeader,
@@ -82,12 +81,13 @@ import {
   tryBecomeLeader,
   recordPromisePart,
 } from './election.js';
-import { recordLateVote, watchVotes } from './missing-votes.js';
+import { watchVotes } from './missing-votes.js';
+import { advanceClock, recordBallotInUse, recordLateReply, recordSlowVote } from './patience.js';
 import { dumpReplicaState, pendingWorkOfReplica, recoverReplica } from './recovery.js';
 import { isLogMessage, stateVersionsPerStart, type LogMessage } from '../../../paxos/message.js';
 import { createReplica, hasMembers, ownsBallot, type Replica } from './state.js';
 import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
-import { logTimerWaits } from './timing.js';
+import { catchUpTickMs, logTimerWaits } from './timing.js';
 import { acceptProposal, handlePrepare, sendRejection } from './acceptor.js';
 import { completeChanges, recordFollowerStatus } from './membership/membership-change.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
@@ -222,9 +222,9 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
     }
     case 'heartbeat':
       if (leader === null || !isSameBallot(leader.ballot, timer.ballot)) break;
+      leader.heartbeatsSent++; // Counts only periodic heartbeats, not the extra ones for reads.
       fillHole(replica, effects);
       watchVotes(replica, leader, effects);
-      leader.heartbeatsSent++; // Counts only periodic heartbeats, not the extra ones for reads.
       sendHeartbeats(replica, leader, effects);
       effects.push(setTimer(timer, logTimerWaits.heartbeat, 0));
       break;
@@ -237,6 +237,8 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
       break;
     case 'catch-up':
       replica.redirectedClients.tick++;
+      advanceClock(replica.patience, catchUpTickMs(timer.attempt));
+      if (scout !== null) recordBallotInUse(replica.patience, scout.ballot);
       applyAndPropose(replica, effects);
       handleCatchUpTimer(replica, timer.attempt, effects);
       break;
@@ -385,7 +387,7 @@ function handlePromise(
 ): void {
   const { scout, learner } = replica;
   if (scout === null || compareBallots(scout.ballot, message.ballot) !== 0) {
-    recordLatePromise(replica, message.ballot);
+    recordLateReply(replica.patience, message.ballot);
     return;
   }
   const outcome = recordPromisePart(replica, scout, from, disk, message);
@@ -434,7 +436,7 @@ function handleAccepted(
 ): void {
   const { leader } = replica;
   const isOld = leader === null || !isSameBallot(leader.ballot, message.ballot);
-  if (isOld) recordLateVote(replica, message.ballot);
+  if (isOld) recordLateReply(replica.patience, message.ballot, recordSlowVote);
   if (leader === null || (isOld && !replica.bugs.has('counts-votes-of-other-ballots'))) return;
   if (countVotes(replica, leader, from, disk, message, effects)) applyAndPropose(replica, effects);
 }
@@ -450,8 +452,9 @@ function handleRejected(
     const vote = { type: 'slot-accepted', ballot, first: slot, count: 1 } as const;
     countVotes(replica, replica.leader, from, disk, vote, effects);
   }
-  // One rejection of our current ballot is enough to step down. Rejections of our earlier ballots are ignored.
+  // One rejection of our current ballot is enough to step down.
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) stepDownIfPreempted(replica, promised, slot, effects);
+  else recordLateReply(replica.patience, ballot);
 }
 
 /** Steps down for `ballot`, which this replica has just promised. Returns false if the ballot is ours. */
@@ -517,7 +520,7 @@ function handleReplicaStatus(
     recordHeartbeatReply(replica, leader, from, disk, nonce);
     serveReads(replica, effects);
     if (leader.pendingChange !== null) proposeNext(replica, effects);
-  }
+  } else if (nonce > 0) recordLateReply(replica.patience, ballot);
   requestCatchUpIfBehind(replica, from, effects);
 }
 

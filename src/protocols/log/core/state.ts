@@ -10,11 +10,14 @@ import { configurationAt, memberOf, type Membership } from './membership/members
 import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
 import { update } from '../../../collections/update.js';
 import type { AppName } from '../../../paxos/settings/app.js';
-import type { Command } from '../../../paxos/encoding/command.js';
+import { batchLengthMax, type Command } from '../../../paxos/encoding/command.js';
 import { emptyHistoryHash } from '../../../paxos/encoding/digest.js';
 import { createExecutor, type Executor } from './state-machine.js';
 import type { Pvalue } from '../../../paxos/message.js';
 import { createStoredSnapshots, type SnapshotFetch, type StoredSnapshots } from './snapshots/snapshot-transfer.js';
+import { type CatchUpTimeout, createCatchUpTimeout } from './catch-up-timeout.js';
+import type { Flow, Transmission } from './flow.js';
+import { createPatience, type Patience } from './patience.js';
 import { ignored, type IgnoredReason, ignoredReasons } from '../../../paxos/recorded/ignored-reasons.js';
 
 export type Replica = {
@@ -31,6 +34,8 @@ export type Replica = {
   readonly acceptor: Acceptor;
   readonly learner: Learner;
   readonly leadership: Leadership;
+  readonly patience: Patience;
+  readonly catchUpTimeout: CatchUpTimeout;
   readonly snapshots: SnapshotState;
   readonly redirectedClients: RedirectedClients;
   /** The state of phase 1, such as the promises received. It is kept while this replica campaigns or leads. */
@@ -52,6 +57,8 @@ export function createReplica(self: NodeId, logSettings: LogSettings, bugs: Bugs
     acceptor: createAcceptor(),
     learner: createLearner(logSettings.app, bugs),
     leadership: createLeadership(),
+    patience: createPatience(),
+    catchUpTimeout: createCatchUpTimeout(),
     snapshots: createSnapshotState(),
     redirectedClients: { tick: 0, clients: new Map() },
     scout: null,
@@ -143,6 +150,8 @@ function createLearner(app: AppName, bugs: Bugs): Learner {
 type Leadership = {
   /** The ballot of the leader that this replica follows. Null after an election timeout. */
   leaderBallot: Ballot | null;
+  /** When this replica began to follow `leaderBallot`. Null once a heartbeat of that ballot has arrived. */
+  awaitsHeartbeatSinceMs: number | null;
   /** The number of the latest election timer. Earlier timers are ignored when they fire. */
   electionTimerNumber: number;
   /** Whether the owner of `leaderBallot` has repeated its prepare since the election timer was set. */
@@ -162,16 +171,12 @@ type Leadership = {
    * is unlikely to match.
    */
   preVoteNonce: number;
-  /** Number of times that the election timeout was extended, because pre-vote replies or promises arrived too late. */
+  /** Number of times that the election timeout was extended, because of late pre-vote replies or missing votes. */
   electionBackoff: number;
-  /** The latest campaign that this replica gave up for lack of promises, and its `electionBackoff` at that time. */
-  abandonedCampaign: { readonly ballot: Ballot; readonly electionBackoff: number } | null;
-  /** The latest ballot with which this replica gave way for lack of votes, until a late vote arrives. */
-  ballotWithoutVotes: Ballot | null;
   /** The slot in which this replica last gave way for lack of votes, and how often it has done so there. */
   gaveWay: { readonly slot: Slot; readonly count: number } | null;
-  /** Number of times that the wait for votes was doubled, because votes arrived too late. */
-  voteBackoff: number;
+  /** The congestion window with which this replica begins to lead. */
+  readonly congestionWindowMin: number;
 };
 
 /** The state that a leader keeps when it steps down for lack of replies, so that it can resume without an election. */
@@ -203,6 +208,7 @@ type PreVote = {
 function createLeadership(): Leadership {
   return {
     leaderBallot: null,
+    awaitsHeartbeatSinceMs: null,
     electionTimerNumber: 0,
     hasHeardCandidate: false,
     hasHeardAccept: false,
@@ -211,10 +217,8 @@ function createLeadership(): Leadership {
     suspendedLeader: null,
     preVoteNonce: 0,
     electionBackoff: 0,
-    abandonedCampaign: null,
-    ballotWithoutVotes: null,
     gaveWay: null,
-    voteBackoff: 0,
+    congestionWindowMin: batchLengthMax,
   };
 }
 
@@ -263,6 +267,8 @@ export type Leader = {
   /** Number of times that the resend timer has fired. */
   tick: number;
   isResending: boolean;
+  /** Congestion control for accepts. Its ticks are the periodic heartbeats. */
+  readonly flow: Flow;
   readonly queue: CommandQueue;
   readonly sessions: Map<number, ClientSession>;
   /** Number of the latest round of heartbeats. */
@@ -287,6 +293,9 @@ export type Leader = {
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /** Whether the previous run of `checkQuorum` found too few replies. */
   lackedRepliesAtLastCheck: boolean;
+  /** When `checkQuorum` last found enough replies, and when it last found enough promises. */
+  repliedAtMs: number;
+  promisedAtMs: number;
   /** Whether the waiting clients have yet to be told that this replica leads. */
   hasClientsToTell: boolean;
   /**
@@ -313,6 +322,7 @@ export type Leader = {
 /** How long a slot has waited for its votes; see missing-votes.ts. */
 type VoteWait = {
   readonly slot: Slot;
+  readonly sinceMs: number;
   /** Only replies to heartbeats after this one count. */
   nonce: number;
   /** Number of times that a phase-2 quorum was found to have answered a newer heartbeat. */
@@ -327,6 +337,9 @@ export type Commander = {
   readonly voters: Set<NodeId>;
   /** The value of the leader's `tick` when the accept was first sent. */
   readonly sentInTick: number;
+  readonly transmission: Transmission;
+  /** The last round of heartbeats that was sent before the latest copy of the accept. */
+  sentAfterNonce: number;
 };
 
 export type CommandQueue = {

@@ -2,7 +2,7 @@
  * Timeouts and limits of the replicated log. Times are in milliseconds, before any slow motion is applied. The safety
  * of a log never depends on these times: they only decide when a node sends, retries or gives up.
  */
-import { patientRangeOf, type TimerWait } from '../../../paxos/settings/timing.js';
+import { delayRangeOf, patientRangeOf, type TimerWait } from '../../../paxos/settings/timing.js';
 
 export const logTimerWaits = {
   scoutResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 600 },
@@ -19,6 +19,12 @@ export const logTimerWaits = {
   catchUp: { minMs: 150, maxMs: 250, growthPercent: 150, ceilingMs: 1000 },
 } as const satisfies { readonly [name: string]: TimerWait };
 
+/** Returns how long the catch-up timer has run, on average, when it fires. */
+export function catchUpTickMs(attempt: number): number {
+  const { minMs, maxMs } = delayRangeOf(logTimerWaits.catchUp, attempt);
+  return (minMs + maxMs) / 2;
+}
+
 /** The election timeout reaches its ceiling at this back-off. Only replies that are later still raise it further. */
 export const backoffAtCeiling = 7;
 
@@ -30,19 +36,32 @@ export const prepareSendsMax = 10;
 
 /**
  * Returns how often a candidate sends its prepare before it gives up. A pre-vote has made the round trip within one
- * election timeout, so the campaign lasts longer by twice as much as that timeout has grown.
+ * election timeout, so the campaign lasts longer by twice as much as that timeout has grown. It also lasts for at
+ * least `patienceMs`.
  */
-export function prepareSendsAt(backoff: number): number {
+export function prepareSendsAt(backoff: number, patienceMs: number): number {
   const grownMs = electionTimeoutAt(backoff).maxMs - logTimerWaits.electionTimeout.maxMs;
-  return prepareSendsMax + Math.ceil((2 * grownMs) / logTimerWaits.scoutResend.ceilingMs);
+  return prepareSendsMax + Math.ceil(Math.max(2 * grownMs, patienceMs) / logTimerWaits.scoutResend.ceilingMs);
 }
 
-/**
- * A leader counts the heartbeats that a quorum answers while a slot waits for votes. From the first count on, it
- * resends the accept with every heartbeat. At the second, after about three seconds, it gives way.
- */
-export const heartbeatsBeforeUrging = 20;
+/** A leader gives way if a quorum answers this many heartbeats, about three seconds, while a slot waits for votes. */
 export const heartbeatsBeforeGivingWay = 60;
+
+/** The range in which a leader's retransmission timeout lies, in heartbeats. */
+export const heartbeatsBeforeResendMin = 2;
+export const heartbeatsBeforeResendMax = 40;
+
+/** A leader's accepts may fill a queue for this many heartbeats. The heartbeats themselves wait behind them. */
+export const heartbeatsInQueue = 1.5;
+
+/** A candidate may have died. So however slow the network is, a replica waits no longer for the first heartbeat. */
+export const firstHeartbeatWaitMaxMs = 25_000;
+
+/** After this many pre-votes, a replica campaigns although it is catching up. Perhaps no other replica can win. */
+export const preVotesWhileCatchingUpMax = 10;
+
+/** A text up to this length fits in one Ethernet frame. Sending it in vain costs a link little. */
+export const frameLength = 1_400;
 
 /** After giving way, a replica waits for longer than any normal election timeout, so that another replica wins. */
 export const backoffAfterGivingWay = 2;

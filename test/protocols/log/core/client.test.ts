@@ -178,7 +178,8 @@ test('no request exceeds the limit of commands or of characters', () => {
     sent.map(({ message }) => (message.type === 'client-request' ? message.commands : ''));
   expect(commands(few).map((text) => commandsOf(text)?.length)).toEqual([8, 8, 8, 8, 8, 8, 2]);
   expect(Math.max(...commands(long).map(({ length }) => length))).toBeLessThanOrEqual(batchLengthMax);
-  expect(commands(long)).toHaveLength(10);
+  const counts = commands(long).map((text) => commandsOf(text)?.length ?? 0);
+  expect([Math.max(...counts), counts.reduce((sum, count) => sum + count)]).toEqual([5, 50]);
 });
 
 test.each(appNames)('a load of %s is deterministic, with the requested size and share of reads', (app) => {

@@ -150,8 +150,14 @@ function expectAnswersOf(preset: Preset, log: ReadonlyMap<Slot, string>, asked: 
 }
 
 test('a read in the log may be answered from a later state, but not with a value that was never there', async () => {
-  const preset = stormOver(await presetNamed('multiple-clients-multiple-requests'), 'kv', 23);
-  const { asked, log } = run(preset, 23);
+  const base = await presetNamed('multiple-clients-multiple-requests');
+  const firstWithReadInLog = (seed: number): ReturnType<typeof run> & { preset: typeof base } => {
+    const preset = stormOver(base, 'kv', seed);
+    const ran = run(preset, seed);
+    const hasRead = [...ran.log.values()].some((batch) => batch.includes('get '));
+    return hasRead || seed > 60 ? { ...ran, preset } : firstWithReadInLog(seed + 1);
+  };
+  const { preset, asked, log } = firstWithReadInLog(23);
   expectAnswersOf(preset, log, asked);
   for (const its of asked.values()) if (its.operation.startsWith('get ')) its.result = 'never written';
   expect(() => expectAnswersOf(preset, log, asked)).toThrow();

@@ -2,12 +2,21 @@
  * The connection of a client to the leader: which replica the client sends to, when it resends, and when it tries
  * another replica.
  */
-import { pushAll } from '../../../../collections/long-lists.js';
 import { decreeNumber, type NodeId } from '../../../../paxos/ballot.js';
 import { type Effect, send, setTimer } from '../../../../paxos/effect.js';
-import type { TimerWait } from '../../../../paxos/settings/timing.js';
+import { delayRangeOf, type TimerWait } from '../../../../paxos/settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../../../paxos/encoding/command.js';
+import {
+  congestionWindow,
+  createFlow,
+  extraTimeoutTicks,
+  type Flow,
+  harmlessLengthPerTick,
+  forgetRoundTrip,
+  type Transmission,
+} from '../flow.js';
 import { sessionCheckSequence } from '../session-check.js';
+import { frameLength } from '../timing.js';
 
 /**
  * Time between ticks of the resend timer. The time starts to grow after `roundsBeforeBroadcast` unanswered rounds of
@@ -16,11 +25,20 @@ import { sessionCheckSequence } from '../session-check.js';
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 /** The client resends an operation after this many ticks. After only one, the result could still be on its way. */
 const ticksBeforeResend = 2;
+/** On a slow or narrow network, the client waits longer, up to this many ticks. */
+const ticksBeforeResendMax = 32;
+/** This many rounds of resends may go unanswered by chance, and cause no back-off. */
+const roundsBeforeBackoff = 2;
+/** The back-off ends at this many ticks, or once the client resends no more than `harmlessLengthPerTick`. */
+const backoffTicksMax = 20;
+/** The client's requests may wait in queues, mostly the leader's, for this many ticks. */
+const ticksInQueue = 3;
 /** The client tries the next replica after this many rounds of resends. */
 const roundsBeforeFailover = 2;
 /**
  * After this many rounds of resends without any result, the client resends everything to all replicas. Before that,
- * only the first datagram of a round goes to all, so that a new leader knows who is waiting.
+ * only the first datagram of a round goes to all, so that a new leader knows who is waiting. On a slow path, even
+ * that is too costly for a long request.
  */
 const roundsBeforeBroadcast = 4;
 /**
@@ -28,8 +46,6 @@ const roundsBeforeBroadcast = 4;
  * can answer a command that it has applied. So the read gets through wherever a write does.
  */
 const resendsBeforeReadAsCommand = 4;
-/** Maximum number of datagrams in one round of resends. The limit protects a slow leader from overload. */
-const resentDatagramsPerRound = 8;
 /**
  * Maximum number of redirects that a client follows in one tick. Replicas that redirect to each other could otherwise
  * keep the client busy forever.
@@ -55,8 +71,13 @@ export type Connection = {
   /** Number of times that the resend timer has fired (ticks). */
   tick: number;
   isTimerSet: boolean;
+  readonly flow: Flow;
+  /** How much the client resends after a timeout. */
+  readonly probeLength: number;
   /** Rounds of resends since the last result. */
   unansweredRounds: number;
+  /** The tick of the last result or round of resends. */
+  quietSinceTick: number;
   redirectsInTick: number;
   /** While this is set, the client sends the check in place of its operations (see ../session-check.ts). */
   sessionCheck: SessionCheck | null;
@@ -72,11 +93,36 @@ export function createConnection(replicas: readonly NodeId[], batchMax: number):
     isLeaderKnown: false,
     tick: 0,
     isTimerSet: false,
+    flow: createFlow(ticksInQueue),
+    probeLength: 4 * frameLength,
     unansweredRounds: 0,
+    quietSinceTick: 0,
     redirectsInTick: 0,
     sessionCheck: null,
   };
 }
+
+/** Returns the operations that have not been sent yet and fit in the congestion window. The caller must send them. */
+export function takeSendable({ flow, tick, leader }: Connection, outstanding: OutstandingOperations): Operation[] {
+  const { operationRing, nextSequence } = outstanding;
+  const sendable: Operation[] = [];
+  const window = congestionWindow(flow, tick);
+  for (; outstanding.sentBelow < nextSequence && outstanding.lengthInFlight < window; outstanding.sentBelow++) {
+    const operation = operationRing[outstanding.sentBelow & (operationRing.length - 1)];
+    if (!operation) continue;
+    setReceiver(operation, operation.chosenReplica ?? leader, tick);
+    operation.firstSentInTick = tick;
+    operation.sendNumber = ++outstanding.sendCount;
+    operation.answeredBefore = flow.answeredLength;
+    operation.lengthAhead = outstanding.lengthInFlight;
+    outstanding.lengthInFlight += lengthOf(operation);
+    sendable.push(operation);
+  }
+  return sendable;
+}
+
+/** Returns about how much room an operation takes in a request. */
+export const lengthOf = ({ operation }: Operation): number => operation.length + 24;
 
 /**
  * Sends the operations in the given order, each to the replica that its field `sentTo` names. Consecutive commands to
@@ -158,6 +204,7 @@ export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
   connection.isLeaderKnown = true;
   connection.unansweredRounds = 0;
+  connection.quietSinceTick = connection.tick;
   connection.redirectsInTick = 0;
 }
 
@@ -189,7 +236,8 @@ export function followRedirect(
   if (isElected || connection.leader === from) connection.leader = leader;
   connection.isLeaderKnown = true;
   if (connection.redirectsInTick >= redirectsPerTickMax) return [];
-  const moved = [...unansweredOperations(outstanding)].filter(({ sentTo }) => isElected || sentTo === from);
+  const misdirected = [...unansweredOperations(outstanding)].filter(({ sentTo }) => isElected || sentTo === from);
+  const moved = firstOperations(misdirected, congestionWindow(connection.flow, connection.tick));
   if (moved.length === 0) return [];
   connection.redirectsInTick++;
   for (const operation of moved) setReceiver(operation, leader, connection.tick);
@@ -219,42 +267,119 @@ export function resendUnanswered(
   connection.tick++;
   connection.isTimerSet = false;
   connection.redirectsInTick = 0;
-  if (outstanding.unansweredCount === 0) return [];
   const effects: Effect[] = [];
-  const overdue = overdueOperations(connection, outstanding);
-  if (overdue.length > 0) {
+  if (outstanding.unansweredCount === 0) {
+    forgetRoundTrip(connection.flow);
+    return effects;
+  }
+  const { overdue, hasTimedOut } = overdueOperations(connection, outstanding);
+  if (hasTimedOut) {
     connection.unansweredRounds++;
+    connection.quietSinceTick = connection.tick;
     const { sessionCheck } = connection;
     if (sessionCheck?.read === null && ++sessionCheck.silentRounds >= roundsBeforeSkippingCheck)
       connection.sessionCheck = null;
     if (connection.unansweredRounds % roundsBeforeFailover === 0) tryNextReplica(connection, effects);
-    for (const operation of overdue) {
-      setReceiver(operation, connection.leader, connection.tick);
-      operation.resendCount++;
-    }
-    const again: Effect[] = [];
-    sendOperations(connection, session, outstanding.answeredUpTo, overdue.map(asResent), again);
-    const asksAll = connection.unansweredRounds >= roundsBeforeBroadcast || !connection.isLeaderKnown;
-    pushAll(
-      effects,
-      again.map((effect, index) => (asksAll || index === 0 ? sendToAll(connection, effect) : effect)),
-    );
   }
+  const asksAll = connection.unansweredRounds >= roundsBeforeBroadcast || !connection.isLeaderKnown;
+  const isFirstForAll =
+    hasTimedOut && (extraTimeoutTicks(connection.flow) === 0 || outstanding.lengthInFlight <= frameLength);
+  for (const [index, effect] of resend(connection, session, outstanding, overdue).entries())
+    effects.push(asksAll || (isFirstForAll && index === 0) ? sendToAll(connection, effect) : effect);
   startRetryTimer(connection, effects);
   return effects;
 }
 
-/** Returns the overdue operations, oldest first, as many as one round of resends may contain. */
-function overdueOperations(connection: Connection, outstanding: OutstandingOperations): Operation[] {
-  const overdue: Operation[] = [];
-  let length = 0;
-  for (const operation of unansweredOperations(outstanding)) {
-    if (operation.sentInTick > connection.tick - ticksBeforeResend) continue;
-    length += operation.isRead ? batchLengthMax / 8 : operation.operation.length + 24;
-    if (overdue.length > 0 && length > batchLengthMax * resentDatagramsPerRound) break;
-    overdue.push(operation);
+/** Resends the operations that the answer to a probe has overtaken. */
+export function resendOvertaken(connection: Connection, session: number, outstanding: OutstandingOperations): Effect[] {
+  const { overdue } = overdueOperations(connection, outstanding);
+  return resend(
+    connection,
+    session,
+    outstanding,
+    overdue.filter((each) => isOvertaken(outstanding, each)),
+  );
+}
+
+function resend(
+  connection: Connection,
+  session: number,
+  outstanding: OutstandingOperations,
+  operations: readonly Operation[],
+): Effect[] {
+  const effects: Effect[] = [];
+  for (const operation of operations) {
+    setReceiver(operation, connection.leader, connection.tick);
+    operation.resendCount++;
+    if (!isOvertaken(outstanding, operation)) continue;
+    operation.sendNumber = ++outstanding.sendCount;
+    operation.firstSentInTick = connection.tick;
+    operation.isReplacement = true;
   }
-  return overdue;
+  if (operations.length > 0)
+    sendOperations(connection, session, outstanding.answeredUpTo, operations.map(asResent), effects);
+  return effects;
+}
+
+/**
+ * Returns the retransmission timeout. If nothing is answered, there is nothing to measure, so the timeout backs off
+ * exponentially. `length` is what a timeout resends: a short request burdens no link, and needs no back-off.
+ */
+function timeoutTicksOf({ flow, unansweredRounds }: Connection, length: number): number {
+  const backedOff = ticksBeforeResend * 2 ** Math.max(0, unansweredRounds - roundsBeforeBackoff);
+  // Even a fast round trip can straddle a tick. So only a long request, whose resend is costly, gets a further margin.
+  const measured = extraTimeoutTicks(flow) + (length > frameLength ? ticksBeforeResend : 0);
+  const ticks = Math.max(
+    Math.min(measured, ticksBeforeResendMax),
+    Math.min(backedOff, length / harmlessLengthPerTick, backoffTicksMax),
+  );
+  // The ticks themselves grow longer after many rounds.
+  const stretch = delayRangeOf(resendTimerWait, unansweredRounds - roundsBeforeBroadcast).minMs / resendTimerWait.minMs;
+  return Math.max(ticksBeforeResend, ticks / stretch);
+}
+
+/** Whether an operation that was sent later has been answered. */
+const isOvertaken = ({ answeredSendNumber }: OutstandingOperations, { sendNumber }: Operation): boolean =>
+  sendNumber < answeredSendNumber;
+
+/**
+ * Returns the operations to resend, oldest first. Silence may only mean that the operations wait in a queue. So, as in
+ * TCP's RACK-TLP, an operation counts as lost once it is overtaken. A timeout resends only the operations that were
+ * sent last (the tail loss probe), whose answer then overtakes all others.
+ */
+function overdueOperations(
+  connection: Connection,
+  outstanding: OutstandingOperations,
+): { readonly overdue: readonly Operation[]; readonly hasTimedOut: boolean } {
+  const { flow, tick, sessionCheck, probeLength } = connection;
+  const sent = [...unansweredOperations(outstanding)];
+  const latestFirst = sent.toSorted((a, b) => b.sendNumber - a.sendNumber);
+  // A session check goes in place of the first operation.
+  const tail = firstOperations(sessionCheck === null ? latestFirst : sent, probeLength);
+  const timeoutTicks = timeoutTicksOf(
+    connection,
+    tail.reduce((sum, each) => sum + lengthOf(each), 0),
+  );
+  const isOverdue = ({ sentInTick }: Operation): boolean => tick - sentInTick >= timeoutTicks;
+  // While nothing is answered, a stream of new operations must not put off the probe.
+  const isQuiet = sessionCheck === null && tick - connection.quietSinceTick >= timeoutTicks;
+  const probe = new Set(isQuiet ? firstOperations(latestFirst.filter(isOverdue), probeLength) : tail.filter(isOverdue));
+  const isLost = (operation: Operation): boolean => isOvertaken(outstanding, operation) && isOverdue(operation);
+  const overdue = firstOperations(
+    sent.filter((each) => probe.has(each) || isLost(each)),
+    congestionWindow(flow, tick),
+  );
+  return { overdue, hasTimedOut: probe.size > 0 };
+}
+
+/** Returns operations from the start of the list, until they have reached this length. */
+function firstOperations(operations: readonly Operation[], length: number): Operation[] {
+  let room = length;
+  return operations.filter((operation) => {
+    const fits = room > 0;
+    room -= lengthOf(operation);
+    return fits;
+  });
 }
 
 /** Returns the operation in the form in which it is resent this time. */
@@ -287,14 +412,17 @@ function setReceiver(operation: Operation, to: NodeId, tickNow: number): void {
 /** Who asked for an operation. A number is the index of a lane, which is a scripted list of operations. */
 export type Requester = number | 'load' | 'user';
 
-export type Operation = {
+export type Operation = Transmission & {
   readonly sequence: number;
   operation: string;
   readonly isRead: boolean;
   readonly requester: Requester;
+  /** The replica that the user wants to be asked first, if any. */
+  readonly chosenReplica: NodeId | null;
   /** The replica to which the operation was last sent. */
   sentTo: NodeId;
-  sentInTick: number;
+  /** The operation's place in the order of sending. A probe keeps its place, since either copy may be answered. */
+  sendNumber: number;
   /** How often the resend timer has sent the operation again. */
   resendCount: number;
 };
@@ -306,6 +434,13 @@ export type OutstandingOperations = {
   answeredUpTo: number;
   nextSequence: number;
   unansweredCount: number;
+  /** Operations from this sequence number on wait for room in the congestion window. */
+  sentBelow: number;
+  /** The total length of the operations that are sent and unanswered. */
+  lengthInFlight: number;
+  /** The highest `sendNumber` of any operation, and of any answered operation. */
+  sendCount: number;
+  answeredSendNumber: number;
 };
 
 const initialRingCapacity = 64;
@@ -328,6 +463,10 @@ export function createOutstandingOperations(): OutstandingOperations {
     answeredUpTo: 0,
     nextSequence: 1,
     unansweredCount: 0,
+    sentBelow: 1,
+    lengthInFlight: 0,
+    sendCount: 0,
+    answeredSendNumber: 0,
   };
 }
 
@@ -336,17 +475,23 @@ export const mayAddOperation = ({ answeredUpTo, nextSequence }: OutstandingOpera
 
 export function addOperation(
   outstanding: OutstandingOperations,
-  operation: Pick<Operation, 'operation' | 'isRead' | 'requester' | 'sentTo' | 'sentInTick'>,
+  operation: Pick<Operation, 'operation' | 'isRead' | 'requester' | 'chosenReplica' | 'sentTo'>,
 ): Operation {
   if (outstanding.nextSequence - outstanding.answeredUpTo > outstanding.operationRing.length) growRing(outstanding);
-  const { operation: text, isRead, requester, sentTo, sentInTick } = operation;
+  const { operation: text, isRead, requester, chosenReplica, sentTo } = operation;
   const added = {
     sequence: outstanding.nextSequence++,
     operation: text,
     isRead,
     requester,
+    chosenReplica,
     sentTo,
-    sentInTick,
+    firstSentInTick: 0,
+    sentInTick: 0,
+    lengthAhead: 0,
+    answeredBefore: 0,
+    isReplacement: false,
+    sendNumber: 0,
     resendCount: 0,
   };
   outstanding.operationRing[added.sequence & (outstanding.operationRing.length - 1)] = added;
@@ -361,13 +506,15 @@ function growRing(outstanding: OutstandingOperations): void {
   outstanding.operationRing = larger;
 }
 
-/** Removes an operation and returns it. Returns null if it was already answered. */
+/** Removes an operation and returns it. Returns null if it was already answered, or never sent. */
 export function completeOperation(outstanding: OutstandingOperations, sequence: number): Operation | null {
   const { operationRing } = outstanding;
   const operation = operationRing[sequence & (operationRing.length - 1)] ?? null;
-  if (operation === null || operation.sequence !== sequence) return null;
+  if (operation === null || operation.sequence !== sequence || sequence >= outstanding.sentBelow) return null;
   operationRing[sequence & (operationRing.length - 1)] = null;
   outstanding.unansweredCount--;
+  outstanding.answeredSendNumber = Math.max(outstanding.answeredSendNumber, operation.sendNumber);
+  outstanding.lengthInFlight -= lengthOf(operation);
   while (
     outstanding.answeredUpTo + 1 < outstanding.nextSequence &&
     !operationRing[(outstanding.answeredUpTo + 1) & (operationRing.length - 1)]
@@ -377,13 +524,12 @@ export function completeOperation(outstanding: OutstandingOperations, sequence: 
   return operation;
 }
 
-/** Yields the unanswered operations in order of sequence number. */
-function* unansweredOperations({
-  operationRing,
-  answeredUpTo,
-  nextSequence,
-}: OutstandingOperations): Generator<Operation> {
-  for (let sequence = answeredUpTo + 1; sequence < nextSequence; sequence++) {
+/** Yields the unanswered operations below the sequence number `end`, in order. By default, those that were sent. */
+export function* unansweredOperations(
+  { operationRing, answeredUpTo, sentBelow }: OutstandingOperations,
+  end: number = sentBelow,
+): Generator<Operation> {
+  for (let sequence = answeredUpTo + 1; sequence < end; sequence++) {
     const operation = operationRing[sequence & (operationRing.length - 1)];
     if (operation) yield operation;
   }

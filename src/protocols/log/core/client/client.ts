@@ -16,14 +16,17 @@ import {
   createConnection,
   createOutstandingOperations,
   followRedirect,
+  lengthOf,
   mayAddOperation,
-  type Operation,
   type OutstandingOperations,
   recordCheckReply,
   recordReply,
   type Requester,
+  resendOvertaken,
   resendUnanswered,
   sendOperations,
+  takeSendable,
+  unansweredOperations,
 } from './client-connection.js';
 import {
   operationLengthMax,
@@ -35,6 +38,7 @@ import {
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../membership/membership.js';
 import type { Workload } from '../../../../paxos/settings/workload.js';
 import { nextSessionId, sessionCheckReads, sessionCheckResult, sessionCheckSequence } from '../session-check.js';
+import { recordAnswer } from '../flow.js';
 import { generateOperation } from './load-generator.js';
 import { trueSentences } from '../../../../paxos/machine-options.js';
 import { ignored, type IgnoredReason } from '../../../../paxos/recorded/ignored-reasons.js';
@@ -208,16 +212,15 @@ function addUserRequest(client: LogClient, text: string, replica: NodeId | null)
 
 /**
  * Starts as many operations as the limits allow: first `pendingRequests` in order, then operations from the load
- * generator. Appends to `effects` and returns that array.
+ * generator. Sends those that fit in the congestion window. Appends to `effects` and returns that array.
  */
 function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
-  const begun: Operation[] = [];
   const { outstanding, connection, session, pendingRequests } = client;
   while (pendingRequests.length > 0 && mayAddOperation(outstanding)) {
     const next = takeNextRequest(client);
     if (next === null) break;
     const isRead = client.app.isRead(next.operation);
-    begun.push(startOperation(client, next.operation, isRead, next.requester, next.replica, effects));
+    startOperation(client, next.operation, isRead, next.requester, next.replica, effects);
   }
   const { workload } = client;
   if (workload?.type === 'load') {
@@ -231,10 +234,11 @@ function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
       const { operation, isRead } = generateOperation(shape, session, outstanding.nextSequence);
       client.startedLoadOperations++;
       client.unansweredLoadOperations++;
-      begun.push(startOperation(client, operation, isRead, 'load', null, effects));
+      startOperation(client, operation, isRead, 'load', null, effects);
     }
   }
-  if (begun.length > 0) sendOperations(connection, session, outstanding.answeredUpTo, begun, effects);
+  const sendable = takeSendable(connection, outstanding);
+  if (sendable.length > 0) sendOperations(connection, session, outstanding.answeredUpTo, sendable, effects);
   return effects;
 }
 
@@ -262,12 +266,11 @@ function startOperation(
   requester: Requester,
   replica: NodeId | null,
   effects: Effect[],
-): Operation {
+): void {
   const { options, outstanding, connection, session } = client;
-  const sentTo = replica !== null && options.replicas.includes(replica) ? replica : connection.leader;
-  const begun = addOperation(outstanding, { operation, isRead, requester, sentTo, sentInTick: connection.tick });
+  const chosenReplica = replica !== null && options.replicas.includes(replica) ? replica : null;
+  const begun = addOperation(outstanding, { operation, isRead, requester, chosenReplica, sentTo: connection.leader });
   effects.push({ type: 'invoke', session, sequence: begun.sequence, operation });
-  return begun;
 }
 
 function handleMessage(client: LogClient, from: NodeId, message: Message): Effect[] {
@@ -287,6 +290,7 @@ function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] 
   if (!isAnswersText(text)) return [ignored(from, { kind: 'invalid-batch', type: 'client-reply', items: 'answers' })];
   const effects: Effect[] = [];
   const { session } = client;
+  const hasProbed = client.connection.unansweredRounds > 0;
   const place = createAnswerPosition();
   while (place.end < text.length && moveToNextAnswer(place, text)) {
     const { sequence } = place;
@@ -296,11 +300,14 @@ function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] 
     const operation = completeOperation(client.outstanding, sequence);
     if (operation === null) continue; // This operation is already answered.
     recordReply(client.connection, from);
+    recordAnswer(client.connection.flow, client.connection.tick, operation, lengthOf(operation));
     effects.push({ type: 'respond', session, sequence, result: resultAt(place, text) });
     if (operation.requester === 'load') client.unansweredLoadOperations--;
     else if (operation.requester !== 'user') pushAll(effects, scheduleLane(client, operation.requester, 0));
   }
-  return effects.length > 0 ? startOperations(client, effects) : effects;
+  if (effects.length === 0) return effects;
+  if (hasProbed) pushAll(effects, resendOvertaken(client.connection, session, client.outstanding));
+  return startOperations(client, effects);
 }
 
 /**
@@ -314,7 +321,7 @@ function handleCheckReply(client: LogClient, from: NodeId, result: string): Effe
   const effects: Effect[] = [];
   if (result === sessionCheckResult(client.session, true)) {
     client.session = nextSessionId(client.session, client.disk);
-    for (const { sequence, operation } of waiting)
+    for (const { sequence, operation } of unansweredOperations(outstanding, outstanding.nextSequence))
       effects.push({ type: 'invoke', session: client.session, sequence, operation });
   } else connection.sessionCheck = null;
   sendOperations(connection, client.session, outstanding.answeredUpTo, waiting, effects);

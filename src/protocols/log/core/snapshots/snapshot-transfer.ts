@@ -3,6 +3,7 @@
  * the result of applying all slots below s: the app's state, the client sessions, the membership (including changes
  * that are not active yet) and a hash of all applied values. All replicas produce the same string for the same slot.
  */
+import { maxOf } from '../../../../collections/long-lists.js';
 import type { NodeId, Slot } from '../../../../paxos/ballot.js';
 import type { LogMessage } from '../../../../paxos/message.js';
 import { logTimerWaits } from '../timing.js';
@@ -182,6 +183,9 @@ export function recordSnapshotPart(
 /**
  * Requests the missing parts of a snapshot again. Gives up after `unansweredRequestsMax` attempts in a row bring no new
  * part. `timer.part` is the number of parts that we had when we set the timer.
+ *
+ * Parts are large, and may only be waiting in a queue. So we ask as TCP resends with selective acknowledgements: for
+ * the parts that a later part has overtaken, and for just one more if nothing has arrived for a whole timeout.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,
@@ -193,7 +197,9 @@ export function resendSnapshotRequest(
   const attempt = fetch.receivedParts.size > timer.part ? 0 : timer.attempt + 1;
   if (attempt >= unansweredRequestsMax) return unchangedFetchResult(null);
   const missing: number[] = [];
-  for (let part = 0; part < fetch.partCount && missing.length < partsInFlightMax; part++) {
+  const highestPart = maxOf([...fetch.receivedParts.keys()]);
+  const end = attempt === 0 ? highestPart : Math.min(highestPart + 2, fetch.partCount);
+  for (let part = 0; part < end && missing.length < partsInFlightMax; part++) {
     if (!fetch.receivedParts.has(part)) missing.push(part);
   }
   fetch.requestedPartsBelow = Math.max(fetch.requestedPartsBelow, (missing.at(-1) ?? 0) + 1);
@@ -242,7 +248,7 @@ function finishFetch({ from, slot, digest, partCount, receivedParts }: SnapshotF
   return { fetch: null, effects: [ignored(from, { kind: 'snapshot-digest-differs', slot })], text: null };
 }
 
-const requestPart = ({ from, slot, digest }: SnapshotFetch, part: number): Effect =>
+export const requestPart = ({ from, slot, digest }: SnapshotFetch, part: number): Effect =>
   send([from], { type: 'snapshot-request', slot, part, digest });
 
 const resendTimer = ({ slot, receivedParts }: SnapshotFetch, attempt: number): Effect =>

@@ -1,12 +1,13 @@
 /**
- * The nodes of a log with the elections and resends of release 31cd1346f. A scenario of that release has the same
- * format as a later one. So only a replay with these nodes can tell a file that is out of date from one that is wrong.
+ * The nodes of a log with the elections and resends of release 31cd1346f. They differ from those of the next
+ * release (fixed-timing.ts) as described below.
  */
 import type { Effect, Input } from '../../../../paxos/effect.js';
 import type { CreateMachine } from '../../../../paxos/machine-options.js';
 import { update } from '../../../../collections/update.js';
-import { type LogClient, stepLogClient } from '../../core/client/client.js';
-import { createReplicaMachine, type LogNode, logNodeFunctions } from '../../core/replica.js';
+import type { LogClient } from '../../core/client/client.js';
+import { createReplicaMachine, type LogNode } from '../../core/replica.js';
+import { stepFixedClient, stepFixedReplica } from './fixed-timing.js';
 
 export const createEarlierMachine: CreateMachine = (options) =>
   createReplicaMachine(options, undefined, { stepReplica, stepClient });
@@ -18,7 +19,7 @@ export const createEarlierMachine: CreateMachine = (options) =>
 function stepReplica(node: LogNode, input: Input): Effect[] {
   const { leadership, self } = node.replica;
   const { hasHeardAccept } = leadership;
-  const effects = logNodeFunctions.step(node, input);
+  const effects = stepFixedReplica(node, input);
   if (input.type === 'timer' && input.timer.type === 'catch-up')
     update(leadership, { hasHeardAccept, isTickShort: true });
   if (node.replica.leader === null) return effects;
@@ -31,7 +32,7 @@ function stepReplica(node: LogNode, input: Input): Effect[] {
 /** A read is never resent as a command, and the first three rounds of resends go only to a known leader. */
 function stepClient(client: LogClient, input: Input): Effect[] {
   const { connection, outstanding } = client;
-  const effects = stepLogClient(client, input);
+  const effects = stepFixedClient(client, input);
   if (input.type !== 'timer' || input.timer.type !== 'operation-retry') return effects;
   for (const operation of outstanding.operationRing) if (operation !== null) operation.resendCount = 0;
   if (connection.unansweredRounds >= 4 || !connection.isLeaderKnown) return effects;

@@ -20,6 +20,7 @@ import { parseLogLayout } from './cluster.js';
 import { appliedSlotLines, collideCommand } from './commands.js';
 import { createEarlierMachine } from './earlier-timing.js';
 import { logElectionSteps } from './election.js';
+import { createFixedTimingMachine } from './fixed-timing.js';
 
 export const logScenarios: ProtocolScenarios = {
   notation: logNotation,
@@ -43,7 +44,7 @@ export const logScenarios: ProtocolScenarios = {
     expected: (name) => expectedSyntax(logMessageSyntaxes, name),
     namesDisks: true,
   },
-  createEarlierMachine,
+  earlierMachines: [createFixedTimingMachine, createEarlierMachine],
 };
 
 /** Bootstraps the cluster of a replicated log, unless the scenario starts one of the initial members later. */

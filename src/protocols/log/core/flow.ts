@@ -1,0 +1,126 @@
+/**
+ * Congestion control for a client's requests and a leader's accepts. From the answers, a sender measures two things:
+ * - The round trip, which sets the retransmission timeout.
+ * - The delivery rate, which sets the congestion window: how much may be unanswered at once.
+ *
+ * As in BBR, loss is not a signal. The round trip is a minimum and the rate a maximum over recent answers, so messages
+ * that were lost at random affect neither. A node has no clock, and counts the ticks of a periodic timer instead. Sizes
+ * are lengths of text.
+ */
+import { batchLengthMax } from '../../../paxos/encoding/command.js';
+
+export type Flow = {
+  /** The latest periods that had answers, oldest first. */
+  periods: Period[];
+  /** The total length of all answered messages. */
+  answeredLength: number;
+  /** The current round trip. It is 0 on a network that is faster than a tick. */
+  roundTripTicks: number;
+  /** The round trip without a queue of our own making, and when it was last seen. */
+  baseTicks: number;
+  baseSeenInTick: number;
+  /** How long messages may wait in queues. The window is what the path delivers in this time plus a round trip. */
+  readonly queueTicks: number;
+  /** The window never shrinks below this length. */
+  readonly windowMin: number;
+};
+
+/** The answers during one base round trip, or one tick if that is longer. */
+type Period = {
+  readonly startTick: number;
+  /** The largest window that an answer has justified. */
+  window: number;
+  /** The shortest time from a first send to its answer. The round trip was no longer than this. */
+  fastestTicks: number;
+};
+
+/** What a sender notes about a message until it is answered. */
+export type Transmission = {
+  firstSentInTick: number;
+  sentInTick: number;
+  /** How much was unanswered, and how much had been answered, when the message was first sent. */
+  lengthAhead: number;
+  answeredBefore: number;
+  /** Whether earlier copies were given up as lost. Their answer may still come, so this says nothing about the base. */
+  isReplacement: boolean;
+};
+
+/** We assume that any link carries this much: a few kilobytes a second. */
+export const harmlessLengthPerTick = 500;
+const periodsMax = 16;
+/** The window exceeds the bandwidth-delay product by this factor, so that a higher rate would be noticed. */
+const windowGain = 1.25;
+/** The window grows by at most this factor in a round trip, as in TCP's slow start. */
+const growthMax = 2;
+/** After this many periods without seeing the base round trip, the sender measures it again (BBR: ProbeRTT). */
+const periodsBeforeProbe = 64;
+
+export const createFlow = (queueTicks: number, windowMin: number = batchLengthMax): Flow => ({
+  periods: [],
+  answeredLength: 0,
+  roundTripTicks: 0,
+  baseTicks: 0,
+  baseSeenInTick: 0,
+  queueTicks,
+  windowMin,
+});
+
+const periodTicksOf = (flow: Flow): number => Math.max(1, flow.baseTicks);
+
+const isProbing = (flow: Flow, tick: number): boolean =>
+  tick - flow.baseSeenInTick > periodsBeforeProbe * periodTicksOf(flow);
+
+const isRecent = (flow: Flow, { startTick }: Period, tick: number): boolean =>
+  tick - startTick < periodsMax * periodTicksOf(flow);
+
+export function recordAnswer(flow: Flow, tick: number, sent: Transmission, length: number): void {
+  const sinceFirst = tick - sent.firstSentInTick;
+  const sinceLast = tick - sent.sentInTick;
+  const hadNoQueue = sent.lengthAhead < (isProbing(flow, tick) ? flow.windowMin : 1);
+  if (!sent.isReplacement && (sinceFirst <= flow.baseTicks || hadNoQueue)) {
+    flow.baseTicks = sinceFirst;
+    flow.baseSeenInTick = tick;
+  }
+  let period = flow.periods.at(-1);
+  if (period === undefined || tick >= period.startTick + periodTicksOf(flow)) {
+    period = { startTick: tick, window: 0, fastestTicks: sinceFirst };
+    flow.periods = [...flow.periods.filter((each) => isRecent(flow, each, tick)), period];
+  }
+  flow.answeredLength += length;
+  // The path has carried this message and those ahead of it in less than `sinceFirst + 1` ticks. Some of them may be
+  // lost or late by chance. If most are missing, a queue has overflowed, and they do not count.
+  const carried = Math.min(sent.lengthAhead + length, 2 * (flow.answeredLength - sent.answeredBefore));
+  const growth = Math.min(growthMax, (windowGain * flow.baseTicks + flow.queueTicks) / (sinceFirst + 1));
+  period.window = Math.max(period.window, growth * carried);
+  period.fastestTicks = Math.min(period.fastestTicks, sinceFirst);
+  if (flow.roundTripTicks > 0 || sinceLast > 0) updateRoundTrip(flow, tick, sinceFirst, sinceLast);
+}
+
+/**
+ * An answer does not say which copy of a message it answers (Karn's ambiguity). If it follows the last copy at once,
+ * the earlier copies were probably lost, and the estimate shrinks. Otherwise it grows by that wait. It never exceeds
+ * the fastest recent answer.
+ */
+function updateRoundTrip(flow: Flow, tick: number, sinceFirst: number, sinceLast: number): void {
+  let ticks =
+    sinceLast === 0 ? Math.floor(flow.roundTripTicks / 2) : Math.min(flow.roundTripTicks + sinceLast, sinceFirst);
+  for (const { startTick, fastestTicks } of flow.periods)
+    if (tick - startTick < periodsMax) ticks = Math.min(ticks, fastestTicks);
+  flow.roundTripTicks = ticks;
+}
+
+/** Returns how many ticks longer than on a fast network to wait for an answer. */
+export const extraTimeoutTicks = ({ roundTripTicks }: Flow): number => 2 * roundTripTicks;
+
+/** Returns the congestion window. A sender may send another message while less than this length is unanswered. */
+export function congestionWindow(flow: Flow, tick: number): number {
+  if (isProbing(flow, tick)) return flow.windowMin;
+  let window = flow.windowMin + harmlessLengthPerTick * flow.baseTicks;
+  for (const period of flow.periods) if (isRecent(flow, period, tick)) window = Math.max(window, period.window);
+  return window;
+}
+
+/** Called when the sender is idle. The path may change before the next message. */
+export function forgetRoundTrip(flow: Flow): void {
+  flow.roundTripTicks = 0;
+}

@@ -1,0 +1,75 @@
+/**
+ * Tells slow replies from lost ones. A reply to a ballot that this replica has stopped using proves that it gave up too
+ * soon, and shows by how much. For a while, every wait that could end a ballot then lasts twice that long. This is the
+ * adaptive timeout of an eventually perfect failure detector (Chandra and Toueg). If replies are simply lost, the
+ * timeouts stay as they are.
+ */
+import { type Ballot, isSameBallot } from '../../../paxos/ballot.js';
+
+export type Patience = {
+  /** A coarse clock: the sum of the mean delays of the catch-up timer, which always runs. */
+  nowMs: number;
+  /** This replica's latest ballots, oldest first, and when it last used each. */
+  readonly ballots: { readonly ballot: Ballot; usedAtMs: number }[];
+  /** The slow round trips that lengthen the wait for votes, and those that lengthen all other waits. */
+  votes: RoundTrips;
+  replies: RoundTrips;
+};
+
+/** Each round trip is older and longer than the next. */
+type RoundTrips = readonly { readonly atMs: number; readonly durationMs: number }[];
+
+/** A slow round trip is forgotten after this time, and the timeouts shrink again. */
+const memoryMs = 40_000;
+const ballotsMax = 256;
+/** A slow vote may show a full queue, which delays all messages. If it is slower than this, it shows no more. */
+const queueMaxMs = 1_500;
+
+export const createPatience = (): Patience => ({ nowMs: 0, ballots: [], votes: [], replies: [] });
+
+/** Returns the shortest time to wait for a reply. It is 0 unless replies have lately been slow. */
+export const patienceMs = (roundTrips: RoundTrips): number => 2 * (roundTrips[0]?.durationMs ?? 0);
+
+export const isPatienceOver = (
+  patience: Patience,
+  sinceMs: number,
+  roundTrips: RoundTrips = patience.replies,
+): boolean => patience.nowMs - sinceMs >= patienceMs(roundTrips);
+
+export function advanceClock(patience: Patience, elapsedMs: number): void {
+  patience.nowMs += elapsedMs;
+  for (const kind of ['votes', 'replies'] as const)
+    patience[kind] = patience[kind].filter(({ atMs }) => patience.nowMs - atMs < memoryMs);
+}
+
+export function recordBallotInUse({ ballots, nowMs }: Patience, ballot: Ballot): void {
+  const latest = ballots.at(-1);
+  if (latest !== undefined && isSameBallot(latest.ballot, ballot)) latest.usedAtMs = nowMs;
+  else if (ballots.push({ ballot, usedAtMs: nowMs }) > ballotsMax) ballots.shift();
+}
+
+/** Handles a promise, a vote, a rejection or a heartbeat reply for a ballot that this replica no longer uses. */
+export function recordLateReply(
+  patience: Patience,
+  ballot: Ballot,
+  record: typeof recordSlowReply = recordSlowReply,
+): void {
+  const used = patience.ballots.findLast((each) => isSameBallot(each.ballot, ballot));
+  if (used !== undefined) record(patience, used.usedAtMs);
+}
+
+/** Records that a reply has arrived for which this replica has waited since `sinceMs`. */
+export function recordSlowReply(patience: Patience, sinceMs: number): void {
+  patience.votes = withRoundTrip(patience.votes, patience.nowMs, sinceMs);
+  patience.replies = withRoundTrip(patience.replies, patience.nowMs, sinceMs);
+}
+
+export function recordSlowVote(patience: Patience, sinceMs: number): void {
+  patience.votes = withRoundTrip(patience.votes, patience.nowMs, sinceMs);
+  patience.replies = withRoundTrip(patience.replies, patience.nowMs, Math.max(sinceMs, patience.nowMs - queueMaxMs));
+}
+
+function withRoundTrip(roundTrips: RoundTrips, atMs: number, sinceMs: number): RoundTrips {
+  const durationMs = atMs - sinceMs;
+  return [...roundTrips.filter((each) => each.durationMs > durationMs), { atMs, durationMs }];
+}

@@ -1,0 +1,146 @@
+/** Delay alone never stops a log: every request is answered, leadership settles, and timeouts shrink again. */
+import { expect, test } from 'vitest';
+import { hashNumbers, seededRandom } from '../../../../src/faults/random.js';
+import { type FaultRule, noFault } from '../../../../src/faults/settings.js';
+import { nodeId } from '../../../../src/paxos/ballot.js';
+import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
+import type { LogMessage } from '../../../../src/paxos/message.js';
+import { createFixedTimingMachine } from '../../../../src/protocols/log/lab/scenario/fixed-timing.js';
+import { createMachine } from '../../../../src/protocols/machines.js';
+import { watchCluster } from './watched-cluster.js';
+
+type Path = Partial<FaultRule>;
+type Case = { path: Path; delayMs: number; isAfterElection: boolean; replicas: number; seed: number };
+
+const types: LogMessage['type'][] = [
+  'slot-prepare',
+  'slot-promise',
+  'slot-accept',
+  'slot-accepted',
+  'slot-rejected',
+  'heartbeat',
+  'replica-status',
+  'pre-vote',
+  'pre-vote-reply',
+  'catch-up',
+  'decisions',
+  'snapshot-request',
+  'snapshot',
+  'join',
+  'join-reply',
+  'bootstrap-probe',
+  'bootstrap-empty',
+  'client-request',
+  'read',
+  'client-reply',
+  'redirect',
+];
+const [first, second, client] = [nodeId(1), nodeId(2), nodeId(10)];
+const paths: Path[] = [
+  ...types.map((type) => ({ types: [type] })),
+  ...[second, client].flatMap((other) => [
+    { from: first, to: other },
+    { from: other, to: first },
+  ]),
+];
+const delay = (path: Path, ms: number): FaultRule[] => [{ ...noFault, ...path, delayMinMs: ms, delayMaxMs: ms }];
+
+function faultOf(machines: CreateMachine, { path, delayMs, isAfterElection, replicas, seed }: Case): string | null {
+  const rules = delay(path, delayMs);
+  const { world, seen, run, ask } = watchCluster(machines, { seed, replicas, rules: isAfterElection ? [] : rules });
+  run(1000);
+  world.setRules(rules);
+  if (!Number.isFinite(ask('put a 1', 6 * delayMs + (isAfterElection ? 5000 : 15_000))))
+    return 'no first answer in time';
+  const servesFor = (ms: number): boolean => {
+    for (const endMs = world.nowMs() + ms; world.nowMs() < endMs; run(2000))
+      if (!Number.isFinite(ask('get a') + ask('put a 2'))) return false;
+    return true;
+  };
+  if (!servesFor(4 * delayMs + 10_000)) return 'a request is not answered';
+  const changes = seen.campaigns + seen.leaders.length;
+  if (!servesFor(45_000)) return 'a request is not answered';
+  return seen.campaigns + seen.leaders.length === changes ? null : 'leadership does not settle';
+}
+
+test.each(paths)('a log serves with a delay of %j', { tags: 'slow' }, (path) => {
+  const random = seededRandom(hashNumbers(paths.indexOf(path), 0xde1a));
+  for (let seed = 1; seed <= (process.env.PAXOS_TUI_LONG === undefined ? 2 : 40); seed++) {
+    const [delayMs, replicas] = [random.between(1000, 15_000), 3 + 2 * random.between(0, 1)];
+    const given = { path, delayMs, isAfterElection: seed % 2 === 0, replicas, seed };
+    expect(faultOf(createMachine, given), JSON.stringify(given)).toBeNull();
+  }
+});
+
+test.each([
+  ['slot-accept', 5000, true],
+  ['slot-prepare', 10_000, false],
+] as const)('a slow %s stops only replicas that measure no round trips', (type, delayMs, isAfterElection) => {
+  const given = { path: { types: [type] }, delayMs, isAfterElection, replicas: 3, seed: 1 };
+  expect(faultOf(createFixedTimingMachine, given)).toBe('no first answer in time');
+  expect(faultOf(createMachine, given)).toBeNull();
+});
+
+/** Returns a cluster that has got used to slow votes, and has then been healthy and idle for a minute. */
+function healed(machines: CreateMachine) {
+  const cluster = watchCluster(machines, { rules: delay({ types: ['slot-accepted'] }, 15_000) });
+  for (let count = 0; count < 4; count++) cluster.ask('put a 1');
+  cluster.world.setRules([]);
+  cluster.run(60_000);
+  return { ...cluster, leader: cluster.seen.leaders.at(-1) ?? client };
+}
+
+test('after a healthy minute, a leader without votes is replaced as soon as ever', () => {
+  const waitMs = (machines: CreateMachine): number => {
+    const { world, ask, leader } = healed(machines);
+    world.setRules([{ ...noFault, to: leader, types: ['slot-accepted'], lossRatio: 1 }]);
+    return ask('put a 2');
+  };
+  expect(waitMs(createMachine)).toBeLessThan(5000);
+  expect(waitMs(createFixedTimingMachine)).toBeGreaterThan(20_000);
+});
+
+test('after a healthy minute, a client fails over as soon as ever', () => {
+  const { world, ask, leader } = healed(createMachine);
+  world.act({ type: 'kill', node: leader });
+  expect(ask('put a 2')).toBeLessThanOrEqual(850);
+});
+
+test('a client and a leader stop resending once they have measured a slow round trip', () => {
+  const { seen, ask } = watchCluster(createMachine, { rules: delay({ types: ['slot-accept'] }, 1500) });
+  for (let count = 0; count < 30; count++) ask('put a 1');
+  seen.sent.clear();
+  ask('put a 2');
+  expect([seen.sent.get('client-request'), seen.sent.get('slot-accept')]).toEqual([1, 1]);
+});
+
+test('leadership settles if the delay of heartbeat replies varies from 0 to 10 seconds', () => {
+  const { seen, run } = watchCluster(createMachine, {
+    rules: [{ ...noFault, types: ['replica-status'], delayMaxMs: 10_000 }],
+  });
+  run(60_000);
+  const { length } = seen.leaders;
+  run(120_000);
+  expect(seen.leaders).toHaveLength(length);
+});
+
+test('slow votes do not keep a leader in office that receives nothing at all', () => {
+  const { world, seen, ask } = watchCluster(createMachine, { rules: delay({ types: ['slot-accepted'] }, 15_000) });
+  ask('put a 1');
+  world.setRules([{ ...noFault, to: seen.leaders.at(-1) ?? client, lossRatio: 1 }]);
+  expect(ask('put a 2')).toBeLessThan(6000);
+});
+
+test('a stream of new long requests does not put off the failover', () => {
+  for (let seed = 1; seed <= 9; seed++) {
+    const { world, seen, run, ask } = watchCluster(createMachine, { seed });
+    ask('put a 1');
+    world.act({ type: 'kill', node: first });
+    for (const ms of [0, 200, 400, 600])
+      world.schedule(world.nowMs() + ms, () => world.propose(client, `put a ${'x'.repeat(6000)}`, null));
+    expect(
+      run(5000, () => seen.answers > 1),
+      `seed ${seed}`,
+    ).toBeLessThanOrEqual(850);
+  }
+});
