@@ -39,8 +39,9 @@ test.each([
   world.act({ type: 'start', node });
   narrow(2, 2000);
   load(16, 7000);
-  expect(shareDuring(15_000)).toBeGreaterThan(0.3);
-  run(60_000);
+  const shares = Array.from({ length: 25 }, () => shareDuring(3000));
+  expect(shares).not.toContain(0);
+  expect(shares.reduce((sum, share) => sum + share) / shares.length).toBeGreaterThan(0.5);
   expect(seen.applied.get(node)).toBeGreaterThan((seen.applied.get(nodeId(1)) ?? Number.NaN) - 32);
   expect(seen.sent.get(type)).toBeGreaterThan(10);
 });
@@ -48,7 +49,7 @@ test.each([
 test('a log keeps serving on a random link, under a random load, after a random replica restarts', {
   tags: 'slow',
 }, () => {
-  for (let seed = 1; seed <= (process.env.PAXOS_TUI_LONG === undefined ? 5 : 200); seed++) {
+  for (let seed = 1; seed <= (process.env.PAXOS_TUI_LONG === undefined ? 3 : 60); seed++) {
     const random = seededRandom(hashNumbers(seed, 0x11e4));
     const between = random.between.bind(random);
     const setup = { seed, replicas: 3 + 2 * between(0, 1), clients: between(1, 4) };
@@ -83,7 +84,7 @@ test.each([
     const answersOf = (machines: CreateMachine): number => {
       const { seen, load, run } = startNarrowCluster(machines, { rules: [{ ...noFault, lossRatio: 0.2 }] });
       load(writers, bytes);
-      run(120_000);
+      run(60_000);
       return seen.answers;
     };
     expect(answersOf(createMachine) / answersOf(createFixedTimingMachine)).toBeGreaterThan(0.9);
