@@ -303,3 +303,22 @@ test('the words of a name do not find it in another order', () => {
 test('a question with a word that no answer has is no match', () => {
   expect(searchHome(withHomeFilter(home, 'how is a new leader elected in PigPaxos')).match).toBe('near');
 });
+
+test.each([
+  ['what does qourum mean', 'what does quorum mean'],
+  ['what is a balot', 'what is a ballot'],
+  ['what is livelok', 'what is livelock'],
+  ['why do we need a majorty', 'why do we need a majority'],
+  ['what if the leader crahses', 'what if the leader crashes'],
+  ['who is the leadr', 'who is the leader'],
+])('"%s" finds the same answer as "%s"', (typed, meant) => {
+  const answerTo = (text: string) => chosenEntry(withHomeFilter(home, text));
+  expect(answerTo(meant)).toBeTruthy();
+  expect(answerTo(typed)).toEqual(answerTo(meant));
+});
+
+test('a corrected word is offered as close, and never as a match', () => {
+  const items = [{ title: 'quorum', text: '' }];
+  expect(searchByWords(items, (item) => item, 'qourum')).toEqual({ items, fits: false });
+  expect(searchByWords(items, (item) => item, 'qourun').items).toEqual([]);
+});

@@ -21,6 +21,9 @@ export function didYouMean(name: string, candidates: readonly string[]): string 
   return guess === null ? '' : `; did you mean ${guess}?`;
 }
 
+export const isOneEditApart = (a: string, b: string): boolean =>
+  Math.abs(a.length - b.length) <= 1 && editDistance(a, b) === 1;
+
 /**
  * Returns the edit distance: the number of insertions, deletions, replacements and swaps of neighbours (optimal string
  * alignment). It is computed row by row.

@@ -1,5 +1,6 @@
 /** Full-text search for free-form queries, such as a question in the user's own words. */
 import { maxOf } from '../../collections/long-lists.js';
+import { isOneEditApart } from './nearest.js';
 
 export type SearchedText = {
   readonly title: string;
@@ -27,6 +28,7 @@ export type SearchResult<Item> = {
  * Returns the items that share words with the query, best match first.
  * - Word forms and synonyms match: "follower died" finds "replica crashes".
  * - The query's last word also matches as a prefix, since the user may still be typing.
+ * - A word that no text has matches a word that is one typo away: "qourum" finds "quorum".
  * - Rare words score more than frequent ones.
  * - A word in the title scores four times as much as a word in the text.
  * - A title that nearly equals the query scores extra.
@@ -36,15 +38,18 @@ export function searchByWords<Item extends object>(
   textsOf: (item: Item) => SearchedText,
   query: string,
 ): SearchResult<Item> {
-  const typed = [...stemsIn(query)];
-  const last = /[\p{L}\p{N}]$/u.test(query) ? typed.at(-1) : undefined;
+  const spelled = [...stemsIn(query)];
+  const last = /[\p{L}\p{N}]$/u.test(query) ? spelled.at(-1) : undefined;
   const has = (stems: ReadonlySet<string>, stem: string): boolean =>
     stems.has(stem) || (stem === last && [...stems].some((word) => word.startsWith(stem)));
   const indexed = items.map((item) => ({ item, ...indexOf(item, textsOf) }));
   const wording = wordingOf(query);
   const named = indexed.filter(({ names }) => names.some((name) => wording.includes(name)));
   if (named.length > 0) return { items: named.map(({ item }) => item), fits: true };
+  const isKnown = (stem: string): boolean =>
+    emptyWords.has(stem) || indexed.some(({ titles, text }) => [...titles, text].some((stems) => has(stems, stem)));
   const weightOf = createWeights(indexed);
+  const typed = [...new Set(spelled.map((stem) => (isKnown(stem) ? stem : corrected(stem, indexed, weightOf))))];
   const totalWeight = (stems: readonly string[]): number => stems.reduce((sum, stem) => sum + weightOf(stem), 0);
   const typedWeight = totalWeight(typed);
   const ranked = indexed
@@ -65,9 +70,21 @@ export function searchByWords<Item extends object>(
   const [best] = ranked;
   if (best === undefined) return { items: [], fits: false };
   const found = ranked.filter(({ score }) => score >= best.score * scoreShareMin).map(({ item }) => item);
-  const isKnown = (stem: string): boolean =>
-    emptyWords.has(stem) || indexed.some(({ titles, text }) => [...titles, text].some((stems) => has(stems, stem)));
-  return { items: found, fits: best.share >= fittingShareMin && typed.every(isKnown) };
+  return { items: found, fits: best.share >= fittingShareMin && spelled.every(isKnown) };
+}
+
+/** A shorter word is one typo away from too many others. */
+const correctedLettersMin = 5;
+
+/** The most common word of the titles that is one typo away, or else the word itself. */
+function corrected(stem: string, indexed: readonly IndexedText[], weightOf: (stem: string) => number): string {
+  if (stem.length < correctedLettersMin) return stem;
+  const inTitles = indexed.flatMap(({ titles }) => titles.flatMap((title) => [...title]));
+  const [best = stem] = [...new Set([...inTitles, ...synonyms.keys()])]
+    .filter((word) => word.length >= correctedLettersMin && !emptyWords.has(word) && isOneEditApart(stem, word))
+    .map((word) => synonyms.get(word) ?? word)
+    .sort((one, other) => weightOf(one) - weightOf(other));
+  return best;
 }
 
 /**
