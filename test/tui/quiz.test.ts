@@ -128,7 +128,7 @@ describe('Q', { tags: 'slow' }, () => {
     expect(rule()).toBe('vote');
     await dashboard.type(digitOf(dashboard, 'right'), 'enter');
     expect(rowsOf(dashboard).join('\n')).toMatch(
-      /10 of 12 right.*An acceptor votes[^\n]*\n.* 0 of 2 right, 1 safe but unhelpful; asked again: 1 of 1 right/s,
+      /10 of 12 right.*An acceptor votes[^\n]*\n.* 0 of 2 right, 1 safe but unhelpful; asked again: right/s,
     );
   });
 

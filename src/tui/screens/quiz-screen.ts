@@ -135,12 +135,18 @@ function questionParagraphs(question: NodeQuestion, choice: Choice | null, width
   ];
 }
 
+const gradeWords: { readonly [grade in Grade]: string } = {
+  right: 'right',
+  allowed: 'safe but unhelpful',
+  wrong: 'wrong',
+};
+
 function resultParagraphs({ answers }: Quiz, { questions, seed }: Practice): readonly Paragraph[] {
   const [first, again] = [answers.slice(0, questions.length), answers.slice(questions.length)];
   const rules = ruleNames.flatMap((name) => {
     const own = first.filter(({ rule }) => rule === name);
     const look: LookName = own.length === 0 ? 'dim' : countRight(own) === own.length ? 'good' : 'warn';
-    const second = again.filter(({ rule }) => rule === name).map((each) => `; asked again: ${scoreText([each])}`);
+    const second = again.filter(({ rule }) => rule === name).map(({ grade }) => `; asked again: ${gradeWords[grade]}`);
     return [
       [span(ruleTexts[name])],
       [span(`  ${own.length === 0 ? 'not asked' : scoreText(own)}${second.join('')}`, look)],

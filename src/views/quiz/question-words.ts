@@ -74,13 +74,13 @@ function prepareText(situation: SituationOf<'promise'>, names: Names): QuestionT
     const slots = some.map((vote) => vote.slot).sort((one, other) => one - other);
     return phrase`your ${some.length === 1 ? 'vote' : 'votes'} in ${formatSlots(slots)}`;
   };
-  const isLower = phrase`You promised to refuse every ballot below ${held}, and ${asked} is below it.`;
+  const isLower = phrase`You promised not to vote in a ballot below ${held}, and ${asked} is below it.`;
   // A mere reply to a lower prepare would be harmless, so the choice says that the promise changes.
   const verb = promised === null ? 'promise' : 'change your promise to';
   const promise = (some: readonly Pvalue[]): Choice => {
     const text = phrase`${verb} ${asked}, and report ${report(some)}`;
     if (move === 'refuse') {
-      const harm = phrase`With a lowered promise you could vote in ${asked}, and ${held} relies on you not to.`;
+      const harm = phrase`A mere reply would be harmless, but a lowered promise would let you vote in ${asked}.`;
       return wrong(text, 'promises-any-ballot', sentences(isLower, harm));
     }
     const [last] = reported;
@@ -119,10 +119,11 @@ function acceptText({ promised, slot, earlier, proposal, move }: SituationOf<'vo
   const value = names.value(proposal.value);
   const vote = phrase`vote for ${value}`;
   const reason = noObstacle(proposal.ballot, promised, names);
-  const isLower = phrase`You promised to refuse every ballot below ${held}, and ${asked} is below it.`;
+  const isLower = phrase`You promised not to vote in a ballot below ${held}, and ${asked} is below it.`;
   const harm = phrase`Your vote could get ${value} chosen, unseen by a higher ballot that relies on your promise.`;
   const before = earlier === null ? ['have not voted'] : phrase`last voted for ${names.vote(earlier)}`;
-  const unbound = earlier === null ? '' : ' An earlier vote does not bind you to its value.';
+  const changesValue = earlier !== null && earlier.value !== proposal.value;
+  const unbound = changesValue ? ' An earlier vote does not bind you to its value.' : '';
   return {
     role: 'an acceptor',
     facts: [
@@ -150,8 +151,8 @@ function quorumText(situation: SituationOf<'propose' | 'fill'>, names: Names): Q
   const highestOfEach = votes.filter(({ value }, index) => votes.findIndex((each) => each.value === value) === index);
   const choice = (text: Phrase, vote: Proposal | null): Choice => {
     if (adopted === null) {
-      const why = phrase`No promise reports a vote${inSlot(slot)}, so no ballot below ${ours} can choose a value.`;
-      return right(text, sentences(why, ['You may propose any value.']));
+      const why = phrase`A quorum reports no vote${inSlot(slot)}, and has promised not to vote below ${ours}.`;
+      return right(text, sentences(why, ['So no lower ballot can choose a value, and you may propose any.']));
     }
     const [value, highest] = [names.value(adopted.value), names.ballot(adopted.ballot)];
     const reason = phrase`If a ballot below ${ours} has chosen a value${inSlot(slot)}, it can only be ${value}.`;
@@ -198,7 +199,7 @@ function voteText({ slot, quorum, earlier, newest, move }: SituationOf<'learn'>,
   const isSpread = new Set(forValue.map(({ from }) => from)).size >= quorum;
   const tooFew = sentences(
     phrase`${forValue.length > count ? 'Votes of different ballots do not add up: you' : 'You'} have ${tally}.`,
-    phrase`Until one ballot has a quorum, a higher ballot may choose a value other than ${value}.`,
+    phrase`Until you see a quorum in one ballot, you do not know that ${value} is chosen.`,
   );
   const bug = isSpread ? 'counts-across-ballots' : 'believes-one-vote';
   const heard = earlier.length === 0 ? `no vote${inSlot(slot)} so far.` : `these votes${inSlot(slot)}:`;

@@ -175,3 +175,21 @@ describe('no question is asked', () => {
     expect(questionsIn(all)).toHaveLength(questionsIn(earlier).length);
   });
 });
+
+test.each<[BugName, string]>([
+  ['counts-across-ballots', 'Until you see a quorum in one ballot, you do not know that «x» is chosen.'],
+  ['proposes-own-value', 'A quorum reports no vote, and has promised not to vote below 1.p0.'],
+])('an explanation in the run of %s gives the reason of Paxos Made Simple', async (bug, reason) => {
+  const choices = questionsIn((await replayBrokenVersion(bug, installation)).trace).flatMap((each) => each.choices);
+  expect(choices.map(({ explanation }) => plain(explanation)).join('\n')).toContain(reason);
+});
+
+test('an acceptor is told that it may change its value only when it does', async () => {
+  const { trace } = await replayBrokenVersion('counts-across-ballots', installation);
+  const cases = questionsIn(trace).flatMap(({ situation, choices }) => {
+    if (situation.rule !== 'vote' || situation.move !== 'vote' || situation.earlier === null) return [];
+    const isTold = choices.some(({ explanation }) => plain(explanation).includes('does not bind'));
+    return `${situation.earlier.value === situation.proposal.value ? 'same' : 'other'} ${isTold}`;
+  });
+  expect(new Set(cases)).toEqual(new Set(['same false', 'other true']));
+});
