@@ -15,12 +15,16 @@ import { recordingLine } from '../schema/released-names.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { afterEscapedWork } from '../system/escaped-work.js';
 import { installApp, installAppModule } from '../system/user-app.js';
-import { requireUserModule, type UserModule } from '../system/user-module.js';
+import { requireUserModule, requireUserModuleAnew, type UserModule } from '../system/user-module.js';
 import { runRepeatable } from '../system/app-calls.js';
+import { withFreshCopiesSync } from '../system/fresh-copies.js';
+import { lacksReturn } from '../system/object-state/function-text.js';
 import { runUserCode } from '../system/user-code.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { printable } from '../views/words/printable.js';
 import {
+  confirmShrunk,
+  FreshJudge,
   formatOf,
   modelOf,
   noFaults,
@@ -37,7 +41,9 @@ import {
   doubtOf,
   type Schedule,
   type ProtocolRun,
+  type Trial,
   type UserProtocol,
+  type WithCopies,
 } from '../protocols/own/lab/service.js';
 import { simulationSizeProblem } from '../sim/seeds/size-limit.js';
 import { type SeedResult, type SeedRunOptions, seedRunners } from '../sim/seeds/run-seed.js';
@@ -221,8 +227,15 @@ function simulateProtocol(
   seeds: Search | null,
   { seed = 1, faults, steps }: SimulateOptions,
 ): Run {
+  const globals = Object.keys(globalThis);
   const protocol = protocolOf(given);
-  const setup = { protocol, name: typeof given === 'string' ? given : 'protocol', seed, watchdog: runUserCode };
+  const setup = {
+    protocol,
+    name: typeof given === 'string' ? given : 'protocol',
+    seed,
+    watchdog: runUserCode,
+    lacksReturn,
+  };
   const isRandom = faults === 'random' || (faults === undefined && seeds !== null);
   const planned = isRandom
     ? noFaults
@@ -258,11 +271,25 @@ function simulateProtocol(
   const modes = isRandom ? searchModes : (['plain'] as const);
   const doubt = schedule && doubtOf(protocol, schedule);
   if (doubt !== null) throw new TypeError(`steps: ${steps} cannot test a fix: ${doubt}`);
+  const freshJudge = new FreshJudge();
+  const withCopies = <Result>(work: WithCopies<Result>): Result =>
+    withFreshCopiesSync(work, globals, () => (typeof given === 'string' ? freshCopyOf(given) : null));
+  const candidateOf = (seed: number, trial: Trial): Candidate => ({
+    ...trial.run,
+    seed,
+    isFailed: trial.isFailed,
+    shrink() {
+      const { run, shrunk } = withCopies(confirmShrunk({ ...setup, seed }, trial.run, trial.shrink()));
+      return finish(seed, shrunk?.run ?? run);
+    },
+  });
   const found = search(seeds, 'first', (seed, repetition, offer) => {
     const how = { modes, given: planned, repetition, replay: seed === seeds.first ? schedule : null };
-    return runProtocolSeed({ ...setup, seed }, how, ({ run, isFailed, shrink }) =>
-      offer({ ...run, seed, isFailed, shrink: () => finish(seed, shrink()?.run ?? run) }),
-    );
+    const trials: Trial[] = [];
+    const report = runProtocolSeed({ ...setup, seed }, how, (trial) => trials.push(trial));
+    const fresh = withCopies(freshJudge.judge({ ...setup, seed }, how, report.failures[0]));
+    for (const trial of fresh === null ? trials : [fresh.trial]) offer(candidateOf(seed, trial));
+    return report;
   });
   // As in a replay, unfinished work fails a regression test.
   if (schedule !== null && found.verdict.holds && found.seeds?.failed !== 0)
@@ -281,6 +308,14 @@ function scheduleIn(path: string, protocol: UserProtocol): Schedule {
 function protocolOf(given: Protocol | string): UserProtocol {
   const module = typeof given === 'string' ? moduleOf(given) : { main: given };
   return refusing('protocol', () => readProtocol(module, runUserCode));
+}
+
+function freshCopyOf(path: string): UserProtocol | null {
+  try {
+    return readProtocol(requireUserModuleAnew(path), runUserCode);
+  } catch {
+    return null; // The violation then stands as it was found.
+  }
 }
 
 function moduleOf(path: string): UserModule {

@@ -16,6 +16,7 @@ import {
   instrumentRequired,
   type ReadModule,
   requireThroughHooks,
+  requireWithoutHooks,
 } from './modules/hooks.js';
 import { loadProblemText, unaidedProblemText } from './modules/load-problem.js';
 import {
@@ -112,6 +113,24 @@ export function requireUserModule(file: string, print: Print): UserModule {
   } catch (error) {
     throw new Error(loadProblemText(error, file, load.files()), { cause: error });
   } finally {
+    release();
+  }
+}
+
+/** Loads another copy at once, and drops what it prints. The caller's own `require` keeps the first copy. */
+export function requireUserModuleAnew(file: string): UserModule {
+  if (createRequire !== nodeModule.createRequire) throw new Error('a test runner loads it, and only once');
+  const load = new ModuleLoad(file);
+  const { cache } = load.require;
+  const kept = load.files().map(({ path }) => [path, cache[path]] as const);
+  const release = quietly(() => {});
+  try {
+    for (const [path] of kept) delete cache[path];
+    if (canHookRequire) return load.finish(load.exportsOf(requireThroughHooks(load.path, load.read)));
+    const isModule = load.read(load.path).format === 'module';
+    return load.finish(isModule ? requireWithoutHooks(load.path) : load.require(load.path));
+  } finally {
+    for (const [path, module] of kept) if (module !== undefined) cache[path] = module;
     release();
   }
 }

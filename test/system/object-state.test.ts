@@ -1,6 +1,6 @@
 /** The shortcuts with which the state of a node is read must not hide a change. */
 import { expect, test } from 'vitest';
-import { assignedNamesOf, mayCaptureThis, reportsNothing } from '../../src/system/object-state/function-text.js';
+import { assignedNamesOf, mayCaptureThis, lacksReturn } from '../../src/system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../src/system/object-state/shared-objects.js';
 import { StateWriter } from '../../src/system/object-state/state-writer.js';
 
@@ -62,7 +62,12 @@ test.each([
   ['(all) => all.forEach((n) => assert.ok(n))', false],
   ['(all) => { if (all.bad) throw new Error(); }', false],
   ['(all) => check(all)', false],
-])('%s reports nothing: %s', (text, isMute) => expect(reportsNothing(text)).toBe(isMute));
+  ['(all) => { check(all); }', false],
+  ['(all) => { rules.check(all.length > 0); }', false],
+  ['(all) => all.forEach(check)', false],
+  ['(all) => { all.length > 0 || fail(); }', false],
+  ['(all) => { const seen = new Set(); seen.add(all); !all || seen.size < 2; }', true],
+])('%s lacks its return: %s', (text, isMute) => expect(lacksReturn(text)).toBe(isMute));
 
 /** Returns a writer that has left its first, thorough writings behind. */
 function seasonedWriter(create: () => object): StateWriter {

@@ -95,12 +95,21 @@ export function requireThroughHooks(path: string, read: ReadModule): object {
   }
 }
 
+type Compiler = { _compile(source: string, ...others: unknown[]): unknown };
+
+/** Loads an ES module anew where there is no `canHookRequire`. The modules that it imports stay the same. */
+export function requireWithoutHooks(path: string): object {
+  const url = `${pathToFileURL(path).href}?copy=${++loadCount}`;
+  const between = new nodeModule(`${path}.load-${loadCount}.mjs`);
+  (between as unknown as Compiler)._compile(`export * as loaded from ${JSON.stringify(url)};`, between.id, 'module');
+  return between.exports.loaded;
+}
+
 /** Changes the source of a file before it runs. */
 export type Instrument = (source: string) => string;
 
 /** The hooks do not see what `require` loads. Until the result is called, those files are instrumented too. */
 export function instrumentRequired(instrument: Instrument): () => void {
-  type Compiler = { _compile(source: string, ...others: unknown[]): unknown };
   const compiler = nodeModule.prototype as unknown as Compiler;
   const { _compile: compile } = compiler;
   compiler._compile = function (source, ...others) {

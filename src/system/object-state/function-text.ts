@@ -1,5 +1,6 @@
 /** What the source text of a function rules out. A text that cannot be parsed rules out nothing. */
 import type { AnyNode } from 'acorn';
+import { getOrAdd } from '../../collections/update.js';
 import { childrenOf, isArrowWithThis, isEval, nodesIn, syntaxOf } from './syntax.js';
 
 /** Returns the variables to which the function may assign. Null if it may assign to any. */
@@ -24,20 +25,19 @@ export function mayCaptureThis(text: string): boolean {
   return code === null || isArrowWithThis(code);
 }
 
-/** Whether the function has no result, no `throw` and no assertion. A callback's `return` is not its own. */
-export function reportsNothing(text: string): boolean {
-  const code = functionOf(text);
-  if (code?.type !== 'ArrowFunctionExpression' && code?.type !== 'FunctionExpression') return false;
-  const own = nodesIn(code.body, (node) => ('params' in node ? [] : childrenOf(node)));
-  const results = code.expression
-    ? [code.body]
-    : own.flatMap((node) => (node.type === 'ReturnStatement' ? (node.argument ?? []) : []));
-  const isAssertName = (node: AnyNode): boolean =>
-    node.type === 'Identifier' && (node.name.startsWith('assert') || node.name.startsWith('expect'));
-  const asserts = (node: AnyNode): boolean =>
-    node.type === 'ThrowStatement' || (node.type === 'CallExpression' && nodesIn(node.callee).some(isAssertName));
-  return results.every(isForEach) && !nodesIn(code).some(asserts);
-}
+/** Each run of a search asks again. */
+const lacksReturnByText = new Map<string, boolean>();
+
+/**
+ * Whether the function returns no value, and throws away a condition instead. Any other function without a result may
+ * assert, itself or through a helper, which its text cannot tell.
+ */
+export const lacksReturn = (text: string): boolean =>
+  getOrAdd(lacksReturnByText, text, () => {
+    const code = functionOf(text);
+    if (code === null || !resultsOf(code).every((result) => methodOf(result) === 'forEach')) return false;
+    return nodesIn(code).flatMap(discardedBy).some(isCondition);
+  });
 
 const isNative = (text: string): boolean => text.endsWith(') { [native code] }');
 
@@ -62,8 +62,29 @@ function namesOfTarget(node: AnyNode): readonly string[] {
   return isPattern ? childrenOf(node).flatMap(namesOfTarget) : [];
 }
 
-const isForEach = (node: AnyNode): boolean =>
+/** A callback's `return` is not the function's own. */
+function resultsOf(code: AnyNode): readonly AnyNode[] {
+  if (code.type !== 'ArrowFunctionExpression' && code.type !== 'FunctionExpression') return [];
+  if (code.expression) return [code.body];
+  const own = nodesIn(code.body, (node) => ('params' in node ? [] : childrenOf(node)));
+  return own.flatMap((node) => (node.type === 'ReturnStatement' ? (node.argument ?? []) : []));
+}
+
+function discardedBy(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'ExpressionStatement') return [node.expression];
+  return node.type === 'CallExpression' && methodOf(node) === 'forEach' ? node.arguments.flatMap(resultsOf) : [];
+}
+
+function isCondition(node: AnyNode): boolean {
+  if (node.type === 'LogicalExpression') return isCondition(node.right);
+  if (node.type === 'UnaryExpression') return node.operator === '!';
+  if (node.type === 'Literal') return typeof node.value === 'boolean';
+  return node.type === 'BinaryExpression' || methodOf(node) === 'every' || methodOf(node) === 'some';
+}
+
+const methodOf = (node: AnyNode): string | null =>
   node.type === 'CallExpression' &&
   node.callee.type === 'MemberExpression' &&
-  node.callee.property.type === 'Identifier' &&
-  node.callee.property.name === 'forEach';
+  node.callee.property.type === 'Identifier'
+    ? node.callee.property.name
+    : null;

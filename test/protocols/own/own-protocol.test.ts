@@ -41,6 +41,7 @@ test.each([
   ['returns-text', starting('[]', "invariants: { text: () => 'bad' }"), 0, '"text" returned a text'],
   ['async', starting('[]', 'invariants: { late: async () => false }'), 4, 'must not be async'],
   ['lacks-return', starting('[]', 'invariants: { mute: (ns) => { ns.length > 9 } }'), 0, 'seems to lack a "return"'],
+  ['inner-return', starting('[]', 'invariants: { a(ns) { ns.some(() => { return 0 }) } }'), 0, 'lack a "return"'],
   ['misspelt-export', starting('[]', 'invariant: { never: () => false }'), 4, 'did you mean "invariants"?'],
   ['misspelt-field', starting('[{ decide: id, slots: id }]'), 1, '"slots" has no effect in an action with "decide"'],
   ['no-handler', starting("[{ send: 'hi', to: 0 }]"), 4, 'the node has no message() function'],

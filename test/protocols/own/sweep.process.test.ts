@@ -2,7 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { catchWarnings } from '../../caught-warnings.js';
 import { removeTemporaryFolders, start } from '../../cli/program.js';
 import { simulate } from '../../../src/library.js';
 import { writeBrokenRaft } from './broken-raft.js';
@@ -122,6 +123,45 @@ test('a sweep reports a violation that does not repeat', async () => {
   const { code, stdout, stderr } = await run('sim once.cjs --seeds 1..3 --json');
   expect([code, JSON.parse(stdout)]).toMatchObject([1, { state: 'violated', failure: { seed: 1 } }]);
   expect(stderr).toContain('did not happen again');
+});
+
+const remembering = (memory: string, next: string): string => `((last) => ({
+  paxosTuiFormat: 2,
+  nodes: 2,
+  create: (id, all, disk) => ({
+    id, term: disk ?? 0,
+    start: () => (id === 0 ? [1, 2, 3, 4].map((send) => ({ send, to: 1 })) : []),
+    message(from, term) { return [{ save: (this.term = ${next}) }]; },
+  }),
+  invariants: { rises: (all) => all.every(({ id, term }) => last[id] <= (last[id] = term)) },
+}))(${memory})`;
+
+const chance = 'Math.random()';
+
+/** Only a later run fails, so the luck of the draw decides nothing here. */
+const drawing = (draw: string): string => `((starts, drawn) => ({
+  nodes: 2,
+  create: (id) => ({ start: () => [{ log: ${draw} }, { decide: ++starts > 30 && id }] }),
+}))(0, ${chance})`;
+
+test.each([
+  ['remembers.mjs', 4, remembering('[0, 0]', 'Math.max(term, this.term)')],
+  ['remembers.cjs', 4, remembering('[0, 0]', 'Math.max(term, this.term)')],
+  ['global.mjs', 4, remembering('globalThis.terms ??= [0, 0]', 'Math.max(term, this.term)')],
+  ['falls.mjs', 1, remembering('[0, 0]', 'this.term === 0 ? term : 0')],
+  ['draws.mjs', 1, drawing(`${chance} < 2`)],
+  ['has-drawn.mjs', 1, drawing('drawn')],
+])('with freshly loaded copies of %s, sim exits with %i, and simulate agrees', async (name, code, protocol) => {
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, 'terms'));
+  catchWarnings();
+  writeFileSync(join(folder, name), `${name.endsWith('.cjs') ? 'module.exports =' : 'export default'} ${protocol};`);
+  const swept = await run(`sim ${name} --seeds 1..20 --cores 1 --out cli.ndjson`);
+  const { verdict, save } = simulate({ protocol: join(folder, name), seeds: 20 });
+  expect([swept.code, verdict.holds, verdict.violations.length > 0]).toEqual([code, false, code === 1]);
+  for (const text of [swept.stdout, verdict.text]) expect(text.includes('unknown: a run failed, but')).toBe(code === 4);
+  if (name !== 'falls.mjs') return;
+  save(join(folder, 'library.ndjson'));
+  for (const saved of ['cli', 'library']) expect((await run(`sim ${name} --steps ${saved}.ndjson`)).code).toBe(1);
 });
 
 test('a protocol that is not deterministic gets a warning, and fails --repeat-every', async () => {

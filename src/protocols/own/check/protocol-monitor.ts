@@ -16,7 +16,7 @@ import type { NodeSource } from '../core/all-nodes.js';
 import { unfinishedCallText, userCodeLimitMs } from '../../../paxos/user-error.js';
 import { nodeCallText, type RunUserCode } from '../core/guarded-machine.js';
 import { PrintedLines } from '../../../paxos/printed-lines.js';
-import { UserChecks } from '../core/user-checks.js';
+import { type LacksReturn, UserChecks } from '../core/user-checks.js';
 import { protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 import { recordableText } from '../core/user-values.js';
 import { requestCountOf, requestListsOf } from '../core/client-requests.js';
@@ -58,6 +58,7 @@ export class ProtocolMonitor implements RunMonitor {
     private readonly loading: {
       readonly printed: readonly string[];
       readonly warnings: readonly string[];
+      readonly lacksReturn?: LacksReturn;
     } | null = null,
     /** See `GoalFindings`. */
     private readonly fairFromMs = 0,
@@ -66,7 +67,7 @@ export class ProtocolMonitor implements RunMonitor {
       machineOf: (node) => this.#copies.get(node)?.machine,
       statusOf: (node) => (this.#paused.has(node) ? 'paused' : this.#running.has(node) ? 'running' : 'down'),
     };
-    this.#checks = new UserChecks(protocol, source, (text) => this.#warn(text));
+    this.#checks = new UserChecks(protocol, source, (text) => this.#warn(text), loading?.lacksReturn);
     this.#answers = createAnswerJudge(protocol, (text) => this.#warn(text));
     this.#flood = new FloodGauge(protocol.nodes);
     this.#order = new CausalOrder({

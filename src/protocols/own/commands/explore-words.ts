@@ -81,7 +81,7 @@ export function summaryLines(summary: ExploreSummary, limits: ExploreLimits): re
   const shown = [
     `complete, without a violation, for all runs with at most${among}:`,
     ...complete.map((bound) => `  ${countedBoundText(bound)}`),
-    ...(checked.length === 0 ? [] : [`checked: ${checked.join(', ')}`]),
+    `checked: ${checked.join(', ') || 'nothing'}`,
     ...(assumptions.length === 0 ? [] : [`assumed: ${assumptions.join(', ')}`]),
     `left out: ${leftOut.slice(0, 3).join(', ')}`,
     ...leftOut.slice(3).map((each) => `  and ${each}`),

@@ -10,7 +10,7 @@ import { createProgressLine } from '../../../cli/output/progress-line.js';
 import { printLines } from '../../../cli/output/verdict-lines.js';
 import { errorMessageOf, unfinishedCallText, userCodeLimitMs } from '../../../paxos/user-error.js';
 import { withThisReported } from '../../../system/object-state/captured-this.js';
-import { reportsNothing } from '../../../system/object-state/function-text.js';
+import { lacksReturn } from '../../../system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../../system/object-state/shared-objects.js';
 import { StateWriter } from '../../../system/object-state/state-writer.js';
 import { type OutsideReadings, watchOutsideReadings } from '../../../system/outside-readings.js';
@@ -24,7 +24,7 @@ import { isAnyGiven } from '../lab/explore/file-bounds.js';
 import { FileSearch, type SearchEvent } from '../lab/explore/file-search.js';
 import { RandomSearch, randomSeedsMax } from '../lab/explore/random-search.js';
 import { noFaults } from '../lab/protocol-faults.js';
-import { confirmFailure, type ExploreJob, Unloadable } from './explore-failure.js';
+import { confirmFailure, Unloadable } from './explore-failure.js';
 import { type Ending, type FileExploreOptions, reportExploration } from './explore-report.js';
 import {
   boundText,
@@ -36,7 +36,7 @@ import {
   unrepeatedRandomText,
 } from './explore-words.js';
 import { loadProtocol } from './load-protocol.js';
-import { commandOf, printWarnings, setupOf } from './protocol-report.js';
+import { commandOf, printWarnings, type ProtocolJob, setupOf } from './protocol-report.js';
 
 export const exploredBytesMax = 2_000_000_000;
 const defaultSeconds = 60;
@@ -95,7 +95,7 @@ class FileExploration {
   #hasToldDoubt = false;
 
   constructor(
-    private readonly job: ExploreJob,
+    private readonly job: ProtocolJob,
     private readonly options: FileExploreOptions,
     instrumented: UserProtocol,
     writer: StateWriter,
@@ -104,7 +104,7 @@ class FileExploration {
     const watch = {
       stateOf: writer.write.bind(writer),
       fieldsOf: writer.fieldsOf.bind(writer),
-      reportsNothing,
+      lacksReturn,
       noteStart: writer.noteStart.bind(writer),
       takeReading: () => readings.take(),
     };

@@ -5,6 +5,7 @@ import { errorMessageOf } from '../../../paxos/user-error.js';
 import type { UserFile } from '../../../schema/control.js';
 import { takeLateRejections } from '../../../system/escaped-work.js';
 import type { Instrument } from '../../../system/modules/hooks.js';
+import { lacksReturn } from '../../../system/object-state/function-text.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { importUserModule } from '../../../system/user-module.js';
 import { PrintedLines } from '../../../paxos/printed-lines.js';
@@ -20,6 +21,7 @@ export type LoadedProtocol = {
   /** What the file has printed while it was loaded. */
   readonly printed: readonly string[];
   readonly warnings: readonly string[];
+  readonly lacksReturn?: typeof lacksReturn;
 };
 
 /** Each call loads the file and its imports anew. `name` is what the user typed, and `path` is where the file lies. */
@@ -41,6 +43,7 @@ export async function loadProtocol(
       file: { path: resolve(path), digests },
       printed: printed.take(),
       warnings,
+      lacksReturn,
     };
   } catch (error) {
     return { ok: false, reason: `${name}: ${errorMessageOf(error)}` };

@@ -11,12 +11,15 @@ import { assumptionsOf } from '../core/assumptions.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { stepNumbersOf } from '../lab/schedule.js';
-import { type ShrunkRun, shrinkFailure } from '../lab/search.js';
+import { confirmShrunk } from '../lab/fresh-run.js';
+import type { ShrunkRun } from '../lab/search.js';
 import { hindranceText } from '../check/checks.js';
 import { recordingLine } from '../../../schema/released-names.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { RunMode } from '../../../sim/seeds/run-seed.js';
 import { errorReason } from '../../../system/system-reason.js';
+import { withFreshCopies } from '../../../system/fresh-copies.js';
+import { lacksReturn } from '../../../system/object-state/function-text.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
 import type { RunOptions, SimOptions } from '../../../cli/basics/run-options.js';
@@ -24,6 +27,7 @@ import { printNotice } from '../../../cli/basics/say.js';
 import { writeRecording } from '../../../cli/output/record-file.js';
 import { printLines, printResult } from '../../../cli/output/verdict-lines.js';
 import type { RunResult } from '../../../cli/output/watch.js';
+import { loadProtocol } from './load-protocol.js';
 import { stateLines, stepLines } from './step-lines.js';
 import { ownCommand } from '../../../system/own-command.js';
 
@@ -33,6 +37,8 @@ export type ProtocolJob = {
   readonly protocol: UserProtocol;
   readonly given: ProtocolFaults;
   readonly options: RunOptions & SimOptions;
+  /** The names that `globalThis` had before the file was first loaded. */
+  readonly globals: readonly string[];
 };
 
 export type ShownRun = {
@@ -53,17 +59,23 @@ export const setupOf = ({ file, protocol }: ProtocolJob, seed: number): Protocol
   name: file,
   seed,
   watchdog: runUserCode,
+  lacksReturn,
 });
 
-/** Shrinks the run, if it fails in a way that can be shrunk. */
-export function shrunkRunOf(
+/** Shows `smaller` in place of the whole run, unless a freshly loaded file does not repeat it. */
+export async function shrunkRunOf(
   job: ProtocolJob,
   seed: number,
   mode: RunMode,
-  run: ProtocolRun,
-  setup = setupOf(job, seed),
-): ShownRun {
-  return shownRunOf(seed, mode, run, shrinkFailure(setup, mode, run));
+  whole: ProtocolRun,
+  smaller: ShrunkRun | null,
+): Promise<ShownRun> {
+  const work = confirmShrunk(setupOf(job, seed), whole, smaller);
+  const { run, shrunk } = await withFreshCopies(work, job.globals, async () => {
+    const loaded = await loadProtocol(job.file, job.file);
+    return loaded.ok ? loaded.protocol : null;
+  });
+  return shownRunOf(seed, mode, run, shrunk);
 }
 
 export function shownRunOf(seed: number, mode: RunMode, run: ProtocolRun, smaller: ShrunkRun | null): ShownRun {

@@ -28,7 +28,7 @@ import {
   saveRun,
   setupOf,
   type ShownRun,
-  shownRunOf,
+  shrunkRunOf,
   stepsAdvice,
   stepsCommandOf,
 } from './protocol-report.js';
@@ -64,8 +64,8 @@ export function protocolSweep(
   };
 }
 
-const codeOf = ({ verdict, outcome, difference }: ProtocolFailure): number =>
-  difference === null
+const codeOf = ({ verdict, outcome, difference, isUnrepeated }: ProtocolFailure): number =>
+  difference === null && !isUnrepeated
     ? exitCodeOf(verdict, { expectation: expectationOf({ outcome }), stuck: null })
     : exitCodes.verdictUnknown;
 
@@ -81,7 +81,7 @@ function failureLines(job: ProtocolJob, failure: ProtocolFailure): string[] {
     `seed ${seed} FAILED`,
     ...unclaimedFaults(verdict).map((sentence) => `  ${sentence}`),
     `  ${(difference ?? reason ?? outcome.text).slice(0, lineLengthMax)}`,
-    `  see it: ${failureCommandOf(job, failure)}`,
+    ...(failure.isUnrepeated ? [] : [`  see it: ${failureCommandOf(job, failure)}`]),
   ];
 }
 
@@ -94,19 +94,20 @@ function failureCommandOf(job: ProtocolJob, failure: ProtocolFailure): string {
 const isShrunk = ({ verdict, outcome }: Pick<ProtocolFailure, 'verdict' | 'outcome'>): boolean =>
   verdict.state === 'violated' || outcome.state === 'failed';
 
-function printSweep(
+async function printSweep(
   job: ProtocolJob,
   result: SweepResult<ProtocolFailure>,
   runsOf: (seed: number) => ProtocolSeed,
-): string | null {
+): Promise<string | null> {
   const { options } = job;
   const { report, printReport, endedEarly } = result;
   const failure = worstFailure(report.failures, ({ verdict }) => verdict);
   const warnings = new Set([...Object.values(report.warnings ?? {}), ...idleFaultWarnings(report.idleFaults ?? [])]);
   const file = options.record ?? options.out;
   // A run that was cut off took long, and its steps tell no more than its reason.
-  const isWorthRepeating = failure?.difference === null && (isShrunk(failure) || file !== undefined);
-  const shown = isWorthRepeating ? runAgain(job, failure, runsOf(failure.seed), warnings) : null;
+  const isWorthRepeating =
+    failure?.difference === null && !failure.isUnrepeated && (isShrunk(failure) || file !== undefined);
+  const shown = isWorthRepeating ? await runAgain(job, failure, runsOf(failure.seed), warnings) : null;
   printWarnings(job.file, warnings);
   if (shown === null && file !== undefined) printNotice(`there is no failing run to save in ${file}`);
   const saved = shown === null ? null : saveRun(job, shown);
@@ -128,19 +129,19 @@ function assumedBy({ protocol }: ProtocolJob): { readonly assumptions?: readonly
 }
 
 /** Returns the failing run, shrunk. Returns null if the seed does not fail again. */
-function runAgain(
+async function runAgain(
   job: ProtocolJob,
   failure: ProtocolFailure,
   how: ProtocolSeed,
   warnings: Set<string>,
-): ShownRun | null {
+): Promise<ShownRun | null> {
   const { seed, mode } = failure;
   const { run, isFailed, shrink } = runTrial(setupOf(job, seed), mode, how);
   if (!isFailed) {
     warnings.add(notRepeatedWarning);
     return null;
   }
-  const shown = shownRunOf(seed, mode, run, shrink());
+  const shown = await shrunkRunOf(job, seed, mode, run, shrink());
   for (const warning of shown.run.warnings) warnings.add(warning);
   return mode === 'plain' ? { ...shown, command: failureCommandOf(job, failure) } : shown;
 }

@@ -1,6 +1,7 @@
 /** Takes the steps of a recording as `sim --steps` does, for the dashboard to show them. */
 import type { LoadedRun, ShownMoment, ShownSteps } from '../../../cli/basics/run-to-start.js';
 import { asSentence } from '../../../faults/grammar/fault-command.js';
+import { lacksReturn } from '../../../system/object-state/function-text.js';
 import { runUserCode } from '../../../system/user-code.js';
 import { type Ending, takeSteps } from '../lab/take-steps.js';
 import { type Difference, differencesOf } from '../lab/step-difference.js';
@@ -16,7 +17,7 @@ export async function takeStepsToShow(name: string, loaded: LoadedProtocol, reco
   const read = await loadSchedule(recording, protocol);
   if (!read.ok) return read;
   const { schedule } = read;
-  const taken = takeSteps({ protocol, name, watchdog: runUserCode }, schedule);
+  const taken = takeSteps({ protocol, name, watchdog: runUserCode, lacksReturn }, schedule);
   const { run, recordCounts, ending, text, notes } = taken;
   const [start] = run.records;
   if (start?.kind !== 'run') return { ok: false, reason: `${name}: ${text}` };

@@ -2,7 +2,7 @@
 import { clientsOf } from '../core/client-requests.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { noFaults, type ProtocolFaults } from '../lab/protocol-faults.js';
-import { idleFaultsOf, runInMode, runOneSeed } from '../lab/search.js';
+import { idleFaultsOf, runInMode, runOneSeed, shrinkFailure } from '../lab/search.js';
 import { doubtOf } from '../lab/take-steps.js';
 import { ownLayoutOf } from '../layout.js';
 import { ownPresetOf } from '../preset/preset.js';
@@ -27,13 +27,14 @@ import { idleFaultWarnings } from '../../../views/trace/idle-faults.js';
 
 /** Simulates the protocol. Resolves to the exit code. */
 export async function simulateProtocolFile(file: string, options: ProtocolJob['options']): Promise<number> {
+  const globals = Object.keys(globalThis);
   const loaded = await loadProtocol(file, file);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const { protocol } = loaded;
   printWarnings(file, [...loaded.printed, ...loaded.warnings]);
   const given = givenFaultsOf(file, protocol, options);
   if (typeof given === 'string') return exitWithUsageError(given);
-  const job = { file, protocol, given, options };
+  const job = { file, protocol, given, options, globals };
   const { steps } = options;
   const read = steps === undefined ? null : await (await import('./load-steps.js')).loadSchedule(steps, protocol);
   if (read?.ok === false) return exitWithUsageError(read.reason);
@@ -49,12 +50,12 @@ export async function simulateProtocolFile(file: string, options: ProtocolJob['o
   }
   if (steps !== undefined && schedule !== null)
     return (await import('./sim-steps.js')).simulateSteps(job, steps, schedule);
-  const shown = runJob(job);
+  const shown = await runJob(job);
   printWarnings(file, shown.run.warnings);
   const saved = saveRun(job, shown);
   printRun(job, shown, saved.file);
   if (shown.shrunk === null) printWarnings(file, idleFaultWarnings(idleFaultsOf(shown.run, given) ?? []));
-  if (options.shrink === true && shown.shrunk === null)
+  if (options.shrink === true && shown.shrunk === null && shown.run.verdict.state !== 'violated')
     printNotice('no property was violated, so --shrink has no failing run to shorten');
   return exitCodeWithRecording(saved.problem, exitCodeOf(shown.run.verdict, resultOf(shown.run)));
 }
@@ -89,9 +90,10 @@ function isHarmlessSetting(setting: string): boolean {
   return isKeyOfPresets && !setsFault(setting) && key !== 'storage' && key !== 'quirks';
 }
 
-function runJob(job: ProtocolJob): ShownRun {
+async function runJob(job: ProtocolJob): Promise<ShownRun> {
   const [seed, mode] = [Number(job.options.seed ?? defaultSeed), runModeOf(job.options)];
   const setup = setupOf(job, seed);
-  if (job.options.shrink === true) return shrunkRunOf(job, seed, mode, runInMode(setup, mode, job.given));
-  return { seed, mode, run: runOneSeed(setup, mode, job.given), shrunk: null };
+  if (job.options.shrink !== true) return { seed, mode, run: runOneSeed(setup, mode, job.given), shrunk: null };
+  const run = runInMode(setup, mode, job.given);
+  return shrunkRunOf(job, seed, mode, run, shrinkFailure(setup, mode, run));
 }

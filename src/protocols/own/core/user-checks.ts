@@ -14,6 +14,9 @@ type Evaluation = { readonly result: unknown; readonly failure: string | null; r
 /** `assertion` is what a failed `assert` said, and where. It is null if the invariant returned false. */
 type BrokenInvariant = { readonly invariant: string; readonly assertion: string | null; readonly holds: NodesCheck };
 
+/** Judges the source of an invariant. It needs a parser, which a pure layer cannot import. */
+export type LacksReturn = (code: string) => boolean;
+
 export class UserChecks {
   readonly invariantNames: readonly string[];
   readonly hasGoal: boolean;
@@ -23,22 +26,21 @@ export class UserChecks {
   isSeekingCulprits = false;
   /** The invariants that gave a result which counts as "holds", but was hardly meant so. */
   readonly ineffective = new Set<string>();
-  /** The invariants whose code shows no way to report a violation, such as `(nodes) => { nodes.length > 0 }`. */
+  /** The invariants that throw away their condition, such as `(nodes) => { nodes.length > 0 }`. */
   readonly #mute: ReadonlySet<NodesCheck>;
   /** Null in format 1, where a second parameter with a default value must keep that value. */
   readonly #all: readonly SeenNode[] | null;
 
-  /** Workers load no parser, so only the explorer brings a better `isMute`. */
   constructor(
     private readonly protocol: UserProtocol,
     private readonly source: NodeSource,
     private readonly warn: (text: string) => void,
-    isMute: (code: string) => boolean = lacksResultWords,
+    lacksReturn: LacksReturn = () => false,
   ) {
     this.invariantNames = Object.keys(protocol.invariants ?? {});
     this.#all = formatOf(protocol) === 1 ? null : allNodesOf(protocol, source);
     this.hasGoal = goalOf(protocol) !== null;
-    this.#mute = new Set(Object.values(protocol.invariants ?? {}).filter((check) => isMute(String(check))));
+    this.#mute = new Set(Object.values(protocol.invariants ?? {}).filter((check) => lacksReturn(String(check))));
   }
 
   /** One that returns `undefined` holds. Without `seesAll`, those that take every node are left out. */
@@ -156,6 +158,3 @@ function assertionText(error: unknown): string {
   const shown = text.length <= assertionLengthMax ? text : `${text.slice(0, assertionLengthMax)}...`;
   return place === null ? shown : `${shown} (at ${place})`;
 }
-
-const lacksResultWords = (code: string): boolean =>
-  code.endsWith('}') && !/\b(?:return|throw|assert|expect|native code)/.test(code);

@@ -34,7 +34,7 @@ import { GoalFindings } from '../check/goal-findings.js';
 import type { Hindrance } from '../../../checker/verdict/progress.js';
 import { createTimedStage, type Stage, type StageOptions } from './stage.js';
 import { walkAtRandom } from './walk.js';
-import { UserChecks } from '../core/user-checks.js';
+import { type LacksReturn, UserChecks } from '../core/user-checks.js';
 import { type NodeHost, protocolWarnings, type UserNode, type UserProtocol } from '../core/user-protocol.js';
 
 export type ProtocolSetup = {
@@ -42,6 +42,7 @@ export type ProtocolSetup = {
   readonly name: string;
   readonly seed: number;
   readonly watchdog: RunUserCode;
+  readonly lacksReturn?: LacksReturn;
   /** In place of the stage's clock and the seed's random numbers. `start` counts the node's starts from 1. */
   readonly hostOf?: (node: NodeId, start: number, usual: NodeHost) => NodeHost;
 };
@@ -156,7 +157,7 @@ class ProtocolRunner {
   ) {
     const { protocol, name, seed } = setup;
     this.#warnings = new Set(protocolWarnings(protocol));
-    this.#checks = new UserChecks(protocol, this.#nodeSource(), (text) => this.#warnings.add(text));
+    this.#checks = new UserChecks(protocol, this.#nodeSource(), (text) => this.#warnings.add(text), setup.lacksReturn);
     this.#answers = createAnswerJudge(protocol, (text, topic) => {
       this.#warnings.add(text);
       this.#warningTopics.set(text, topic);

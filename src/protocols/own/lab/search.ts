@@ -95,7 +95,7 @@ export type ProtocolSeed = {
 };
 
 /** One run of a search. */
-type Trial = {
+export type Trial = {
   readonly run: ProtocolRun;
   readonly isFailed: boolean;
   readonly counts: Partial<RunCounts>;
@@ -131,6 +131,8 @@ export type ProtocolFailure = {
   readonly outcome: ExpectationState;
   /** Set if the seed fails because its two runs differ. It is a sentence with the first step that differs. */
   readonly difference: string | null;
+  /** Whether it was a violation that a freshly loaded file did not repeat. The verdict is then unknown. */
+  readonly isUnrepeated?: boolean;
 };
 
 /**

@@ -4,7 +4,7 @@ import type { GivenBounds } from '../../../../src/protocols/own/lab/explore/file
 import { FileSearch, type SearchEvent } from '../../../../src/protocols/own/lab/explore/file-search.js';
 import type { CodeWatch } from '../../../../src/protocols/own/lab/explore/node-graph.js';
 import type { ProtocolRun } from '../../../../src/protocols/own/lab/run-protocol.js';
-import { reportsNothing } from '../../../../src/system/object-state/function-text.js';
+import { lacksReturn } from '../../../../src/system/object-state/function-text.js';
 import { sharedObjectsOf } from '../../../../src/system/object-state/shared-objects.js';
 import { StateWriter } from '../../../../src/system/object-state/state-writer.js';
 import { runUserCode } from '../../../../src/system/user-code.js';
@@ -25,7 +25,7 @@ export function watchOf(protocol: UserProtocol, takeReading: CodeWatch['takeRead
   return {
     stateOf: writer.write.bind(writer),
     fieldsOf: writer.fieldsOf.bind(writer),
-    reportsNothing,
+    lacksReturn,
     noteStart: writer.noteStart.bind(writer),
     takeReading,
   };

@@ -84,7 +84,6 @@ test('a find that needs a rare random number and a crash is saved, and can be ta
 test.each([
   ['calls Math.random()', 'export const create = () => ({ start: () => [{ decide: Math.random() < 2 }] });'],
   ['nothing was checked', 'export const create = () => ({});'],
-  ['no invariant returns true or false', 'export const create = () => ({}), invariants = { mute() { false; } };'],
   ['set a timer of its own', 'export const create = () => ({ start() { setTimeout(() => {}, 1); } });'],
   [
     'reacts in two ways to the same inputs',
@@ -164,6 +163,22 @@ test('an invariant without a result is left out', async () => {
   const { checked, leftOut } = await explored(file, '--crash', '0');
   expect(checked).toEqual(['agreement']);
   expect(leftOut).toContain('the invariant "mute", which does not return true or false');
+});
+
+test.each([
+  ['check(all.length < 9);', 0, ['invariants']],
+  ['check(all.length > 9);', 1, ['invariants']],
+  ['all.length > 9;', 0, []],
+])('the only invariant is { %s }: explore and sim exit with %i, and warn alike', async (body, code, checked) => {
+  const file = fileOf(
+    'helper.mjs',
+    `import check from 'node:assert';
+    export const nodes = 1, create = () => ({}), invariants = { few: (all) => { ${body} } };`,
+  );
+  const found = await run('explore', file, '--crash', '0', '--json', '--out', path.join(folder, 'found.ndjson'));
+  expect(JSON.parse(found.stdout).checked).toEqual(checked);
+  for (const each of [found, await run('sim', file)])
+    expect([each.code, each.stderr.includes('lack a "return"')]).toEqual([code, checked.length === 0]);
 });
 
 test('without bounds, a random search comes first, and its find can be repeated', async () => {

@@ -31,7 +31,7 @@ export class InvariantCheck {
       machineOf: (node: NodeId) => graph.machineOf((this.nodes[node] as ShownLocal).local),
       statusOf: (node: NodeId) => (this.nodes[node]?.isDown ? ('down' as const) : ('running' as const)),
     };
-    this.checks = new UserChecks(protocol, source, (text) => graph.warnings.add(text), graph.watch.reportsNothing);
+    this.checks = new UserChecks(protocol, source, (text) => graph.warnings.add(text), graph.watch.lacksReturn);
   }
 
   /** Returns the first invariant that is broken, or why one gave no result. Null if all hold. */

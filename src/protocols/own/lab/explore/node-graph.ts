@@ -23,8 +23,8 @@ export type CodeWatch = {
   ): { readonly text: string } | { readonly unreadable: string; readonly advice?: string };
   /** The value of each field as a text. */
   fieldsOf(node: object, ours: readonly unknown[]): ReadonlyMap<string, string>;
-  /** Whether an invariant with this code shows no way to report a violation. */
-  reportsNothing(code: string): boolean;
+  /** Whether an invariant with this code throws away its condition. */
+  lacksReturn(code: string): boolean;
   /** Is told of each start, with all that `create` has got. Starts with one key are alike. */
   noteStart(node: object, given: readonly unknown[], key: string): void;
   /** Returns what has read the real clock or real randomness since the last call, such as `Math.random()`, or null. */
