@@ -14,6 +14,7 @@ import { readSchedule, stepNumbersOf } from '../../../src/protocols/own/lab/sche
 import { isFailure, runInMode, searchModes, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
 import { differenceWords, placeOf } from '../../../src/protocols/own/commands/difference-words.js';
 import { differencesOf } from '../../../src/protocols/own/lab/step-difference.js';
+import { typeOf } from '../../../src/protocols/own/lab/steps.js';
 import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { catchWarnings } from '../../caught-warnings.js';
@@ -443,3 +444,7 @@ test('a stall that needs a step which a kill kept from the trace is saved with t
   });
   expect(new Set(endings.flat())).toEqual(new Set(['not taken, then still there', 'still there, then still there']));
 });
+
+test.each(['ask', 'bestätigt', 'да'])('a replay names a text message by its whole first word: %s', (word) =>
+  expect(typeOf(JSON.stringify(`${word} 7`))).toBe(word),
+);

@@ -61,7 +61,7 @@ export const bodyOf = (message: Message): string => (message.type === 'json' ? m
 /** The type by which the print and the dashboard know a message. Of a text, it is the first word. */
 export function typeOf(body: string): string {
   if (!body.startsWith('"')) return hostedMessageParts(body).type;
-  return /^"([A-Za-z][\w-]*)/.exec(body)?.[1] ?? '';
+  return /^"(\p{L}[\p{L}\p{M}\w-]*)/u.exec(body)?.[1] ?? '';
 }
 
 /**
