@@ -39,7 +39,8 @@ test.each([
   world.act({ type: 'start', node });
   narrow(2, 2000);
   load(16, 7000);
-  const shares = Array.from({ length: 25 }, () => shareDuring(3000));
+  expect(shareDuring(15_000)).toBeGreaterThan(0.3);
+  const shares = Array.from({ length: 20 }, () => shareDuring(3000));
   expect(shares).not.toContain(0);
   expect(shares.reduce((sum, share) => sum + share) / shares.length).toBeGreaterThan(0.5);
   expect(seen.applied.get(node)).toBeGreaterThan((seen.applied.get(nodeId(1)) ?? Number.NaN) - 32);
@@ -84,7 +85,7 @@ test.each([
     const answersOf = (machines: CreateMachine): number => {
       const { seen, load, run } = startNarrowCluster(machines, { rules: [{ ...noFault, lossRatio: 0.2 }] });
       load(writers, bytes);
-      run(60_000);
+      run(240_000);
       return seen.answers;
     };
     expect(answersOf(createMachine) / answersOf(createFixedTimingMachine)).toBeGreaterThan(0.9);

@@ -12,6 +12,7 @@ import {
   extraTimeoutTicks,
   type Flow,
   harmlessLengthPerTick,
+  recordAnswer,
   forgetRoundTrip,
   type Transmission,
 } from '../flow.js';
@@ -122,7 +123,7 @@ export function takeSendable({ flow, tick, leader }: Connection, outstanding: Ou
 }
 
 /** Returns about how much room an operation takes in a request. */
-export const lengthOf = ({ operation }: Operation): number => operation.length + 24;
+const lengthOf = ({ operation }: Operation): number => operation.length + 24;
 
 /**
  * Sends the operations in the given order, each to the replica that its field `sentTo` names. Consecutive commands to
@@ -206,6 +207,21 @@ export function recordReply(connection: Connection, from: NodeId): void {
   connection.unansweredRounds = 0;
   connection.quietSinceTick = connection.tick;
   connection.redirectsInTick = 0;
+}
+
+/**
+ * Measures the answer to an operation. As in RACK, an answer that follows a replacement sooner than the path allows
+ * belongs to an earlier copy. It must overtake nothing, or each needless resend would cause the next.
+ */
+export function measureAnswer(
+  { flow, tick }: Connection,
+  outstanding: OutstandingOperations,
+  operation: Operation,
+): void {
+  if (operation.isReplacement && tick - operation.firstSentInTick < Math.min(flow.baseTicks, flow.roundTripTicks))
+    return;
+  outstanding.answeredSendNumber = Math.max(outstanding.answeredSendNumber, operation.sendNumber);
+  recordAnswer(flow, tick, operation, lengthOf(operation));
 }
 
 /** Handles the answer to a session check. Returns the operations that have waited for it, now addressed to `from`. */
@@ -513,7 +529,6 @@ export function completeOperation(outstanding: OutstandingOperations, sequence: 
   if (operation === null || operation.sequence !== sequence || sequence >= outstanding.sentBelow) return null;
   operationRing[sequence & (operationRing.length - 1)] = null;
   outstanding.unansweredCount--;
-  outstanding.answeredSendNumber = Math.max(outstanding.answeredSendNumber, operation.sendNumber);
   outstanding.lengthInFlight -= lengthOf(operation);
   while (
     outstanding.answeredUpTo + 1 < outstanding.nextSequence &&

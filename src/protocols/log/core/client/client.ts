@@ -16,8 +16,8 @@ import {
   createConnection,
   createOutstandingOperations,
   followRedirect,
-  lengthOf,
   mayAddOperation,
+  measureAnswer,
   type OutstandingOperations,
   recordCheckReply,
   recordReply,
@@ -38,7 +38,6 @@ import {
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../membership/membership.js';
 import type { Workload } from '../../../../paxos/settings/workload.js';
 import { nextSessionId, sessionCheckReads, sessionCheckResult, sessionCheckSequence } from '../session-check.js';
-import { recordAnswer } from '../flow.js';
 import { generateOperation } from './load-generator.js';
 import { trueSentences } from '../../../../paxos/machine-options.js';
 import { ignored, type IgnoredReason } from '../../../../paxos/recorded/ignored-reasons.js';
@@ -300,7 +299,7 @@ function handleReplies(client: LogClient, from: NodeId, text: string): Effect[] 
     const operation = completeOperation(client.outstanding, sequence);
     if (operation === null) continue; // This operation is already answered.
     recordReply(client.connection, from);
-    recordAnswer(client.connection.flow, client.connection.tick, operation, lengthOf(operation));
+    measureAnswer(client.connection, client.outstanding, operation);
     effects.push({ type: 'respond', session, sequence, result: resultAt(place, text) });
     if (operation.requester === 'load') client.unansweredLoadOperations--;
     else if (operation.requester !== 'user') pushAll(effects, scheduleLane(client, operation.requester, 0));
