@@ -38,7 +38,7 @@ export function addHelpCommand(program: Command, setExitCode: (code: number) => 
   program.helpInformation = () => firstScreen(program);
   program
     .command('help')
-    .description('print the options of a command, or with "all" everything')
+    .description('print the options of a command; "help all" prints all help')
     .argument('[command]', 'a command, or "all"')
     .action((name: string | undefined) => {
       const command = program.commands.find((each) => each.name() === name || each.aliases().includes(name ?? ''));

@@ -264,7 +264,7 @@ export const moveKeys: readonly KeySection[] = [
         label: 'open the event log at full height, beside a list of the nodes',
         effect: showList('eventLog'),
       },
-      { keys: '3', label: 'open the list of messages in the same way', effect: showList('messages') },
+      { keys: '3', label: 'open the list of messages', effect: showList('messages') },
       {
         keys: '4',
         hint: 'slots',
