@@ -96,6 +96,10 @@ const isLeaderAlive = ({ leadership, patience }: Replica): boolean =>
     patience.nowMs - leadership.awaitsHeartbeatSinceMs <
       Math.min(patienceMs(patience.replies), firstHeartbeatWaitMaxMs));
 
+/** Whether this replica leads, or follows a ballot whose heartbeat it has heard. */
+export const hasElectedLeader = ({ leader, leadership }: Replica): boolean =>
+  leader !== null || (leadership.leaderBallot !== null && leadership.awaitsHeartbeatSinceMs === null);
+
 /**
  * Treats the owner of `ballot` as a live leader. The owner may still be a candidate, whose ballot we have just
  * promised. We then wait one election timeout, which gives the candidate time to win.

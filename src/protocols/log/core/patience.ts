@@ -21,6 +21,8 @@ type RoundTrips = readonly { readonly atMs: number; readonly durationMs: number 
 
 /** A slow round trip is forgotten after this time, and the timeouts shrink again. */
 const memoryMs = 40_000;
+/** An election on a slow network takes longer than that. A candidate that forgets gives up too soon again. */
+const leaderlessMemoryMs = 120_000;
 const ballotsMax = 256;
 /** A slow vote may show a full queue, which delays all messages. If it is slower than this, it shows no more. */
 const queueMaxMs = 1_500;
@@ -36,10 +38,11 @@ export const isPatienceOver = (
   roundTrips: RoundTrips = patience.replies,
 ): boolean => patience.nowMs - sinceMs >= patienceMs(roundTrips);
 
-export function advanceClock(patience: Patience, elapsedMs: number): void {
+export function advanceClock(patience: Patience, elapsedMs: number, hasLeader: boolean): void {
   patience.nowMs += elapsedMs;
+  const ageMaxMs = hasLeader ? memoryMs : leaderlessMemoryMs;
   for (const kind of ['votes', 'replies'] as const)
-    patience[kind] = patience[kind].filter(({ atMs }) => patience.nowMs - atMs < memoryMs);
+    patience[kind] = patience[kind].filter(({ atMs }) => patience.nowMs - atMs < ageMaxMs);
 }
 
 export function recordBallotInUse({ ballots, nowMs }: Patience, ballot: Ballot): void {

@@ -80,6 +80,7 @@ import {
   tellWaitingClients,
   tryBecomeLeader,
   recordPromisePart,
+  hasElectedLeader,
 } from './election.js';
 import { watchVotes } from './missing-votes.js';
 import { advanceClock, recordBallotInUse, recordLateReply, recordSlowVote } from './patience.js';
@@ -237,7 +238,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
       break;
     case 'catch-up':
       replica.redirectedClients.tick++;
-      advanceClock(replica.patience, catchUpTickMs(timer.attempt));
+      advanceClock(replica.patience, catchUpTickMs(timer.attempt), hasElectedLeader(replica));
       if (scout !== null) recordBallotInUse(replica.patience, scout.ballot);
       applyAndPropose(replica, effects);
       handleCatchUpTimer(replica, timer.attempt, effects);

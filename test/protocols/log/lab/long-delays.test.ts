@@ -81,6 +81,11 @@ test.each([
   expect(faultOf(createMachine, given)).toBeNull();
 });
 
+test('candidates remember a slow network throughout a long election', () => {
+  const path: Path = { types: ['slot-promise'] };
+  expect(faultOf(createMachine, { path, delayMs: 13_227, isAfterElection: false, replicas: 5, seed: 27 })).toBeNull();
+});
+
 /** Returns a cluster that has got used to slow votes, and has then been healthy and idle for a minute. */
 function healed(machines: CreateMachine) {
   const cluster = watchCluster(machines, { rules: delay({ types: ['slot-accepted'] }, 15_000) });
