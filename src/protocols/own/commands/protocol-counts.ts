@@ -43,7 +43,7 @@ export function protocolSummary(
       `${name}: safety is unknown: no node decided anything in ${all}, and the protocol exports no invariants`,
       ...answers,
     ];
-  const idle = `. In ${formatThousands(undecided)} of them no node decided anything`;
+  const idle = `. No node decided anything in ${formatQuantity(undecided, 'run')}`;
   const meaning = unchecked === 0 ? '' : ', so these checked nothing';
   return [`${name}: no property was violated in ${all}${undecided === 0 ? '' : `${idle}${meaning}`}`, ...answers];
 }
