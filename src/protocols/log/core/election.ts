@@ -453,6 +453,7 @@ export function recordHeartbeatReply(
   nonce: number,
 ): void {
   if (nonce > leader.nonce) return;
+  if (from !== replica.self) leader.heartbeatRoundTripMs = (leader.nonce - nonce) * logTimerWaits.heartbeat.maxMs;
   for (const memberId of ownedMemberIds(replica, from, disk)) {
     if ((leader.ackedRound.get(memberId) ?? 0) < nonce) leader.ackedRound.set(memberId, nonce);
   }
@@ -483,7 +484,7 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
     const lacksReplies = configuration.members.filter(isActive).length < configuration.quorums.phase2;
     const hasSilenceEnded = !lacksReplies && leader.lackedRepliesAtLastCheck && ackedRoundAtLastCheck !== null;
-    if (hasSilenceEnded) recordSlowReply(patience, leader.repliedAtMs);
+    if (hasSilenceEnded) recordSlowReply(patience, leader.repliedAtMs, leader.heartbeatRoundTripMs);
     if (!lacksReplies) leader.repliedAtMs = patience.nowMs;
     const isCutOff =
       lacksReplies && (leader.lackedRepliesAtLastCheck || !hasDecided) && isPatienceOver(patience, leader.repliedAtMs);

@@ -44,6 +44,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     lastMissingLogReport: '',
     ackedRoundAtLastCheck: null,
     lackedRepliesAtLastCheck: false,
+    heartbeatRoundTripMs: 0,
     repliedAtMs: replica.patience.nowMs,
     promisedAtMs: replica.patience.nowMs,
     hasClientsToTell: false,

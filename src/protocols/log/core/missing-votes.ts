@@ -22,7 +22,7 @@ export function watchVotes(replica: Replica, leader: Leader, effects: Effect[]):
   if (commander === undefined || commander.slot !== voteWait?.slot) {
     // Slow votes that come in time make the leader patient, too.
     if (voteWait !== null && patience.nowMs - voteWait.sinceMs >= logTimerWaits.electionTimeout.minMs)
-      recordSlowVote(patience, voteWait.sinceMs);
+      recordSlowVote(patience, voteWait.sinceMs, leader.heartbeatRoundTripMs);
     leader.voteWait =
       commander === undefined
         ? null

@@ -61,18 +61,23 @@ export function recordLateReply(
   if (used !== undefined) record(patience, used.usedAtMs);
 }
 
-/** Records that a reply has arrived for which this replica has waited since `sinceMs`. */
-export function recordSlowReply(patience: Patience, sinceMs: number): void {
-  patience.votes = withRoundTrip(patience.votes, patience.nowMs, sinceMs);
-  patience.replies = withRoundTrip(patience.replies, patience.nowMs, sinceMs);
+/**
+ * Records that a reply has arrived for which this replica has waited since `sinceMs`. A wait may also be long because
+ * messages were lost. So if the caller knows the round trip of a single message, only that much counts.
+ */
+export function recordSlowReply(patience: Patience, sinceMs: number, roundTripMs = Infinity): void {
+  const { nowMs } = patience;
+  const durationMs = Math.min(nowMs - sinceMs, roundTripMs);
+  patience.votes = withRoundTrip(patience.votes, nowMs, durationMs);
+  patience.replies = withRoundTrip(patience.replies, nowMs, durationMs);
 }
 
-export function recordSlowVote(patience: Patience, sinceMs: number): void {
-  patience.votes = withRoundTrip(patience.votes, patience.nowMs, sinceMs);
-  patience.replies = withRoundTrip(patience.replies, patience.nowMs, Math.max(sinceMs, patience.nowMs - queueMaxMs));
+/** A vote does not say which copy of an accept it answers, so the whole wait counts for votes. */
+export function recordSlowVote(patience: Patience, sinceMs: number, roundTripMs = Infinity): void {
+  recordSlowReply(patience, sinceMs, Math.min(roundTripMs, queueMaxMs));
+  patience.votes = withRoundTrip(patience.votes, patience.nowMs, patience.nowMs - sinceMs);
 }
 
-function withRoundTrip(roundTrips: RoundTrips, atMs: number, sinceMs: number): RoundTrips {
-  const durationMs = atMs - sinceMs;
+function withRoundTrip(roundTrips: RoundTrips, atMs: number, durationMs: number): RoundTrips {
   return [...roundTrips.filter((each) => each.durationMs > durationMs), { atMs, durationMs }];
 }

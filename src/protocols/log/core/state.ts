@@ -293,6 +293,8 @@ export type Leader = {
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /** Whether the previous run of `checkQuorum` found too few replies. */
   lackedRepliesAtLastCheck: boolean;
+  /** An estimate from the latest reply of a follower: how many heartbeats have been sent since the one it answers. */
+  heartbeatRoundTripMs: number;
   /** When `checkQuorum` last found enough replies, and when it last found enough promises. */
   repliedAtMs: number;
   promisedAtMs: number;

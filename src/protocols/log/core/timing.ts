@@ -55,7 +55,7 @@ export const heartbeatsBeforeResendMax = 40;
 export const heartbeatsInQueue = 1.5;
 
 /** A candidate may have died. So however slow the network is, a replica waits no longer for the first heartbeat. */
-export const firstHeartbeatWaitMaxMs = 25_000;
+export const firstHeartbeatWaitMaxMs = 45_000;
 
 /** After this many pre-votes, a replica campaigns although it is catching up. Perhaps no other replica can win. */
 export const preVotesWhileCatchingUpMax = 10;

@@ -119,6 +119,19 @@ test('a client and a leader stop resending once they have measured a slow round 
   expect([seen.sent.get('client-request'), seen.sent.get('slot-accept')]).toEqual([1, 1]);
 });
 
+test.each([1, 2, 3, 4, 5, 6])('a leader that loses most replies is not taken for a slow one (seed %i)', (seed) => {
+  const { world, seen, ask } = watchCluster(createMachine, { seed });
+  ask('put a 0');
+  world.setRules([2, 3].map((from) => ({ ...noFault, from: nodeId(from), to: first, lossRatio: 0.93 })));
+  while (world.nowMs() < 60_000 && seen.leaders.at(-1) === first) ask('put a 1');
+  expect(seen.leaders.at(-1)).not.toBe(first);
+});
+
+test.each([1, 2, 3, 4])('an election ends even if promises take 38 seconds (seed %i)', (seed) => {
+  const { ask } = watchCluster(createMachine, { seed, rules: delay({ types: ['slot-promise'] }, 38_000) });
+  expect(ask('put a 1')).toBeLessThan(6 * 38_000);
+});
+
 test('leadership settles if the delay of heartbeat replies varies from 0 to 10 seconds', () => {
   const { seen, run } = watchCluster(createMachine, {
     rules: [{ ...noFault, types: ['replica-status'], delayMaxMs: 10_000 }],

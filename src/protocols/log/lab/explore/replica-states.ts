@@ -418,6 +418,7 @@ const ignoredFields: ReadonlySet<string> = new Set<ReplicaField>([
   'flow',
   'transmission',
   'sentAfterNonce',
+  'heartbeatRoundTripMs',
   'repliedAtMs',
   'promisedAtMs',
   'appliedAtLastTick',
