@@ -142,6 +142,18 @@ test('leadership settles if the delay of heartbeat replies varies from 0 to 10 s
   expect(seen.leaders).toHaveLength(length);
 });
 
+test.each([1, 2, 3])('a member is added although heartbeats overtake each other (seed %i)', (seed) => {
+  const { world, run, ask } = watchCluster(createMachine, {
+    seed,
+    replicas: 5,
+    log: { window: 1, joiners: [nodeId(6)] },
+  });
+  ask('put a 1');
+  world.setRules([{ ...noFault, types: ['heartbeat'], delayMaxMs: 10_000 }]);
+  run(15_000);
+  expect(ask('members add 6')).toBeLessThan(30_000);
+});
+
 test('slow votes do not keep a leader in office that receives nothing at all', () => {
   const { world, seen, ask } = watchCluster(createMachine, { rules: delay({ types: ['slot-accepted'] }, 15_000) });
   ask('put a 1');

@@ -164,12 +164,12 @@ export function recordFollowerStatus(
   nonce: number,
 ): void {
   const known = followers.get(disk);
-  const isNews = nonce > (known?.nonce ?? 0);
   followers.set(disk, {
     node,
     applied: maxSlot(known?.applied ?? applied, applied),
-    nonce: isNews ? nonce : (known?.nonce ?? 0),
-    heartbeatsAtReply: isNews ? heartbeatsSent : (known?.heartbeatsAtReply ?? 0),
+    nonce: Math.max(nonce, known?.nonce ?? 0),
+    // A reply counts even if a newer one has overtaken it. If delays vary by seconds, nearly all replies are overtaken.
+    heartbeatsAtReply: nonce > 0 ? heartbeatsSent : (known?.heartbeatsAtReply ?? 0),
   });
 }
 
