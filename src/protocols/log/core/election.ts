@@ -29,7 +29,7 @@ import {
 import { type Effect, persist, send, setTimer } from '../../../paxos/effect.js';
 import type { MemberConfiguration, Member } from '../../../paxos/members.js';
 import { isReceivingDecisions } from './catch-up-timeout.js';
-import { startLeader } from './leader.js';
+import { heartbeatRoundTripMs, startLeader } from './leader.js';
 import { memberOf } from './membership/membership.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import {
@@ -453,9 +453,9 @@ export function recordHeartbeatReply(
   nonce: number,
 ): void {
   if (nonce > leader.nonce) return;
-  if (from !== replica.self) leader.heartbeatRoundTripMs = (leader.nonce - nonce) * logTimerWaits.heartbeat.maxMs;
   for (const memberId of ownedMemberIds(replica, from, disk)) {
     if ((leader.ackedRound.get(memberId) ?? 0) < nonce) leader.ackedRound.set(memberId, nonce);
+    leader.replyAges.set(memberId, Math.max(leader.replyAges.get(memberId) ?? 0, leader.nonce - nonce));
   }
 }
 
@@ -484,7 +484,8 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
     const lacksReplies = configuration.members.filter(isActive).length < configuration.quorums.phase2;
     const hasSilenceEnded = !lacksReplies && leader.lackedRepliesAtLastCheck && ackedRoundAtLastCheck !== null;
-    if (hasSilenceEnded) recordSlowReply(patience, leader.repliedAtMs, leader.heartbeatRoundTripMs);
+    if (hasSilenceEnded) recordSlowReply(patience, leader.repliedAtMs, heartbeatRoundTripMs(replica, leader));
+    leader.replyAges.clear();
     if (!lacksReplies) leader.repliedAtMs = patience.nowMs;
     const isCutOff =
       lacksReplies && (leader.lackedRepliesAtLastCheck || !hasDecided) && isPatienceOver(patience, leader.repliedAtMs);

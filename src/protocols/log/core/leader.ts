@@ -8,7 +8,15 @@ import { type Effect, send, setTimer } from '../../../paxos/effect.js';
 import { deferChange, takeReadyChange } from './membership/membership-change.js';
 import { batchLengthMax, countFittingBatches, noOp } from '../../../paxos/encoding/command.js';
 import { configurationAt } from './membership/membership.js';
-import { type Commander, type CommandQueue, type Leader, type Replica, type Scout, hasPromisesFor } from './state.js';
+import {
+  type Commander,
+  type CommandQueue,
+  type Leader,
+  type Replica,
+  type Scout,
+  hasPromisesFor,
+  currentConfiguration,
+} from './state.js';
 import { resentDatagramsMax, smallBatchesInFlightMax } from '../../../paxos/settings/timing.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { congestionWindow, createFlow, extraTimeoutTicks } from './flow.js';
@@ -44,7 +52,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     lastMissingLogReport: '',
     ackedRoundAtLastCheck: null,
     lackedRepliesAtLastCheck: false,
-    heartbeatRoundTripMs: 0,
+    replyAges: new Map(),
     repliedAtMs: replica.patience.nowMs,
     promisedAtMs: replica.patience.nowMs,
     hasClientsToTell: false,
@@ -285,6 +293,14 @@ function seemsLost(leader: Leader, { transmission, sentAfterNonce, configuration
 export function nonceAnsweredByQuorum({ ackedRound }: Leader, { members, quorums }: MemberConfiguration): number {
   const newestFirst = members.map(({ seat }) => ackedRound.get(seat) ?? 0).sort((a, b) => b - a);
   return newestFirst[quorums.phase2 - 1] ?? 0;
+}
+
+/** Returns about how long a phase-2 quorum has lately taken to answer a heartbeat, or 0 if none has answered. */
+export function heartbeatRoundTripMs(replica: Replica, { replyAges }: Leader): number {
+  const configuration = currentConfiguration(replica);
+  if (configuration === null) return 0;
+  const ages = configuration.members.flatMap(({ seat }) => replyAges.get(seat) ?? []).sort((a, b) => a - b);
+  return (ages[configuration.quorums.phase2 - 1] ?? 0) * logTimerWaits.heartbeat.maxMs;
 }
 
 function sendAccepts(

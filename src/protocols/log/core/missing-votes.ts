@@ -8,7 +8,7 @@
  */
 import type { Effect } from '../../../paxos/effect.js';
 import { forgetRoundTrip } from './flow.js';
-import { nonceAnsweredByQuorum, resendAccept } from './leader.js';
+import { heartbeatRoundTripMs, nonceAnsweredByQuorum, resendAccept } from './leader.js';
 import { isPatienceOver, recordSlowVote } from './patience.js';
 import type { Leader, Replica } from './state.js';
 import { backoffAfterGivingWay, backoffAtCeiling, heartbeatsBeforeGivingWay, logTimerWaits } from './timing.js';
@@ -22,7 +22,7 @@ export function watchVotes(replica: Replica, leader: Leader, effects: Effect[]):
   if (commander === undefined || commander.slot !== voteWait?.slot) {
     // Slow votes that come in time make the leader patient, too.
     if (voteWait !== null && patience.nowMs - voteWait.sinceMs >= logTimerWaits.electionTimeout.minMs)
-      recordSlowVote(patience, voteWait.sinceMs, leader.heartbeatRoundTripMs);
+      recordSlowVote(patience, voteWait.sinceMs, heartbeatRoundTripMs(replica, leader));
     leader.voteWait =
       commander === undefined
         ? null

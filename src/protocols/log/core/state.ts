@@ -293,8 +293,8 @@ export type Leader = {
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /** Whether the previous run of `checkQuorum` found too few replies. */
   lackedRepliesAtLastCheck: boolean;
-  /** An estimate from the latest reply of a follower: how many heartbeats have been sent since the one it answers. */
-  heartbeatRoundTripMs: number;
+  /** For each member, by how many heartbeats its slowest reply since the last `checkQuorum` was late. */
+  readonly replyAges: Map<NodeId, number>;
   /** When `checkQuorum` last found enough replies, and when it last found enough promises. */
   repliedAtMs: number;
   promisedAtMs: number;
@@ -382,6 +382,11 @@ export type Follower = {
    * How many periodic heartbeats the leader had sent when this follower last replied. Used to count missed heartbeats.
    */
   readonly heartbeatsAtReply: number;
+  /**
+   * The same, without replies that a newer one has overtaken. Those are a reason to keep waiting, since most replies
+   * are overtaken if delays vary by seconds. But they do not show that the follower is still running.
+   */
+  readonly heartbeatsAtNewestReply: number;
 };
 
 /**

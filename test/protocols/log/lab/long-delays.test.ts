@@ -120,9 +120,11 @@ test('a client and a leader stop resending once they have measured a slow round 
 });
 
 test.each([1, 2, 3, 4, 5, 6])('a leader that loses most replies is not taken for a slow one (seed %i)', (seed) => {
-  const { world, seen, ask } = watchCluster(createMachine, { seed });
-  ask('put a 0');
-  world.setRules([2, 3].map((from) => ({ ...noFault, from: nodeId(from), to: first, lossRatio: 0.93 })));
+  // The replies of a slow non-member say nothing about the quorum.
+  const rules = delay({ from: nodeId(6), types: ['replica-status'] }, 5000);
+  const { world, seen, run, ask } = watchCluster(createMachine, { seed, rules, log: { joiners: [nodeId(6)] } });
+  run(7000);
+  world.setRules([...rules, ...[2, 3].map((from) => ({ ...noFault, from: nodeId(from), to: first, lossRatio: 0.93 }))]);
   while (world.nowMs() < 60_000 && seen.leaders.at(-1) === first) ask('put a 1');
   expect(seen.leaders.at(-1)).not.toBe(first);
 });
@@ -152,6 +154,41 @@ test.each([1, 2, 3])('a member is added although heartbeats overtake each other 
   world.setRules([{ ...noFault, types: ['heartbeat'], delayMaxMs: 10_000 }]);
   run(15_000);
   expect(ask('members add 6')).toBeLessThan(30_000);
+});
+
+const holdReplies = (path: Path): FaultRule[] => [{ ...noFault, ...path, types: ['replica-status'], isHeld: true }];
+
+test('an overtaken reply of a dead replica does not make it a member that the quorum needs', () => {
+  const joiner = nodeId(6);
+  const { world, run, ask } = watchCluster(createMachine, { log: { joiners: [joiner] } });
+  ask('put a 1');
+  world.act({ type: 'kill', node: nodeId(3) });
+  run(1500);
+  world.setRules(holdReplies({ from: joiner }));
+  run(70);
+  world.setRules([]);
+  run(200);
+  world.setRules(holdReplies({ from: second }));
+  ask('members add 6', 30);
+  world.act({ type: 'kill', node: joiner });
+  run(330);
+  world.setRules([]);
+  world.act({ type: 'release' });
+  run(5000);
+  expect(ask('put a 2', 5000)).toBeLessThan(5000);
+});
+
+test('leadership settles if heartbeat replies arrive in bursts', () => {
+  const { world, seen, run } = watchCluster(createMachine, { rules: holdReplies({}) });
+  const leadersAfter = (bursts: number): number => {
+    for (let count = 0; count < bursts; count++) {
+      run(2000);
+      world.act({ type: 'release' });
+    }
+    return seen.leaders.length;
+  };
+  const settled = leadersAfter(15);
+  expect(leadersAfter(60)).toBe(settled);
 });
 
 test('slow votes do not keep a leader in office that receives nothing at all', () => {

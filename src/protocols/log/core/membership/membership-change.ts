@@ -52,7 +52,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
   const after = membership === null ? null : configurationAfterChange(membership, command.operation);
   const hasAnswered = (member: Member): boolean =>
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
-    missedHeartbeats(leader, member) <= missedHeartbeatsMax;
+    missedHeartbeats(leader, member, 'heartbeatsAtNewestReply') <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one membership change may run at a time: a second one could depend on members that the first one removes. This
   // check is slow, so we skip it while we wait for heartbeat replies. It always runs again before we propose the
@@ -106,8 +106,11 @@ function lacksActiveMembers(
  * Returns the number of heartbeats sent since this member's last reply arrived. Only periodic heartbeats count, not
  * extra ones such as those for reads.
  */
-const missedHeartbeats = (leader: Leader, member: Member): number =>
-  leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
+const missedHeartbeats = (
+  leader: Leader,
+  member: Member,
+  since: 'heartbeatsAtReply' | 'heartbeatsAtNewestReply' = 'heartbeatsAtReply',
+): number => leader.heartbeatsSent - (followerOf(leader, member)?.[since] ?? 0);
 
 /**
  * Returns the latest status of this member, or undefined if the member has never replied. Both node id and disk id must
@@ -168,7 +171,7 @@ export function recordFollowerStatus(
     node,
     applied: maxSlot(known?.applied ?? applied, applied),
     nonce: Math.max(nonce, known?.nonce ?? 0),
-    // A reply counts even if a newer one has overtaken it. If delays vary by seconds, nearly all replies are overtaken.
+    heartbeatsAtNewestReply: nonce > (known?.nonce ?? 0) ? heartbeatsSent : (known?.heartbeatsAtNewestReply ?? 0),
     heartbeatsAtReply: nonce > 0 ? heartbeatsSent : (known?.heartbeatsAtReply ?? 0),
   });
 }
