@@ -1,14 +1,14 @@
 /**
  * Measures the throughput of three in-memory replicas on loopback, without loss and with 20 % of all messages lost.
  * With `--checkout`, the workers of another built checkout run in turns with ours, and each pair gives a ratio.
- * `npm run bench -- throughput [--checkout OTHER] [--runs 3] [--seconds 5] [--outstanding 1000]`
+ * `npm run bench -- throughput [--checkout OTHER] [--runs 5] [--seconds 20] [--outstanding 1000]`
  */
 import { builtCheckout, readOptions, wholeNumber } from './arguments.js';
 import { median, print } from './figures.js';
 import { startLoaded } from './loaded-cluster.js';
 
 const root = process.argv[2] ?? '.';
-const options = readOptions({ checkout: '', runs: '3', seconds: '5', outstanding: '1000' });
+const options = readOptions({ checkout: '', runs: '5', seconds: '20', outstanding: '1000' });
 const other = options.checkout === '' ? null : builtCheckout(options.checkout);
 const runs = wholeNumber('--runs', options.runs);
 const times = { warmUpMs: 2_000, forMs: 1_000 * wholeNumber('--seconds', options.seconds) };
