@@ -56,6 +56,8 @@ export async function startChromium(program: string): Promise<Browser> {
   const options = ['--headless=new', '--disable-gpu', '--remote-debugging-port=0', ...offline, ...sandbox];
   const child = spawn(program, [...options, `--user-data-dir=${profile}`, '--window-size=1280,720', 'about:blank'], {
     stdio: ['ignore', 'ignore', 'pipe'],
+    // Chromium leaves a folder there when it is ended by a signal.
+    env: { ...process.env, TMPDIR: profile },
   });
   // 'close' also waits for Chromium's child processes, which share its stderr and keep writing to the profile.
   const exit = once(child, 'close');

@@ -39,8 +39,12 @@ describe.each([[[]], [['--sim']]])('examples/raft.mjs %j', (words) => {
 
 const [right, down] = ['\x1b[C', '\x1b[B'];
 
+const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+
 function open(...words: readonly string[]): Terminal {
-  const terminal = openProgram(words, { columns: 80, rows: 24 });
+  // The dashboard saves a run with a violation in the temporary folder.
+  const terminal = openProgram(words, { columns: 80, rows: 24 }, { TMPDIR: folder });
   onTestFinished(() => terminal.close());
   return terminal;
 }
@@ -53,8 +57,6 @@ test('play opens a protocol file in a pause', async () => {
 });
 
 test('the steps of a failure lead to it, can be left, and are taken again with the mended file', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
   const [file, recording] = [join(folder, 'lock.mjs'), join(folder, 'lock.ndjson')];
   writeFileSync(file, lockText('wrong'));
   expect(await open('sim', file, '--seed', '1', '--shrink', '--record', recording).exited).toBe(1);
