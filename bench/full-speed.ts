@@ -109,8 +109,6 @@ function report(names: Record<string, string>, ours: Figures, peers: Record<stri
 
 async function withRecording(run: (path: string) => Promise<Figures>): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-full-'));
-  // The run's folder must be on the same file system, for the link.
-  process.env.XDG_RUNTIME_DIR = folder;
   try {
     return await run(join(folder, 'run.ndjson'));
   } finally {

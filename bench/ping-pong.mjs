@@ -19,5 +19,4 @@ export default {
   nodes: 2,
   create: (id) => new Player(id),
   invariants: { 'counts are not negative': (nodes) => nodes.every(({ seen }) => seen >= 0) },
-  goal: () => false,
 };
