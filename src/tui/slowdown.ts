@@ -1,6 +1,7 @@
 /** Measures by how much a cluster is slowed by waiting for its screen, in round figures that seldom change. */
 
-const factors = [1, 1.5, 2, 3, 5, 10, 20, 50, 100];
+/** Neighbours are less than `toleranceRatio` squared apart, or a measurement between two would flip the figure. */
+const factors = [1, 1.5, 2, 3, 4, 5, 7, 10, 15, 20, 30, 40, 50, 70, 100];
 /** Each figure covers this long, which is many holds. */
 const windowMs = 4_000;
 /** The figure stays while the measurement is within this ratio of it. */

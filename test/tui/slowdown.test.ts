@@ -7,6 +7,7 @@ import { factsOf, feedOf, headerRows, stateAt } from './scene.js';
 test.each([
   ['a few holds are not worth saying', [1, 1.2, 1.1], [1, 1, 1]],
   ['the figure does not follow every swing', [2.1, 1.6, 2.5, 1.7], [2, 2, 2, 2]],
+  ['nor does it flip between two neighbours', [3.8, 4, 3.7, 4.2, 6.9, 7.2], [4, 4, 4, 4, 7, 7]],
   ['it follows the load, and ends with it', [1.5, 9, 1], [1.5, 10, 1]],
 ])('%s', (_, measured, shown) => {
   const slowdown = new Slowdown();
@@ -31,6 +32,13 @@ test('the words take the place of the pace, in 80 columns', async () => {
   const facts = { ...factsOf(feedOf(await recordsOf('replicas', { untilMs: 20_000 }))), pace: 'full' } as const;
   expect(headerRows(stateAt(80, 24), { ...facts, slowdownFactor: 1.5 }, 2)[0]).toContain('slowed 1.5x for the screen');
   expect(headerRows(stateAt(80, 24), facts, 2)[0]).toContain('full speed');
+});
+
+test('a viewer of such a cluster does not count the backlog of each hold', async () => {
+  const run = factsOf(feedOf(await recordsOf('replicas', { untilMs: 20_000 })));
+  const facts = { ...run, ownsProcesses: false, pendingRecordCount: 3_000 };
+  expect(headerRows(stateAt(80, 24), { ...facts, slowdownFactor: 2 }, 2)[0]).not.toContain('loading');
+  expect(headerRows(stateAt(80, 24), facts, 2)[0]).toContain('loading');
 });
 
 test('the first row says when the viewed moment has been dropped', async () => {
