@@ -30,6 +30,14 @@ const endings = (how: 'stop' | 'kill'): readonly TraceRecord[] => {
   );
 };
 
+const hold = { ...header, kind: 'pause', isHold: true, messageType: null } as const;
+/** The clock stands still from `fromMs` until just before the end. */
+const vanishedWithHold = (fromMs: number): readonly TraceRecord[] => [
+  ...records.filter((record) => !isArrival(record)),
+  { ...hold, change: 'paused', atMs: fromMs, runningMs: fromMs },
+  { ...hold, change: 'resumed', atMs: 8_990, runningMs: fromMs },
+];
+
 test.each<[string, readonly TraceRecord[], RegExp]>([
   ['the run ends', [...records, ...endings('stop')], /^undefined$/],
   [
@@ -39,6 +47,8 @@ test.each<[string, readonly TraceRecord[], RegExp]>([
   ],
   ['all nodes are killed', [...records, ...endings('kill')], /n0 and n1 were down$/],
   ['a datagram vanishes', [...records.filter((r) => !isArrival(r)), ...endings('stop')], /n0 to n1 never arrived$/],
+  ['a datagram waits in a hold', vanishedWithHold(100), /^undefined$/],
+  ['a late hold does not excuse it', vanishedWithHold(8_900), /n0 to n1 never arrived$/],
   ['an earlier copy is reported late', [...records, ...endings('kill'), ...records.filter(isArrival)], /twice$/],
 ])('%s', (_name, trace, sentence) => {
   expect(String(leftIn(trace))).toMatch(sentence);
