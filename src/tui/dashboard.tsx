@@ -63,9 +63,10 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
   removeListeners();
   const strays = restoreTerminal(screen);
   for (const line of strays) process.stderr.write(`${line}\n`);
-  if (end.reason !== null) process.stderr.write(`paxos-tui: ${end.reason}\n`);
+  const say = (text: string): void => void process.stderr.write(`paxos-tui: ${text}\n`);
+  if (end.reason !== null) say(end.reason);
   // If the dashboard ended with an error or a signal, the session is still open.
-  if (end.code >= fatalErrorExitCode) await runner.shutDown();
+  await Promise.all([end.code >= fatalErrorExitCode ? runner.shutDown() : null, runner.reportSaves(say)]);
   return end.code;
 }
 

@@ -17,8 +17,12 @@ const broken = correct.map((record): TraceRecord => {
   return { ...record, effects };
 });
 
+const quit = { type: 'quit', code: 0 } as const;
+const save = { type: 'keep', saveRequest: { what: 'recording', file: null } } as const;
+const failure = { isSaved: false, text: 'the disk is full' };
+
 /** The records `last` come only while the workers stop. */
-function open(first: readonly TraceRecord[], last: readonly TraceRecord[]) {
+function open(first: readonly TraceRecord[], last: readonly TraceRecord[], { showsEvidence = false } = {}) {
   const deeds: string[] = [];
   let listener: RecordListener = () => {};
   const session: Session = {
@@ -37,7 +41,9 @@ function open(first: readonly TraceRecord[], last: readonly TraceRecord[]) {
     close: async () => void deeds.push('close'),
   };
   const onExit = vi.fn();
-  const runner = new CommandRunner({ onExit, onError: expect.unreachable } as unknown as RunnerOptions);
+  const runSaver = vi.fn();
+  const options = { onExit, runSaver, loadHomeEntries: async () => [], onError: expect.unreachable };
+  const runner = new CommandRunner(options as unknown as RunnerOptions);
   const state = initialState({ entries: [], columns: 80, rows: 24, nowMs: 0 });
   const store = new Store({ initialState: state, now: () => 0, runCommand: runner.runCommand, paint: () => {} });
   // With a clock that stands still, the feed takes all records at once.
@@ -46,10 +52,9 @@ function open(first: readonly TraceRecord[], last: readonly TraceRecord[]) {
     clock.mockRestore();
     store.close();
   });
-  runner.start(store, { session, isOwned: true, onViolation: () => void deeds.push('keep') });
+  runner.start(store, { session, isOwned: true, showsEvidence, onViolation: () => void deeds.push('keep') });
   listener(first);
-  runner.runCommand({ type: 'quit', code: 0 });
-  return { runner, store, deeds, onExit };
+  return { runner, store, deeds, onExit, runSaver };
 }
 
 test.each([
@@ -57,6 +62,7 @@ test.each([
   ['a correct run keeps none', correct, ['stop', 'close']],
 ])('%s', async (_, last, expected) => {
   const { runner, deeds, onExit } = open([], last);
+  runner.runCommand(quit);
   await runner.shutDown();
   expect(deeds).toEqual(expected);
   expect(onExit.mock.calls).toEqual([[0, null]]);
@@ -67,8 +73,49 @@ test.each([
   ['leaves the last records unchecked', [], broken, ['stop', 'close']],
 ])('ctrl-c gives the terminal back at once, and %s', async (_, first, last, expected) => {
   const { runner, store, deeds, onExit } = open(first, last);
+  runner.runCommand(quit);
   store.handleKeyPresses([{ type: 'key', name: 'ctrl-c', text: null }]);
   expect(onExit.mock.calls).toEqual([[130, "interrupted: the run's last events were not checked"]]);
   await runner.shutDown();
   expect(deeds).toEqual(expected);
+});
+
+test.each([
+  ['on the screen', [], 'the disk is full', []],
+  ['on the home screen, if the run is closing', [{ type: 'leave' } as const], 'the disk is full', []],
+  ['in the shell, if the program is quitting', [quit], undefined, ['the disk is full']],
+])('the outcome of a save is told %s', async (_, commands, notice, printed) => {
+  const { runner, store, runSaver } = open(correct, []);
+  runSaver.mockImplementation(async () => failure);
+  for (const command of [save, ...commands]) runner.runCommand(command);
+  await new Promise((resolve) => setImmediate(resolve));
+  const said: string[] = [];
+  await runner.reportSaves((text) => said.push(text));
+  expect([store.state.notice?.text, said]).toEqual([notice, printed]);
+  await runner.shutDown();
+});
+
+test('a save that outlasts the screen is waited for', async () => {
+  const { runner, runSaver } = open(correct, []);
+  let finish = (_: typeof failure): void => {};
+  runSaver.mockReturnValue(new Promise((resolve) => (finish = resolve)));
+  for (const command of [save, quit]) runner.runCommand(command);
+  await runner.shutDown();
+  const said: string[] = [];
+  const reported = runner.reportSaves((text) => said.push(text));
+  finish(failure);
+  await reported;
+  expect(said).toEqual([expect.stringContaining('still saving'), failure.text]);
+});
+
+test('the wait for the evidence of a run ends with that run', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { runner, store } = open(broken, [], { showsEvidence: true });
+  store.close();
+  vi.advanceTimersByTime(1_000);
+  expect(vi.getTimerCount()).toBe(1);
+  await runner.shutDown();
+  vi.advanceTimersByTime(1_000);
+  expect(vi.getTimerCount()).toBe(0);
 });

@@ -15,7 +15,6 @@ import { printNotice, exitWithUsageError } from '../basics/say.js';
 import { mainPresets } from '../basics/main-presets.js';
 import { sketchPresets } from './preset-sketches.js';
 import { IdleFaults, idleFaultWarnings } from '../../views/trace/idle-faults.js';
-import type { RunSaver } from '../../tui/run-saver.js';
 
 /**
  * Opens a preset, or the home screen if `nameOrPath` is null. All exported functions of this file resolve to the exit
@@ -91,19 +90,13 @@ async function startDashboard(
   const targets = createTargetOpener(named, options, installation, (session) => {
     idle = watchFaults(session);
   });
-  const saves = new Set<ReturnType<RunSaver>>();
   const code = await showDashboard({
     initialContent,
     homeEntries: builtInEntries(presets, sketches),
     loadHomeEntries: () => loadAllEntries(presets, installation),
     openTarget: targets.open,
-    runSaver(wish, run) {
-      const save: ReturnType<RunSaver> = import('./run-saver.js')
-        .then(({ createRunSaver }) => createRunSaver(installation, targets.runOverridesOf)(wish, run))
-        .finally(() => saves.delete(save));
-      saves.add(save);
-      return save;
-    },
+    runSaver: async (wish, run) =>
+      (await import('./run-saver.js')).createRunSaver(installation, targets.runOverridesOf)(wish, run),
     loadBugPage: async (bug) =>
       (await import('../scenarios/broken-version-page.js')).brokenVersionPage(bug, installation),
     asciiBorders: isAsciiWanted(options),
@@ -112,8 +105,6 @@ async function startDashboard(
     copyText: installation.copyText,
   });
   await guard?.dismiss();
-  if (saves.size > 0) printNotice('still saving; ctrl-c leaves the file incomplete');
-  for (const { text } of await Promise.all(saves)) printNotice(text);
   // The user chose when to end the run, so what was still to come needs no warning.
   const idleFaults = idle?.list().filter(({ cause }) => cause !== 'not due') ?? [];
   for (const warning of idleFaultWarnings(idleFaults)) printNotice(warning);

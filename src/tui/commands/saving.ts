@@ -7,7 +7,8 @@ import { longRunEventsMin } from '../state/facts.js';
 import { areChartsShown, type Notice, type SaveRequest } from '../state/state.js';
 import type { CommandContext } from './context.js';
 
-export async function saveRun({ store, run, runSaver }: CommandContext, asked: SaveRequest): Promise<void> {
+export async function saveRun(context: CommandContext, asked: SaveRequest): Promise<void> {
+  const { store, run, runSaver, unreportedSaves } = context;
   if (run === null) return;
   const wish: SaveRequest = asked.what === 'svg' && areChartsShown(store.state) ? { ...asked, what: 'chart' } : asked;
   const { session, userRequests } = run;
@@ -24,7 +25,7 @@ export async function saveRun({ store, run, runSaver }: CommandContext, asked: S
   const text = 'Saving the recording. A message will appear here when the file is complete.';
   if (wish.what === 'recording' && isLong) store.dispatch({ type: 'say', text, tone: 'info' });
   const diagramPart = diagramPartOf(store);
-  const { isSaved, text: told } = await runSaver(wish, {
+  const save = runSaver(wish, {
     readAllRecords: (take, countMax = total) => readFirstRecords(session, Math.min(total, countMax), take),
     records: recordsToSave(wish.what, timeline, diagramPart),
     openedTarget: store.state.openedTarget,
@@ -33,6 +34,14 @@ export async function saveRun({ store, run, runSaver }: CommandContext, asked: S
     diagramPart,
     charts: { series: store.facts.traffic.series, atMs: chartsMomentOf(store.facts) },
   });
+  unreportedSaves.set(save, false);
+  save.catch(() => unreportedSaves.delete(save)); // The caller reports the error.
+  const { isSaved, text: told } = await save;
+  unreportedSaves.set(save, true);
+  // The screen of a run that is closing shows no notice.
+  await context.pendingWork;
+  if (context.isQuitting) return;
+  unreportedSaves.delete(save);
   store.dispatch({ type: 'say', text: told, tone: isSaved ? 'info' : 'error' });
 }
 
