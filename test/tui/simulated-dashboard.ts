@@ -78,6 +78,8 @@ export async function openDashboardOn(
       await settle();
     },
     async type(...names: readonly string[]) {
+      // The store ticks in real time. Without this, a notice is as old as the last tick, and the next one may end it.
+      store.dispatch({ type: 'tick', nowMs: wallClock.nowMs() });
       for (const name of names) {
         store.handleKeyPresses([{ type: 'key', name, text: name.length === 1 ? name : null }]);
         await settle();
