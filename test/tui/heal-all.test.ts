@@ -100,6 +100,18 @@ describe('in a simulation, H', () => {
     expect(run.store.facts.heldMessages).not.toEqual([]);
   });
 
+  test('reports no failure for released messages that still wait for a disk', async () => {
+    const run = await openRun('replicas', 1, ['pace=full']);
+    await run.pass(2_000);
+    for (const text of ['hold all -> r2', 'propose put B 1']) await run.command(text);
+    await run.pass(300);
+    await run.type('H');
+    await run.command('kill r1');
+    expect(run.store.facts.heldMessages).not.toEqual([]);
+    await run.type('H');
+    expect(run.notice()).toMatch(/^All faults have ended: .*restarted r1/);
+  });
+
   test("leaves a late node and the preset's later faults alone", async () => {
     const faults = 'faults=[{at: 1s, kill: r0}, {at: 5s, start: r2}, {at: 6s, kill: r1}]';
     const run = await openRun('replicas', 1, ['pace=full', faults]);

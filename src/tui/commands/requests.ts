@@ -41,7 +41,9 @@ export async function sendRequests(
   for (const request of command.requests) {
     const atMs = store.facts.elapsedMs;
     const answer = await sendInOrder(run, request);
-    if (!answer.ok) refusals.push(answer.reason);
+    // A released message is listed as held until its receiver reports the step, which may wait for a disk.
+    const mayBeReleased = request.type === 'held' && command.releasesRest === true;
+    if (!answer.ok && !mayBeReleased) refusals.push(answer.reason);
     else if (request.type !== 'held') run.userRequests.push({ atMs, request });
     // A preset cannot name single messages, and has one action that releases them all.
     if (request === firstRelease) run.userRequests.push({ atMs, request: { type: 'release' } });
