@@ -67,7 +67,7 @@ function showsState(row: string, { word, value, place }: TrueState): boolean {
 
 /** Behind WAITING, BLOCKED or NO QUORUM, a row says that a value is chosen exactly if no node knows that yet. */
 const keepsState = (row: string, { word }: TrueState): boolean =>
-  /(?: | ·) chosen(?::| ·) /.test(row) === (word === 'CHOSEN');
+  /(?: | ·) chosen(?:: | · |$)/.test(row) === (word === 'CHOSEN');
 
 /** The values that the records carry, in the forms in which a sentence may name them. */
 function valuesIn(records: readonly TraceRecord[]): readonly string[] {
