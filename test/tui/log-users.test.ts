@@ -21,10 +21,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 type Loss = { readonly from: NodeId; readonly to: NodeId; readonly message: Message };
 
+/** A client may resend its request to any node. */
+const linkOf = ({ from, to, message: { type } }: Loss): string =>
+  `${from} ${['client-request', 'read', 'submit'].includes(type) ? 'any' : to} ${type}`;
+
+/** Refusals of two requests look the same, but the second is no resend. */
+type Sent = { readonly message: Message; readonly refused: Message | null };
+
 /** The lost protocol messages, and the events that send one of them again, unchanged and to a node that is up. */
 function lossesIn(records: readonly TraceRecord[]) {
-  const sent = new Map<string, Message>();
-  const newest = new Map<string, Message>();
+  const sent = new Map<string, Sent>();
+  const newest = new Map<string, Sent>();
   const down = new Set<NodeId>();
   const [losses, resendEvents]: [Loss[], number[]] = [[], []];
   for (const [index, record] of records.entries()) {
@@ -32,17 +39,19 @@ function lossesIn(records: readonly TraceRecord[]) {
     if (record.kind === 'step') {
       down.delete(record.node);
       for (const { key, to, message } of sentCopiesOf(record)) {
-        sent.set(messageKeyText(key), message);
-        const link = `${record.node} ${to} ${message.type}`;
-        if (isDeepStrictEqual(newest.get(link), message) && !down.has(to)) resendEvents.push(index + 1);
+        const refused = message.type === 'redirect' && record.input.type === 'message' ? record.input.message : null;
+        sent.set(messageKeyText(key), { message, refused });
+        const link = linkOf({ from: record.node, to, message });
+        if (isDeepStrictEqual(newest.get(link), { message, refused }) && !down.has(to)) resendEvents.push(index + 1);
         newest.delete(link);
       }
     }
     if (record.kind !== 'fate' || record.fate !== 'lost') continue;
-    const message = sent.get(messageKeyText(record.message)) ?? expect.fail('a message was lost, but never sent');
-    if (isRoutineMessage(message)) continue;
-    losses.push({ from: record.message.from, to: record.node, message });
-    newest.set(`${record.message.from} ${record.node} ${message.type}`, message);
+    const lost = sent.get(messageKeyText(record.message)) ?? expect.fail('a message was lost, but never sent');
+    if (isRoutineMessage(lost.message)) continue;
+    const loss = { from: record.message.from, to: record.node, message: lost.message };
+    losses.push(loss);
+    newest.set(linkOf(loss), lost);
   }
   return { losses, resendEvents };
 }
@@ -105,7 +114,10 @@ async function checkLog(records: readonly TraceRecord[], seen: Set<string>): Pro
   }
 }
 
-const seeds = Array.from({ length: partCount * seedsPerPart }, (_, index) => index + 1);
+/** They meet an empty list of decisions, equal refusals, a long pause of a node, and a resend after many losses. */
+const rareSeeds = [35, 83, 180, 267];
+const firstSeeds = Array.from({ length: partCount * seedsPerPart }, (_, index) => index + 1);
+const seeds = [...new Set([...firstSeeds, ...rareSeeds])];
 const seen = new Set<string>();
 
 test.each(seeds.filter((seed) => !targets[seed % targets.length]?.startsWith('examples/')))(

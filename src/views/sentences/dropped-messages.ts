@@ -37,6 +37,8 @@ export class DroppedMessages {
   #downNodes = new Set<NodeId>();
   /** Each node's newest step that sent something. */
   #newestSteps = new Map<NodeId, StepRecord>();
+  /** For each full backlog, `#newestSteps` at the moment when it filled up. */
+  #backlogEnds = new Map<NodeId, ReadonlyMap<NodeId, StepRecord>>();
   #held = new Map<string, Sent | null>();
 
   fork(): DroppedMessages {
@@ -45,6 +47,7 @@ export class DroppedMessages {
     fork.#sendingSteps = [...this.#sendingSteps];
     fork.#held = new Map(this.#held);
     fork.#backlogs = new Map([...this.#backlogs].map(([node, steps]) => [node, [...steps]]));
+    fork.#backlogEnds = new Map(this.#backlogEnds);
     fork.#pausedNodes = new Set(this.#pausedNodes);
     fork.#downNodes = new Set(this.#downNodes);
     fork.#newestSteps = new Map(this.#newestSteps);
@@ -74,10 +77,10 @@ export class DroppedMessages {
     return { key, sent, wasInSight, isRoutine: isRoutine || this.isDown(record.node) };
   }
 
-  /** A backlog that is not full lacks only routine messages, and those whose sender's record is yet to come. */
+  /** Up to its end, a backlog lacks only routine messages, and those whose sender's record is yet to come. */
   #isLeftOutOfBacklog({ node, message: { from, incarnation, step } }: DeliveryFaultRecord): boolean {
-    const [backlog, newest] = [this.#backlogs.get(node), this.#newestSteps.get(from)];
-    if (backlog === undefined || backlog.length >= backlogStepsMax || newest === undefined) return false;
+    const newest = (this.#backlogEnds.get(node) ?? this.#newestSteps).get(from);
+    if (!this.#backlogs.has(node) || newest === undefined) return false;
     return newest.incarnation === incarnation ? newest.sequence >= step : newest.incarnation > incarnation;
   }
 
@@ -88,6 +91,7 @@ export class DroppedMessages {
     if (type === 'exited') this.#backlogs.delete(subject);
     if (type !== 'paused' || this.#pausedNodes.has(subject)) return;
     this.#pausedNodes.add(subject);
+    this.#backlogEnds.delete(subject);
     this.#backlogs.set(
       subject,
       this.#sendingSteps.filter((step) => sendsNewsTo(subject, step)),
@@ -101,7 +105,8 @@ export class DroppedMessages {
       this.#sendingSteps = this.#sendingSteps.slice(-sendingStepsMax);
     for (const node of this.#pausedNodes) {
       const backlog = this.#backlogs.get(node) ?? [];
-      if (backlog.length < backlogStepsMax && sendsNewsTo(node, step)) backlog.push(step);
+      if (backlog.length === backlogStepsMax || !sendsNewsTo(node, step)) continue;
+      if (backlog.push(step) === backlogStepsMax) this.#backlogEnds.set(node, new Map(this.#newestSteps));
     }
   }
 

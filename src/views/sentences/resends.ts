@@ -6,6 +6,7 @@ import { answersOf, commandsOf } from '../../paxos/encoding/command.js';
 import type { Message, MessageType } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { isRoutineMessage } from '../words/message-words.js';
+import { maxOf } from '../../collections/long-lists.js';
 
 /** The slots of a ballot, or the requests of a session. A resend may cover more or fewer of them than the original. */
 type Span = { readonly of: number; readonly first: number; readonly end: number };
@@ -13,7 +14,7 @@ type Span = { readonly of: number; readonly first: number; readonly end: number 
 /** A message that its sender may send again. `content` is its span or, if it has none, the whole message. */
 type Expected = { readonly type: MessageType; readonly to: NodeId; readonly content: Span | string };
 
-/** Most losses need no resend, since a quorum is enough. Each sender's oldest ones are forgotten. */
+/** Most losses need no resend, since a quorum is enough. A sender forgets the oldest of its most common type. */
 const expectedMax = 64;
 
 /** A client that gets no answer may ask another node. */
@@ -63,12 +64,24 @@ export class Resends {
 
   #expect(node: NodeId, message: Expected): void {
     const expected = getOrAdd(this.#bySender, node, () => []);
-    if (expected.push(message) > expectedMax) expected.shift();
+    if (expected.push(message) > expectedMax) forgetOne(expected);
   }
 }
 
-const contentOf = (message: Message): Span | string =>
-  spanOf(message) ?? (message.type === 'json' ? message.body : JSON.stringify(message));
+function forgetOne(expected: Expected[]): void {
+  const counts = new Map<MessageType, number>();
+  for (const { type } of expected) counts.set(type, (counts.get(type) ?? 0) + 1);
+  const most = maxOf(counts.values());
+  const oldest = expected.findIndex(({ type }) => counts.get(type) === most);
+  expected.splice(oldest, 1);
+}
+
+function contentOf(message: Message): Span | string {
+  const span = spanOf(message);
+  // An empty span would not even overlap itself.
+  if (span !== null && span.first < span.end) return span;
+  return message.type === 'json' ? message.body : JSON.stringify(message);
+}
 
 /** A redirect does not say which request it refuses, so two that look the same need not be about the same one. */
 const contentOfSent = (message: Message, input: StepRecord['input']): Span | string =>
