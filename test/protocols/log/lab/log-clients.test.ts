@@ -43,13 +43,15 @@ function stormOver(preset: Preset, app: AppName, seed: number): Preset {
   };
 }
 
-type Asked = { readonly operation: string; result: string | null };
+/** The times count the requests and answers of all clients. */
+type Asked = { readonly operation: string; readonly askedAt: number; answeredAt: number; result: string | null };
 
 /** Runs until all operations of the clients are answered, or until the preset's time limit. */
 function run(preset: Preset, seed: number) {
   const asked = new Map<string, Asked>();
   const log = new Map<Slot, string>();
   const histories = new Map<Slot, Set<number>>();
+  let now = 0;
   let answered = 0;
   let againAnswered = 0;
   const judge = createJudge();
@@ -63,12 +65,14 @@ function run(preset: Preset, seed: number) {
       if (record.kind !== 'step') return;
       for (const effect of record.effects) {
         if (effect.type === 'invoke') {
-          asked.set(`${effect.session}.${effect.sequence}`, { operation: effect.operation, result: null });
+          const its = { operation: effect.operation, askedAt: now++, answeredAt: Infinity, result: null };
+          asked.set(`${effect.session}.${effect.sequence}`, its);
         } else if (effect.type === 'respond') {
           const its = asked.get(`${effect.session}.${effect.sequence}`);
           if (its === undefined || its.result !== null) againAnswered++;
           else {
             its.result = effect.result;
+            its.answeredAt = now++;
             answered++;
           }
         } else if (effect.type === 'decide') log.set(effect.decree, effect.proposal.value);
@@ -129,39 +133,49 @@ describe.each(presets)('%s', (name) => {
 });
 
 /**
- * Executes the decided log again, and checks that each command has the result that its client received. A client that
- * waits long sends a read as a command too. The leader may still answer it outside the log, from a later state.
+ * Executes the decided log again, and checks that each write has the result that its client received. A read must show
+ * a state with every write that was answered before it, and with none that was asked after it. A client that waits long
+ * sends a read as a command too, but that slot does not bind the leader, which may still answer outside the log.
  */
 function expectAnswersOf(preset: Preset, log: ReadonlyMap<Slot, string>, asked: ReadonlyMap<string, Asked>): void {
   const app = preset.configuration.log?.app ?? 'kv';
   const executor = createExecutor(app);
-  let answeredLater: Asked[] = [];
+  const differs = ({ operation, result }: Asked): boolean => readState(executor, operation) !== result;
+  const reads = [...asked.values()].filter(({ operation, result }) => result !== null && isRead(executor, operation));
+  const wrongReads = new Set(reads.filter(differs));
+  const executed = new Set<Asked>();
+  let lastAskedAt = -1;
   for (const slot of [...log.keys()].sort((a, b) => a - b)) {
     for (const command of commandsOf(log.get(slot) ?? '') ?? []) {
       const its = asked.get(`${command.session}.${command.sequence}`);
       const result = execute(executor, command, () => its?.result ?? '');
-      if (its === undefined || its.result === null || result === null) continue;
-      if (!isRead(executor, its.operation)) expect(result).toBe(its.result);
-      else if (result !== its.result) answeredLater.push(its);
+      if (its === undefined || result === null || isRead(executor, its.operation)) continue;
+      if (its.result !== null) expect(result).toBe(its.result);
+      if (executed.has(its)) continue;
+      executed.add(its);
+      lastAskedAt = Math.max(lastAskedAt, its.askedAt);
+      for (const read of reads) {
+        if (its.answeredAt < read.askedAt) wrongReads.add(read);
+        if (wrongReads.has(read) && lastAskedAt < read.answeredAt && !differs(read)) wrongReads.delete(read);
+      }
     }
-    answeredLater = answeredLater.filter(({ operation, result }) => readState(executor, operation) !== result);
   }
-  expect(answeredLater).toEqual([]);
+  expect([...wrongReads]).toEqual([]);
   if (app === 'bank') expect(readState(executor, 'total')).toBe(String(bankTotal));
 }
 
-test('a read in the log may be answered from a later state, but not with a value that was never there', async () => {
-  const base = await presetNamed('multiple-clients-multiple-requests');
-  const firstWithReadInLog = (seed: number): ReturnType<typeof run> & { preset: typeof base } => {
-    const preset = stormOver(base, 'kv', seed);
-    const ran = run(preset, seed);
-    const hasRead = [...ran.log.values()].some((batch) => batch.includes('get '));
-    return hasRead || seed > 60 ? { ...ran, preset } : firstWithReadInLog(seed + 1);
-  };
-  const { preset, asked, log } = firstWithReadInLog(23);
+test('a stale, an early or an invented result of a read is noticed', async () => {
+  // In this run, a read's answer is older than its copy in the log.
+  const seed = 35;
+  const preset = stormOver(await presetNamed('multiple-clients-multiple-requests'), 'register', seed);
+  const { asked, log } = run(preset, seed);
   expectAnswersOf(preset, log, asked);
-  for (const its of asked.values()) if (its.operation.startsWith('get ')) its.result = 'never written';
-  expect(() => expectAnswersOf(preset, log, asked)).toThrow();
+  const reads = [...asked.values()].filter(({ operation }) => operation === 'read');
+  const middle = reads[reads.length >> 1];
+  for (const result of [reads[0]?.result, reads.at(-1)?.result, 'never written']) {
+    const forged = new Map([...asked].map(([id, its]) => [id, its === middle ? { ...its, result: `${result}` } : its]));
+    expect(() => expectAnswersOf(preset, log, forged)).toThrow();
+  }
 });
 
 describe.each(appNames)('%s under load and random faults', (app) => {
