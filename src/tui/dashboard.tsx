@@ -86,10 +86,13 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
     onExit: (code, reason) => finish(code, reason),
   });
   const canvas = new ScreenCanvas();
+  // Kept for clicks. After earlier keys of the same chunk, the state no longer fits the canvas's layout.
+  let shownRows: readonly string[] = [];
   const paint = (): void => {
     try {
       updatePanes(store.panes, store.state, store.facts);
-      screen.show(canvas.rows(store), caretOf(store.state, store.facts));
+      shownRows = canvas.rows(store);
+      screen.show(shownRows, caretOf(store.state, store.facts));
     } catch (error) {
       fail(error);
     }
@@ -113,7 +116,7 @@ function createDashboard(options: DashboardOptions, screen: Screen) {
     now: () => performance.now(),
     runCommand: runner.runCommand,
     paint,
-    shownRows: () => canvas.rows(store),
+    shownRows: () => shownRows,
     onError: fail,
   });
   const sink = createFrameSink(screen, (frame) => {

@@ -141,3 +141,15 @@ describe('its recording', () => {
     await expectLeft();
   });
 });
+
+test('a click may arrive together with a key that changes the layout', async ({ onTestFinished }) => {
+  terminal = openProgram(['run2', '--sim', '--pace', 'full'], { columns: 70, rows: 24 });
+  onTestFinished(() => terminal.close());
+  await terminal.until(/DECIDED/);
+  terminal.press('M2');
+  await terminal.until(/╮╭─\[2 Log/);
+  // On this narrow screen, the messages leave no room for the list of nodes.
+  terminal.press('3\u001b[<0;5;5M');
+  await Promise.race([terminal.until(/\[3 Messages/), terminal.exited]);
+  expect(terminal.screen().join('\n')).toContain('[3 Messages');
+});
