@@ -83,26 +83,25 @@ async function expectAnswer(terminal: Terminal, rows: number): Promise<boolean> 
 async function drawAfterKeys(terminal: Terminal, rows: number): Promise<string> {
   let from = 0;
   const output = (): string => terminal.written().slice(from);
-  const wholeFrameAfter = async (cause: () => void): Promise<string> => {
+  const wholeFrameAfter = async (cause: () => void, repeat = cause): Promise<string> => {
     from = terminal.written().length;
     cause();
-    await terminal.until(/^/, () => wholeFrameIn(output(), rows) !== undefined);
+    const repeating = setInterval(repeat, askAgainMs);
+    const stop = (): void => clearInterval(repeating);
+    // The wait for the exit has a deadline, which a program that goes on running passes.
+    terminal.exited.then(stop).catch(() => {});
+    await terminal.until(/^/, () => wholeFrameIn(output(), rows) !== undefined).finally(stop);
     return wholeFrameIn(output(), rows) ?? '';
   };
-  await wholeFrameAfter(() => terminal.resize(columns, rows));
-  // The tilde ends most escape sequences that were cut in two. The remaining sequences swallow keys until they time
-  // out.
-  const ask = (): void => terminal.press('~\u000c');
-  const askingAgain = setInterval(ask, askAgainMs);
-  // The wait for the exit has a deadline, which a program that goes on running passes.
-  terminal.exited.then(() => clearInterval(askingAgain)).catch(() => {});
-  try {
-    for (;;) {
-      const frame = await wholeFrameAfter(ask);
-      if (!output().includes(takesTerminal)) return frame;
-    }
-  } finally {
-    clearInterval(askingAgain);
+  // While a run closes, a frame may leave the last rows empty, and so does not show the new size.
+  await wholeFrameAfter(
+    () => terminal.resize(columns, rows),
+    () => terminal.signal('SIGWINCH'),
+  );
+  for (;;) {
+    // The tilde ends most escape sequences that were cut in two. The others swallow keys until they time out.
+    const frame = await wholeFrameAfter(() => terminal.press('~\u000c'));
+    if (!output().includes(takesTerminal)) return frame;
   }
 }
 
@@ -126,7 +125,10 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
   const random = seededRandom(places.indexOf(place) + 1);
   const endMs = Date.now() + longPlayMs / places.length;
   const open = async (): Promise<Terminal> => {
-    const opened = openInShell(`cd ${folder}; exec PAXOS_TUI ${place}`, { columns, rows: 24 });
+    // A ctrl-z may come after the program has released the terminal. Without noflsh, the kernel then discards the
+    // output that we have not read yet, and with it the codes that restore the screen.
+    const script = `cd ${folder}; stty noflsh; PAXOS_TUI_STACK=1 exec PAXOS_TUI ${place}`;
+    const opened = openInShell(script, { columns, rows: 24 });
     onTestFinished(() => opened.close());
     await opened.until(/help/);
     return opened;

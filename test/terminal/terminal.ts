@@ -46,7 +46,7 @@ export const openProgram = (args: readonly string[], size: Size, env: { readonly
 
 /** Wraps the program in a shell script, which can query the terminal's modes before and after the program runs. */
 export const openInShell = (script: string, size: Size) =>
-  openTerminal('/bin/sh', ['-c', script.replaceAll('PAXOS_TUI', `${process.execPath} ${mainPath}`)], size, {});
+  openTerminal('/bin/sh', ['-c', script.replace(/PAXOS_TUI\b/g, `${process.execPath} ${mainPath}`)], size, {});
 
 function openTerminal(
   file: string,
