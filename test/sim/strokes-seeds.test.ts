@@ -109,6 +109,43 @@ test('a read may have one answer from the leader, and another from the log', () 
   expect(verdict.violations).toEqual([]);
 });
 
+// In this walk, r2 follows r0 without having heard its heartbeat, and r0 has lost its disk. A reply was 10 s late, so
+// r2 waits for over 20 s. The others have no quorum without r2.
+const longWait = { preset: logOf(3, 2), seed: 10_502 };
+
+test('a walk outlasts a long wait for a first heartbeat', () => {
+  let electedAtMs = 0;
+  const onRecord = (record: TraceRecord) => {
+    if (record.kind === 'step' && record.effects.some(({ type }) => type === 'adopted')) electedAtMs = record.atMs;
+  };
+  const { outcome } = seedRunners.strokes({ ...longWait, createMachine, onRecord });
+  expect(outcome.state).toBe('held');
+  expect(electedAtMs).toBeGreaterThan(20_000);
+});
+
+test.each<readonly [string, dropped: 'election-timeout' | 'slot-promise']>([
+  ['never ends', 'election-timeout'],
+  ['begins again and again', 'slot-promise'],
+])('a walk fails if the wait for a first heartbeat %s', (_what, dropped) => {
+  let nowMs = 0;
+  const onRecord = (record: TraceRecord) => {
+    nowMs = record.atMs;
+  };
+  const broken: MachineFactory = (options) => {
+    const machine = createMachine(options);
+    return {
+      ...machine,
+      step: (input) => {
+        const type = input.type === 'timer' ? input.timer.type : input.type === 'message' ? input.message.type : null;
+        return nowMs > 10_000 && type === dropped ? [] : machine.step(input);
+      },
+    };
+  };
+  const { outcome } = runJudgedWalk({ ...longWait, createMachine: broken, onRecord }, verdictAlone);
+  expect(outcome.state).toBe('failed');
+  expect(nowMs).toBeLessThan(70_000);
+});
+
 /** `shownBy` is the first seed that exposes the bug. */
 const caught: readonly (readonly [LogBugName | BroadcastBugName, Preset, shownBy: number])[] = [
   ['claims-above-its-ballot', logOf(5), 88],

@@ -14,14 +14,16 @@ export function finishWalk(
     readonly submitMore: (() => void) | null;
     readonly lostProcesses?: readonly ManualProcess[];
     readonly findProblem?: () => string | null;
+    readonly isInAllowedWait?: (elapsedMs: number) => boolean;
   },
 ): WalkOutcome {
-  const { submitMore, lostProcesses = [], findProblem } = last;
+  const { submitMore, lostProcesses = [], findProblem, isInAllowedWait } = last;
   if (lostProcesses.length > 0)
     walk.stepDescriptions.push(
       `${processNamesOf(lostProcesses)} ${lostProcesses.length === 1 ? 'is' : 'are'} gone for good`,
     );
-  const pendingWork = submitMore === null ? null : runUntilQuiescent(walk, submitMore, lostProcesses, findProblem);
+  const pendingWork =
+    submitMore === null ? null : runUntilQuiescent(walk, submitMore, lostProcesses, findProblem, isInAllowedWait);
   const { eventCount, stepDescriptions, slotCount } = walk;
   return {
     eventCount,
@@ -55,12 +57,15 @@ const quiescenceCheckIntervalMs = 50;
  * @param ask A callback that sends some client requests.
  * @param gone The nodes to stop for good.
  * @param lacks A callback that looks for more unfinished work. Returns a description, or null.
+ * @param isInAllowedWait Whether a node is in a wait that its protocol still allows this long after the healing. The
+ *   time to recover counts from the end of that wait.
  */
 function runUntilQuiescent(
   walk: RandomWalk,
   ask: () => void,
   gone: readonly ManualProcess[] = [],
   lacks: () => string | null = () => null,
+  isInAllowedWait: (elapsedMs: number) => boolean = () => false,
 ): string | null {
   const { cluster } = walk;
   walk.setConnectivity(() => false);
@@ -74,7 +79,8 @@ function runUntilQuiescent(
     if (manualProcess.runner === null) cluster.startProcess(manualProcess);
     cluster.syncDisk(manualProcess);
   }
-  const endMs = cluster.nowMs + (gone.length === 0 ? quiescenceTimeoutMs : quiescenceTimeoutAfterLossMs);
+  const startMs = cluster.nowMs;
+  let endMs = startMs + (gone.length === 0 ? quiescenceTimeoutMs : quiescenceTimeoutAfterLossMs);
   const eventsEnd = walk.eventCount + (gone.length === 0 ? quiescenceEventsMax : eventsAfterLossMax);
   // Send new requests, since a node notices a missing slot only when a later slot is decided.
   ask();
@@ -89,6 +95,7 @@ function runUntilQuiescent(
     walk.deliverAll();
     if (cluster.nowMs - lookedAtMs < quiescenceCheckIntervalMs) continue;
     lookedAtMs = cluster.nowMs;
+    if (isInAllowedWait(cluster.nowMs - startMs)) endMs = Math.max(endMs, cluster.nowMs + quiescenceTimeoutMs);
     if ((firstPendingWork(living) ?? lacks()) !== null) restSinceMs = null;
     else restSinceMs ??= cluster.nowMs;
     if (restSinceMs !== null && cluster.nowMs - restSinceMs >= quiescenceDurationMs) return null;

@@ -16,6 +16,8 @@ import {
   type WalkRunOptions,
   withIdleClients,
 } from '../../../sim/walk/walk.js';
+import { firstHeartbeatWaitMaxMs } from '../core/timing.js';
+import { FirstHeartbeatWaits } from './first-heartbeat-waits.js';
 import { drawQuorums } from './schedule/log-schedule.js';
 import { startLogInAccident, startLogInRareSituation } from './walk-situations.js';
 import { type LogWalk, makeLogStep, prepareNodeLoss, requestFromAllClients, VoterTracker } from './walk.js';
@@ -47,6 +49,7 @@ export function runLogWalk(options: WalkRunOptions, random: Random): WalkOutcome
   const voterTracker = new VoterTracker(isStandalone, (node, disk) =>
     walk.cluster.manualProcesses.some((each) => each.node === node && each.disk.id === disk),
   );
+  const heartbeatWaits = new FirstHeartbeatWaits();
   const walk: RandomWalk = new RandomWalk({
     ...options,
     createMachine: isLosing ? withRandomSnapshotInterval(options.createMachine, random) : options.createMachine,
@@ -57,6 +60,7 @@ export function runLogWalk(options: WalkRunOptions, random: Random): WalkOutcome
     initialRoleOf: () => 'newcomer',
     onRecord: (record) => {
       voterTracker.fold(record);
+      heartbeatWaits.fold(record);
       options.onRecord(record);
     },
   });
@@ -99,6 +103,8 @@ export function runLogWalk(options: WalkRunOptions, random: Random): WalkOutcome
   return finishWalk(walk, {
     submitMore: isFirstRun ? () => requestFromAllClients(logWalk) : null,
     lostProcesses,
+    isInAllowedWait: (elapsedMs) =>
+      elapsedMs < firstHeartbeatWaitMaxMs && replicas.some((each) => heartbeatWaits.isWaiting(each)),
   });
 }
 
