@@ -91,6 +91,7 @@ const decide: Effect = {
 };
 const submit = (value: string): Effect => ({ type: 'submit', decree: decreeNumber(0), value, proposer: nodeId(0) });
 const refusal: Effect = { type: 'ignored', from: client, reason: 'too long' };
+const submittedTwice = [step(10, [invoke(1, 'a')]), dies(20), step(35, [invoke(1, 'a')], boot(2))];
 
 test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number[], readonly number[]]>([
   // name, protocol, records, then answered, waiting and given up, then the waits
@@ -179,6 +180,27 @@ test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number
     'a value that is submitted again is answered, also if the learner reports first',
     'broadcast',
     [step(10, [invoke(1, 'a')]), dies(20), prints(40, 0, ['a']), step(35, [invoke(1, 'a')], boot(2))],
+    [1, 0, 1],
+    [5],
+  ],
+  [
+    'both of them may be printed before the client reports',
+    'broadcast',
+    [step(10, [invoke(1, 'a')]), dies(20), prints(40, 0, ['a', 'a']), step(35, [invoke(1, 'a')], boot(2))],
+    [2, 0, 0],
+    [30, 5],
+  ],
+  [
+    'a late learner may show that a line was printed before the value was submitted again',
+    'broadcast',
+    [...submittedTwice, prints(40, 0, ['a']), prints(18, 0, ['a'], otherLearner)],
+    [1, 1, 0],
+    [8],
+  ],
+  [
+    'a late line answers the value that waited at its time',
+    'broadcast',
+    [...submittedTwice, step(50, [], boot(3)), prints(40, 0, ['a'])],
     [1, 0, 1],
     [5],
   ],
@@ -298,6 +320,33 @@ test("a planned value that is printed before its client's report counts once", a
   const { records } = new TraceScript(await presetNamed('multicast'));
   for (const record of [...records, prints(30, 0, ['a'])]) cluster.fold(record);
   expect(learnedState({ cluster }).word).toBe('LEARNED 1 of 200');
+});
+
+test.each([
+  ['is sent before the planned ones', [invoke(1, 'a')]],
+  ['is printed before its client reports that it has sent it', []],
+])('a typed value adds to the total if it %s', async (_, effects) => {
+  const cluster = createClusterView();
+  const preset = await presetNamed('multicast');
+  const typing = step(10, effects, typed('a'), preset.configuration.clients[0]);
+  for (const record of [...new TraceScript(preset).records, typing, prints(30, 0, ['a'])]) cluster.fold(record);
+  expect(learnedState({ cluster }).word).toBe('LEARNED 1 of 201');
+});
+
+test('a late answer takes back a request at the time at which it was given up', () => {
+  const { account, events } = accountOf(layouts.broadcast, [
+    ...submittedTwice,
+    step(50, [], boot(3)),
+    prints(15, 0, ['a']),
+  ]);
+  expect(events).toContainEqual({ type: 'given-up', atMs: 20, count: -1 });
+  expect(account.isNewestOutcomeGivenUp).toBe(true);
+});
+
+test("the time without an answer outlasts a timeout, also if another client's older answer is reported later", () => {
+  const own = [step(10, [invoke(1)]), step(30, [respond(1)], { type: 'act' }), step(40, [invoke(2)])];
+  const other = [step(15, [invoke(1)], timer, nodeId(8)), step(20, [respond(1)], timer, nodeId(8))];
+  expect(accountOf(layouts.log, [...own, ...other]).account.unansweredSinceMs).toBe(20);
 });
 
 test('a wait stops growing when the run is over', () => {

@@ -131,7 +131,7 @@ export const answeredState = ({ cluster: { requests } }: ShownRun): DecisionStat
 export function learnedState({ cluster: { requests, learnedValues } }: ShownRun): DecisionState {
   const word = learnedValues?.hasLearnedLines === false ? 'ACKNOWLEDGED' : 'LEARNED';
   // A learner may report a value before its client does. The value is then counted already, but still planned.
-  const comingCount = (learnedValues?.unsubmittedCount ?? 0) - (learnedValues?.unproposedValues.count ?? 0);
+  const comingCount = (learnedValues?.unsubmittedCount ?? 0) - requests.unreported;
   return countState(word, requests.answered, requests.asked + Math.max(0, comingCount));
 }
 

@@ -80,6 +80,10 @@ export class RequestAccount implements RequestsView {
     return this.asked - this.answered - this.givenUp;
   }
 
+  get unreported(): number {
+    return [...this.ledger.clients.values()].reduce((rest, { asked }) => rest - asked, this.asked);
+  }
+
   countsOf(client: NodeId): RequestCounts {
     return this.ledger.clients.get(client) ?? noCounts;
   }
@@ -103,16 +107,22 @@ export class RequestAccount implements RequestsView {
 
   get unansweredSinceMs(): number | null {
     if (this.waiting === 0) return null;
-    let sinceMs = this.ledger.givenUpSinceMs;
-    for (const { oldest, reportsWaitingSinceMs } of this.ledger.clients.values())
-      sinceMs = Math.min(sinceMs, oldest?.askedAtMs ?? reportsWaitingSinceMs ?? sinceMs);
-    return Math.max(sinceMs, this.ledger.lastAnswerAtMs);
+    const { clients, lastAnswerAtMs } = this.ledger;
+    let sinceMs = Number.POSITIVE_INFINITY;
+    for (const client of clients.values()) {
+      sinceMs = Math.min(sinceMs, client.oldest?.askedAtMs ?? client.reportsWaitingSinceMs ?? sinceMs);
+      if (client.hasGivenUpSince(lastAnswerAtMs)) sinceMs = Math.min(sinceMs, client.givenUpSinceMs);
+    }
+    return Math.max(sinceMs, lastAnswerAtMs);
   }
 
   get isNewestOutcomeGivenUp(): boolean {
-    return [...this.ledger.clients.values()].some(
-      ({ lastGivenUp: { atMs, count } }) => count > 0 && atMs >= this.ledger.lastAnswerAtMs,
-    );
+    return [...this.ledger.clients.values()].some((client) => client.hasGivenUpSince(this.ledger.lastAnswerAtMs));
+  }
+
+  hasGivenUpSinceAnswer(client: NodeId): boolean {
+    const account = this.ledger.clients.get(client);
+    return account?.hasGivenUpSince(account.lastAnswerAtMs) ?? false;
   }
 
   waitedMs(sinceMs: number, nowMs: number): number {

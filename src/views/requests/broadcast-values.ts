@@ -57,10 +57,10 @@ export class BroadcastValues {
     if (print.request !== null) {
       ledger.disownAnswer(print.request, print.atMs);
       this.givenUp.add(print.request);
+      this.#matchSparePrint(print.request, ledger);
     }
     const request = ledger.claimAnswer(fields, print.atMs);
-    const index = this.#indexOfLine(print.id);
-    if (index >= 0) this.firstPrints[index] = { ...print, request };
+    this.#revise({ ...print, request });
     return request;
   }
 
@@ -84,11 +84,12 @@ export class BroadcastValues {
     if (unneeded >= firstPrints.length / 4) firstPrints.splice(0, unneeded);
   }
 
-  /** Of equal values, the oldest that still waits gets the answer. */
+  /** Of equal values, the oldest that still waited at the time of the print gets the answer. */
   #printFirst({ id, text, atMs }: Print, ledger: Ledger): FirstPrint {
     const wasAsked = ({ askedAtMs }: ClientRequest): boolean => askedAtMs <= atMs;
+    const wasWaiting = (request: ClientRequest): boolean => wasAsked(request) && atMs <= (request.endedAtMs ?? atMs);
     const waiting = this.waiting.take(text, wasAsked);
-    const request = waiting ?? this.givenUp.take(text, wasAsked);
+    const request = waiting ?? this.givenUp.take(text, wasWaiting) ?? this.givenUp.take(text, wasAsked);
     if (request === null) ledger.answerUnknown(null, atMs);
     else ledger.answer(request, atMs);
     const print = { id, text, atMs, request };
@@ -100,11 +101,37 @@ export class BroadcastValues {
   #printAgain({ id, atMs }: Print, ledger: Ledger): void {
     const index = this.#indexOfLine(id);
     const first = index >= 0 ? this.firstPrints[index] : undefined;
-    if (first === undefined || first.atMs <= atMs || atMs < (first.request?.askedAtMs ?? 0)) return;
+    if (first === undefined || first.atMs <= atMs) return;
+    if (first.request !== null && atMs < first.request.askedAtMs) {
+      this.#answerOlderRequest(first, atMs, ledger);
+      return;
+    }
     const moved = { ...first, atMs };
     this.firstPrints[index] = moved;
     if (this.earlyPrints.delete(first)) this.earlyPrints.add(moved);
     ledger.moveAnswer(first.request, first.atMs, atMs);
+  }
+
+  /** A request that has lost its answer to a newer one may have been printed too. */
+  #matchSparePrint({ text, askedAtMs }: ClientRequest, ledger: Ledger): void {
+    const spare = this.earlyPrints.take(text, ({ request, atMs }) => request === null && atMs >= askedAtMs);
+    if (spare === null) return;
+    ledger.takeUnknownAnswerBack(spare.atMs);
+    this.#revise(this.#printFirst(spare, ledger));
+  }
+
+  /** The line was printed at `atMs`, before its request began. So it was for an equal value that was given up. */
+  #answerOlderRequest(first: FirstPrint, atMs: number, ledger: Ledger): void {
+    const { id, text, request } = first;
+    const hasOlder = this.givenUp.listOf(text).some(({ askedAtMs }) => askedAtMs <= atMs);
+    if (request === null || !hasOlder || !ledger.isLive(request)) return;
+    this.waiting.add(ledger.reopen(request, first.atMs));
+    this.#revise(this.#printFirst({ id, text, atMs }, ledger));
+  }
+
+  #revise(print: FirstPrint): void {
+    const index = this.#indexOfLine(print.id);
+    if (index >= 0) this.firstPrints[index] = print;
   }
 
   /** In `firstPrints`; negative if the line is older. */

@@ -24,6 +24,11 @@ export class ClientAccount implements RequestCounts {
   hasFinished = false;
   /** When the client last gave requests up, and how many of those are still without an answer. */
   lastGivenUp = { atMs: 0, count: 0 };
+  /** When the first request began that it gave up since any client's last answer, if `hasGivenUpSince` that answer. */
+  givenUpSinceMs = Number.POSITIVE_INFINITY;
+  lastAnswerAtMs = Number.NEGATIVE_INFINITY;
+  /** Requests with a lower id are those of a process that has ended. */
+  firstLiveId = 0;
 
   get waiting(): number {
     return this.asked - this.answered - this.givenUp;
@@ -31,6 +36,10 @@ export class ClientAccount implements RequestCounts {
 
   get oldest(): ClientRequest | null {
     return this.open.values().next().value ?? null;
+  }
+
+  hasGivenUpSince(atMs: number): boolean {
+    return this.lastGivenUp.count > 0 && this.lastGivenUp.atMs >= atMs;
   }
 
   fork(): ClientAccount {

@@ -29,8 +29,6 @@ export class Ledger {
   singleRequests: readonly ClientRequest[] | null = [];
   newestTyped: TypedRequest | null = null;
   lastAnswerAtMs = Number.NEGATIVE_INFINITY;
-  /** When the first request began that was given up since the last answer. */
-  givenUpSinceMs = Number.POSITIVE_INFINITY;
   private nextId = 0;
   #events: RequestEvent[] = [];
 
@@ -67,7 +65,7 @@ export class Ledger {
 
   answer(request: ClientRequest, atMs: number, sequence = 0): void {
     const client = this.clientOf(request.client);
-    if (!this.#close(request)) this.#countGivenUp(client, -1, atMs);
+    if (!this.#close(request)) this.#correctGivenUp(client, -1, atMs, request.endedAtMs);
     this.#countAnswered(client, 1, atMs);
     this.#noteWait(request, atMs, sequence);
   }
@@ -80,15 +78,17 @@ export class Ledger {
 
   giveUp(request: ClientRequest, atMs: number): ClientRequest {
     if (!this.#close(request)) return request;
-    this.#countGivenUp(this.clientOf(request.client), 1, atMs);
-    this.givenUpSinceMs = Math.min(this.givenUpSinceMs, request.askedAtMs);
+    const client = this.clientOf(request.client);
+    this.#noteVainWait(client, request.askedAtMs);
+    this.#countGivenUp(client, 1, atMs);
     return this.#revise(ended(request, 'given-up', atMs));
   }
 
   giveUpAll(client: ClientAccount, atMs: number): readonly ClientRequest[] {
     const requests = [...client.open.values()].map((request) => this.giveUp(request, atMs));
+    if (client.reportsWaitingSinceMs !== null) this.#noteVainWait(client, client.reportsWaitingSinceMs);
     if (client.waiting > 0) this.#countGivenUp(client, client.waiting, atMs);
-    this.givenUpSinceMs = Math.min(this.givenUpSinceMs, client.reportsWaitingSinceMs ?? this.givenUpSinceMs);
+    client.firstLiveId = this.nextId;
     client.reportsWaitingSinceMs = null;
     return requests;
   }
@@ -100,7 +100,7 @@ export class Ledger {
     client.reported = { incarnation, invoked, answered };
     if (invoked > before.invoked) this.#countAsked(client, invoked - before.invoked, atMs);
     if (answered > before.answered) this.#countAnswered(client, answered - before.answered, atMs);
-    if (client.waiting < 0) this.#countGivenUp(client, client.waiting, atMs);
+    if (client.waiting < 0) this.#correctGivenUp(client, client.waiting, atMs, null);
     for (const { us, count } of latencies)
       this.#events.push({ type: 'waited', atMs, count, waitMs: us / 1_000, request: null });
     if (invoked > 0) this.singleRequests = null;
@@ -123,12 +123,35 @@ export class Ledger {
   disownAnswer(request: ClientRequest, atMs: number): void {
     const client = this.clientOf(request.client);
     client.answered--;
-    client.givenUp++;
-    this.givenUp++;
     this.#countAsked(null, 1, atMs);
-    this.#events.push({ type: 'given-up', atMs, count: 1 });
+    this.#correctGivenUp(client, 1, atMs, request.endedAtMs);
     this.#takeWaitBack(request, atMs);
     this.#revise(request);
+  }
+
+  /** Undoes `answerUnknown` for an answer without a client. */
+  takeUnknownAnswerBack(atMs: number): void {
+    this.#countAsked(null, -1, atMs);
+    this.#countAnswered(null, -1, atMs);
+  }
+
+  /** Whether the process that made the request still runs. */
+  isLive(request: ClientRequest): boolean {
+    const { downAtMs, firstLiveId } = this.clientOf(request.client);
+    return downAtMs === null && request.id >= firstLiveId;
+  }
+
+  /** Takes back the answer at `atMs` to a live request, which waits again. */
+  reopen(answered: ClientRequest, atMs: number): ClientRequest {
+    const client = this.clientOf(answered.client);
+    const request = this.#revise({ ...answered, state: 'waiting', endedAtMs: null });
+    this.#countAnswered(client, -1, atMs);
+    this.#takeWaitBack(request, atMs);
+    const open = [...client.open.values(), request].sort(byId);
+    client.open.clear();
+    for (const each of open) client.open.set(each.id, each);
+    if (request.isTyped) this.typedWaiting = [...this.typedWaiting, request].sort(byId);
+    return request;
   }
 
   moveAnswer(request: ClientRequest | null, fromMs: number, toMs: number): void {
@@ -174,6 +197,11 @@ export class Ledger {
     return request;
   }
 
+  #noteVainWait(client: ClientAccount, sinceMs: number): void {
+    const continuesWait = client.hasGivenUpSince(this.lastAnswerAtMs);
+    client.givenUpSinceMs = continuesWait ? Math.min(client.givenUpSinceMs, sinceMs) : sinceMs;
+  }
+
   #takeWaitBack(request: ClientRequest, atMs: number): void {
     this.#events.push({ type: 'waited', atMs, count: -1, waitMs: atMs - request.askedAtMs, request });
   }
@@ -187,9 +215,11 @@ export class Ledger {
 
   #countAnswered(client: ClientAccount | null, count: number, atMs: number): void {
     this.answered += count;
-    if (client !== null) client.answered += count;
+    if (client !== null) {
+      client.answered += count;
+      client.lastAnswerAtMs = Math.max(client.lastAnswerAtMs, atMs);
+    }
     this.lastAnswerAtMs = Math.max(this.lastAnswerAtMs, atMs);
-    this.givenUpSinceMs = Number.POSITIVE_INFINITY;
     this.#events.push({ type: 'answered', atMs, count });
   }
 
@@ -197,9 +227,19 @@ export class Ledger {
     this.givenUp += count;
     client.givenUp += count;
     const last = client.lastGivenUp;
-    client.lastGivenUp = count < 0 || last.atMs === atMs ? { ...last, count: last.count + count } : { atMs, count };
+    client.lastGivenUp = { atMs, count: last.atMs === atMs ? last.count + count : count };
+    this.#events.push({ type: 'given-up', atMs, count });
+  }
+
+  /** For answers to requests that were given up at `endedAtMs`. Null stands for the client's latest such time. */
+  #correctGivenUp(client: ClientAccount, count: number, answerAtMs: number, endedAtMs: number | null): void {
+    this.givenUp += count;
+    client.givenUp += count;
+    const last = client.lastGivenUp;
+    const givenUpAtMs = endedAtMs ?? last.atMs;
+    if (givenUpAtMs === last.atMs) client.lastGivenUp = { ...last, count: last.count + count };
     // A late answer may be older than the end of its client.
-    this.#events.push({ type: 'given-up', atMs: count < 0 ? Math.max(atMs, last.atMs) : atMs, count });
+    this.#events.push({ type: 'given-up', atMs: Math.max(answerAtMs, givenUpAtMs), count });
   }
 }
 
@@ -208,5 +248,7 @@ function ended(request: ClientRequest, state: ClientRequest['state'], endedAtMs:
   const { id, client, text, isTyped, isProposed, askedAtMs, decidedValue } = request;
   return { id, client, text, isTyped, isProposed, askedAtMs, state, endedAtMs, decidedValue };
 }
+
+const byId = (one: ClientRequest, other: ClientRequest): number => one.id - other.id;
 
 const newClientAccount = (): ClientAccount => new ClientAccount();

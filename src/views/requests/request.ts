@@ -51,6 +51,8 @@ export type RequestEvent = Readonly<
 >;
 
 export type RequestsView = RequestCounts & {
+  /** How many of the answered requests are printed values that no client has reported. */
+  readonly unreported: number;
   countsOf(client: NodeId): RequestCounts;
   /** The requests that went to one hosted program. */
   countsAt(program: NodeId): Pick<RequestCounts, 'asked' | 'answered'>;
@@ -64,6 +66,8 @@ export type RequestsView = RequestCounts & {
   /** Since when requests have waited without any answer coming; null if none waits. */
   readonly unansweredSinceMs: number | null;
   readonly isNewestOutcomeGivenUp: boolean;
+  /** Whether the client has given a request up since its own last answer. */
+  hasGivenUpSinceAnswer(client: NodeId): boolean;
   /** Each request of the run, by its id. Null if there are more than `singleRequestsMax`, or only counts. */
   readonly singleRequests: readonly ClientRequest[] | null;
   /** The time for which something has waited at `nowMs`. When the run is over, waits stop growing. */

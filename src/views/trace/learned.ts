@@ -5,9 +5,11 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { ClientPlan, Preset } from '../../schema/preset.js';
+import { typedRequestId } from '../../schema/session.js';
 import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { update } from '../../collections/update.js';
 import { forkInto } from './fork.js';
+import { hasEffect } from './step.js';
 
 /**
  * The first disagreement between learners. A learner printed `expectedValue` as its n-th line. Later, `node` printed
@@ -54,7 +56,17 @@ export type LearnedValuesView = {
   readonly abandonedSubmissions: number;
 };
 
-type ClientProgress = { readonly plannedCount: number; invokedCount: number; answeredCount: number; isGone: boolean };
+type ClientProgress = {
+  readonly plannedCount: number;
+  invokedCount: number;
+  answeredCount: number;
+  isGone: boolean;
+  /** Typed values are no part of the plan, and may be sent before it. */
+  typedUnsent: readonly string[];
+  typedSentCount: number;
+};
+
+const noProgress = { invokedCount: 0, answeredCount: 0, isGone: false, typedUnsent: [], typedSentCount: 0 } as const;
 
 export class LearnedValuesFold implements LearnedValuesView {
   submittedCount = 0;
@@ -90,14 +102,7 @@ export class LearnedValuesFold implements LearnedValuesView {
     private readonly mayEnd = false,
   ) {
     this.hasLearnedLines = trace === 'steps';
-    for (const plan of clients) {
-      this.clients.set(plan.node, {
-        plannedCount: plannedValueCount(plan),
-        invokedCount: 0,
-        answeredCount: 0,
-        isGone: false,
-      });
-    }
+    for (const plan of clients) this.clients.set(plan.node, { plannedCount: plannedValueCount(plan), ...noProgress });
   }
 
   fork(): LearnedValuesFold {
@@ -120,8 +125,8 @@ export class LearnedValuesFold implements LearnedValuesView {
 
   get unsubmittedCount(): number {
     let count = 0;
-    for (const { plannedCount, invokedCount, isGone } of this.clients.values()) {
-      if (!isGone) count += Math.max(0, plannedCount - invokedCount);
+    for (const { plannedCount, invokedCount, typedSentCount, isGone } of this.clients.values()) {
+      if (!isGone) count += Math.max(0, plannedCount - (invokedCount - typedSentCount));
     }
     return count;
   }
@@ -156,8 +161,11 @@ export class LearnedValuesFold implements LearnedValuesView {
     return null;
   }
 
-  #step({ node, input, effects }: StepRecord): void {
+  #step(record: StepRecord): void {
+    const { node, input, effects } = record;
     if (input.type === 'boot') this.#boot(node);
+    if (input.type === 'propose' && input.requestId === typedRequestId && !hasEffect(record, 'ignored'))
+      this.#noteTyped(node, input.value);
     for (const effect of effects) {
       if (effect.type === 'invoke') this.#submit(node, effect.operation);
       else if (effect.type === 'respond') this.#acknowledge(node);
@@ -184,7 +192,7 @@ export class LearnedValuesFold implements LearnedValuesView {
     const client = this.clients.get(node);
     if (client === undefined) return;
     this.#end(node);
-    update(client, { invokedCount: 0, answeredCount: 0, isGone: false });
+    update(client, noProgress);
   }
 
   /** Marks a client as gone. We no longer expect its unacknowledged values to be learned. */
@@ -195,9 +203,16 @@ export class LearnedValuesFold implements LearnedValuesView {
     client.isGone = true;
   }
 
+  #noteTyped(node: NodeId, value: string): void {
+    const client = this.clients.get(node);
+    if (client !== undefined) client.typedUnsent = [...client.typedUnsent, value];
+  }
+
   #submit(node: NodeId, value: string): void {
     const client = this.clients.get(node);
     if (client !== undefined) client.invokedCount++;
+    if (client?.typedUnsent[0] === value)
+      update(client, { typedUnsent: client.typedUnsent.slice(1), typedSentCount: client.typedSentCount + 1 });
     this.unacknowledged.set(node, (this.unacknowledged.get(node) ?? 0) + 1);
     this.submittedCount++;
     this.#countUnlearned(value, 1);

@@ -73,6 +73,10 @@ describe('a few users', () => {
   });
 });
 
+describe('users whose clients die, restart or report late at rare moments', { tags: 'slow' }, () => {
+  testUsers([279, 549, 655, 837, 1_511, 1_959, 1_995]);
+});
+
 describe('more users', { tags: 'slow' }, () => {
   const proveKinds = testUsers(Array.from({ length: range.last - range.first + 1 }, (_, index) => range.first + index));
 
