@@ -198,6 +198,13 @@ test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number
     [8],
   ],
   [
+    'then the next equal line answers the value that was submitted again',
+    'broadcast',
+    [step(9, [invoke(2, 'a')]), ...submittedTwice, prints(40, 0, ['a', 'a']), prints(18, 0, ['a'], otherLearner)],
+    [2, 0, 1],
+    [8, 5],
+  ],
+  [
     'a late line answers the value that waited at its time',
     'broadcast',
     [...submittedTwice, step(50, [], boot(3)), prints(40, 0, ['a'])],

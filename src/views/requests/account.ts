@@ -81,7 +81,7 @@ export class RequestAccount implements RequestsView {
   }
 
   get unreported(): number {
-    return [...this.ledger.clients.values()].reduce((rest, { asked }) => rest - asked, this.asked);
+    return this.ledger.unreported;
   }
 
   countsOf(client: NodeId): RequestCounts {

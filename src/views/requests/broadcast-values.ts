@@ -45,19 +45,11 @@ export class BroadcastValues {
   }
 
   begin(fields: NewRequest, ledger: Ledger): ClientRequest {
-    const early = this.earlyPrints.listOf(fields.text);
-    const print = early[firstPlace(early, ({ atMs }) => atMs >= fields.askedAtMs)];
-    if (print === undefined) {
+    const print = this.#takeEarlyPrint(fields, ledger);
+    if (print === null) {
       const request = ledger.begin(fields);
       (request.state === 'waiting' ? this.waiting : this.givenUp).add(request);
       return request;
-    }
-    this.earlyPrints.delete(print);
-    // A client that restarts submits its values again. The print was for the new request.
-    if (print.request !== null) {
-      ledger.disownAnswer(print.request, print.atMs);
-      this.givenUp.add(print.request);
-      this.#matchSparePrint(print.request, ledger);
     }
     const request = ledger.claimAnswer(fields, print.atMs);
     this.#revise({ ...print, request });
@@ -76,6 +68,7 @@ export class BroadcastValues {
       if (print.id < lineCount) this.#printAgain(print, ledger);
       else firstPrints.push(this.#printFirst(print, ledger));
     }
+    ledger.sortReopened();
     this.lineCount = Math.max(lineCount, from + lines.length);
     lineCounts.set(node, from + lines.length);
     const printedByAll = this.#indexOfLine(minOf(lineCounts.values()));
@@ -112,12 +105,26 @@ export class BroadcastValues {
     ledger.moveAnswer(first.request, first.atMs, atMs);
   }
 
+  /** Finds a line that is printed already for this request, and leaves its answer without a client. */
+  #takeEarlyPrint({ text, askedAtMs }: NewRequest, ledger: Ledger): FirstPrint | null {
+    const early = this.earlyPrints.listOf(text);
+    const print = early[firstPlace(early, ({ atMs }) => atMs >= askedAtMs)];
+    if (print === undefined) return null;
+    this.earlyPrints.delete(print);
+    // A client that restarts submits its values again. The print was for the new request.
+    if (print.request !== null) {
+      const hasSparePrints = ledger.unreported > 0;
+      ledger.disownAnswer(print.request, print.atMs);
+      this.givenUp.add(print.request);
+      if (hasSparePrints) this.#matchSparePrint(print.request, ledger);
+    }
+    return print;
+  }
+
   /** A request that has lost its answer to a newer one may have been printed too. */
   #matchSparePrint({ text, askedAtMs }: ClientRequest, ledger: Ledger): void {
     const spare = this.earlyPrints.take(text, ({ request, atMs }) => request === null && atMs >= askedAtMs);
-    if (spare === null) return;
-    ledger.takeUnknownAnswerBack(spare.atMs);
-    this.#revise(this.#printFirst(spare, ledger));
+    if (spare !== null) this.#matchAgain(spare, ledger);
   }
 
   /** The line was printed at `atMs`, before its request began. So it was for an equal value that was given up. */
@@ -127,6 +134,14 @@ export class BroadcastValues {
     if (request === null || !hasOlder || !ledger.isLive(request)) return;
     this.waiting.add(ledger.reopen(request, first.atMs));
     this.#revise(this.#printFirst({ id, text, atMs }, ledger));
+    const later = this.#takeEarlyPrint(request, ledger);
+    if (later !== null) this.#matchAgain(later, ledger);
+  }
+
+  /** For a line whose answer has no client. */
+  #matchAgain(print: Print, ledger: Ledger): void {
+    ledger.takeUnknownAnswerBack(print.atMs);
+    this.#revise(this.#printFirst(print, ledger));
   }
 
   #revise(print: FirstPrint): void {

@@ -31,6 +31,7 @@ export class Ledger {
   lastAnswerAtMs = Number.NEGATIVE_INFINITY;
   private nextId = 0;
   #events: RequestEvent[] = [];
+  #unsorted = new Set<ClientAccount>();
 
   fork(): Ledger {
     return forkInto(new Ledger(), this);
@@ -135,23 +136,36 @@ export class Ledger {
     this.#countAnswered(null, -1, atMs);
   }
 
+  /** The u of the invariant above. */
+  get unreported(): number {
+    return [...this.clients.values()].reduce((rest, { asked }) => rest - asked, this.asked);
+  }
+
   /** Whether the process that made the request still runs. */
   isLive(request: ClientRequest): boolean {
     const { downAtMs, firstLiveId } = this.clientOf(request.client);
     return downAtMs === null && request.id >= firstLiveId;
   }
 
-  /** Takes back the answer at `atMs` to a live request, which waits again. */
+  /** Takes back the answer at `atMs` to a live request, which waits again. `sortReopened` must follow. */
   reopen(answered: ClientRequest, atMs: number): ClientRequest {
     const client = this.clientOf(answered.client);
     const request = this.#revise({ ...answered, state: 'waiting', endedAtMs: null });
     this.#countAnswered(client, -1, atMs);
     this.#takeWaitBack(request, atMs);
-    const open = [...client.open.values(), request].sort(byId);
-    client.open.clear();
-    for (const each of open) client.open.set(each.id, each);
+    client.open.set(request.id, request);
+    this.#unsorted.add(client);
     if (request.isTyped) this.typedWaiting = [...this.typedWaiting, request].sort(byId);
     return request;
+  }
+
+  sortReopened(): void {
+    for (const client of this.#unsorted) {
+      const requests = [...client.open.values()].sort(byId);
+      client.open.clear();
+      for (const request of requests) client.open.set(request.id, request);
+      this.#unsorted.delete(client);
+    }
   }
 
   moveAnswer(request: ClientRequest | null, fromMs: number, toMs: number): void {
