@@ -82,6 +82,19 @@ describe('a client waits and nothing happens', () => {
     expect(violations).toEqual([]);
   });
 
+  const change = 'members remove 1';
+  test.each([
+    ['its leader completes another change', r0, { leaving: [] }, 'holds'],
+    ['its leader releases it', r0, { change }, 'violated'],
+    ['another leader has no such report', r1, { leaving: [] }, 'violated'],
+  ])('a membership change was delayed, and %s', (_, leader, report, state) => {
+    const script = up().exits(r2) as LogScript;
+    script.invokes(2, change);
+    script.acts(r0, { type: 'blocked', nodes: [r2], change });
+    script.acts(leader, { type: 'blocked', nodes: [], ...report });
+    expect(judgedAfter(script, 200).state).toBe(state);
+  });
+
   test('a disk that may have lost synced data is given as the reason, and progress is not violated', () => {
     const script = up().process(r1, { type: 'disk-lies', lies: true }).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');

@@ -17,6 +17,10 @@ import { isMembersOperation } from '../core/membership/membership.js';
 /** A follower learns of a decision with a later message. It has at least this long, and at most twice as long. */
 const followMs = 1_000;
 
+/** A leader may delay one membership change while it completes another, and reports each wait only once. */
+type ChangeReports = { readonly leader: NodeId | null; readonly isDelayed: boolean; readonly isIncomplete: boolean };
+const noChangeReports: ChangeReports = { leader: null, isDelayed: false, isIncomplete: false };
+
 export class LogWork {
   private requests: OpenRequests;
   private configurations: readonly MemberConfiguration[] = [];
@@ -28,8 +32,7 @@ export class LogWork {
   private reachedSlots: Map<NodeId, number>;
   /** A running replica should have applied all slots below `due`, and from `nextDueMs` on those below `nextDue`. */
   private following = { due: 0, nextDue: 0, nextDueMs: 0 };
-  /** Whether the leader has said that a membership change waits for some nodes. */
-  private isChangeWaiting = false;
+  private changeReports = noChangeReports;
   /** The replicas that were seen to start with an empty disk. Others may know members that the trace lacks. */
   private startedEmpty = new Set<NodeId>();
 
@@ -81,16 +84,26 @@ export class LogWork {
         this.configurations = withConfiguration(this.configurations, effect.configuration);
         this.initiated.add(node);
       } else if (effect.type === 'blocked' && (effect.change ?? effect.leaving) !== undefined)
-        this.isChangeWaiting = effect.nodes.length > 0;
+        this.#noteChangeReport(
+          node,
+          effect.change === undefined ? 'isIncomplete' : 'isDelayed',
+          effect.nodes.length > 0,
+        );
       else this.requests.foldEffect(effect, record, nowMs);
     }
   }
 
   waits({ nodes }: Conditions): readonly OpenWait[] {
+    const { isDelayed, isIncomplete } = this.changeReports;
     return this.requests.waits(
       nodes,
-      () => this.#hasQuorums(nodes) && !(this.isChangeWaiting && this.requests.includes(isMembersOperation)),
+      () => this.#hasQuorums(nodes) && !((isDelayed || isIncomplete) && this.requests.includes(isMembersOperation)),
     );
+  }
+
+  #noteChangeReport(leader: NodeId, kind: 'isDelayed' | 'isIncomplete', waits: boolean): void {
+    const before = this.changeReports.leader === leader ? this.changeReports : noChangeReports;
+    this.changeReports = { ...before, leader, [kind]: waits };
   }
 
   #hasQuorums(nodes: NodeConditions): boolean {
