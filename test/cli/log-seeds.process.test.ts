@@ -79,10 +79,14 @@ describe('presets of a log', () => {
     expect(report.repeated).toBe(seeds);
   });
 
-  // In this run, the change of a killed client is adopted by a new leader just as the random faults end.
-  test('a permanent fault does not take away the quorum of a pending membership change', async () => {
-    const pending = inTurn([smallPresetOf(await presetNamed('proposer-0-fails-before'))]);
-    const options = { taskOf: tasksOf(pending), first: 23_225, last: 23_225, keepGoing: true, cores: 1 };
+  test.each([
+    // The change of a killed client is adopted by a new leader just as the random faults end.
+    ['a permanent fault', 'proposer-0-fails-before', 23_225],
+    // Together, two removals would leave two members, one of them without its disk.
+    ['a second change', 'single-client-multiple-requests', 35_646],
+  ])('%s does not take away the quorum of a pending membership change', async (_, name, seed) => {
+    const pending = inTurn([smallPresetOf(await presetNamed(name))]);
+    const options = { taskOf: tasksOf(pending), first: seed, last: seed, keepGoing: true, cores: 1 };
     const one = await startSeedPool({ ...options, workerScriptUrl: coreUrl, onReport: () => {} }).done;
     expect(failuresIn(one, pending, ' --small')).toEqual([]);
     expect(one.seeds).toBe(1);

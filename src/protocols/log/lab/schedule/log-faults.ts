@@ -22,7 +22,7 @@ import {
   scheduleRestart,
   setRules,
 } from '../../../../sim/schedules/faults.js';
-import { canChangeMembers, canLoseDisk, type MemberChange } from './voters.js';
+import { canChangeMembers, canLoseDisk, fitsPendingChanges, type MemberChange } from './voters.js';
 import type { LogProgress } from './progress.js';
 import { defaultProfile, type NetworkFaultProfile } from '../../../../sim/schedules/profile.js';
 
@@ -191,7 +191,8 @@ function proposeMemberChange(logFaultContext: LogFaultContext): void {
   if (!canChangeMembers(world, progress, { add, remove, quorums })) return;
   const words = [...add.map((each) => `add ${each}`), ...remove.map((each) => `remove ${each}`)];
   if (quorums !== null) words.push(`quorums ${quorums.phase1}+${quorums.phase2}`);
-  world.propose(client, `members ${words.join(' ')}`, null);
+  const change = `members ${words.join(' ')}`;
+  if (fitsPendingChanges(logFaultContext, change)) world.propose(client, change, null);
 }
 
 /** Returns a random change that removes several members. At least one member stays. */

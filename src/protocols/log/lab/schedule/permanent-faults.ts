@@ -7,15 +7,20 @@
  */
 import { isolationRules } from '../../../../faults/rules.js';
 import { isSameBallot, type NodeId } from '../../../../paxos/ballot.js';
-import { type MemberConfiguration, nodeOfMemberId } from '../../../../paxos/members.js';
+import { nodeOfMemberId } from '../../../../paxos/members.js';
 import { replicasOf } from '../../../../paxos/settings/log-settings.js';
 import type { Random } from '../../../../faults/random.js';
 import { type FaultRule, noFault } from '../../../../faults/settings.js';
-import { diskOf, hasDisk, isUp } from '../../../../sim/world/nodes.js';
+import { hasDisk, isUp } from '../../../../sim/world/nodes.js';
 import { pick, setRules } from '../../../../sim/schedules/faults.js';
-import { configurationsInUse, findVoterWithoutLeader, canFormQuorums, membersWithOriginalDisk } from './voters.js';
+import {
+  configurationsInUse,
+  findVoterWithoutLeader,
+  canFormQuorums,
+  membersWithOriginalDisk,
+  possibleConfigurations,
+} from './voters.js';
 import { faultMessageTypes, type LogFaultContext } from './log-faults.js';
-import { configurationAfterChange, type Membership, addDiskIds } from '../../core/membership/membership.js';
 import { stopNodesExcept } from '../../../../sim/schedules/fewest-nodes.js';
 
 /**
@@ -360,40 +365,6 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
   }
   return survivors.size < nodes.length ? survivors : null;
 }
-
-/**
- * Returns every configuration that the pending membership changes could still produce. We try all orders of the
- * changes, because a leader may have proposed them in any order before it stopped.
- */
-function possibleConfigurations({ world, progress, logSettings }: LogFaultContext): readonly MemberConfiguration[] {
-  const { configurations, requestedChanges } = progress;
-  const [first, newest] = [configurations[0], configurations.at(-1)];
-  if (first === undefined || newest === undefined) return [];
-  const disks = new Map(replicasOf(logSettings).map((node) => [node, diskOf(world.nodes, node).id]));
-  const found: MemberConfiguration[] = [];
-  const applyChanges = (from: MemberConfiguration, changes: readonly string[], depth: number): void => {
-    const membership: Membership = {
-      slotWindow: logSettings.window,
-      initialQuorums: first.quorums,
-      configurations: [from],
-      additionCountByNode: new Map(),
-    };
-    for (const change of depth === 0 ? [] : changes) {
-      const after = configurationAfterChange(membership, addDiskIds(change, disks));
-      if (after === null) continue;
-      found.push(after);
-      applyChanges(
-        after,
-        changes.filter((other) => other !== change),
-        depth - 1,
-      );
-    }
-  };
-  applyChanges(newest, requestedChanges, membershipChangesMax);
-  return found;
-}
-
-const membershipChangesMax = 3;
 
 export function stopReplicasExcept(
   logFaultContext: LogFaultContext,

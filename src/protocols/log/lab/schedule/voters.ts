@@ -6,8 +6,10 @@ import { maxOf, minOf } from '../../../../collections/long-lists.js';
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../../../paxos/members.js';
 import { majorityQuorums, type QuorumSizes } from '../../../../paxos/quorum.js';
-import { hasDisk } from '../../../../sim/world/nodes.js';
+import { type LogSettings, replicasOf } from '../../../../paxos/settings/log-settings.js';
+import { diskOf, hasDisk } from '../../../../sim/world/nodes.js';
 import type { World } from '../../../../sim/world/world.js';
+import { addDiskIds, configurationAfterChange, type Membership } from '../../core/membership/membership.js';
 import type { LogProgress } from './progress.js';
 
 /** Returns the members that still have the disk with which they joined. Only these members can vote. */
@@ -90,4 +92,50 @@ export function canChangeMembers(
   const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
   const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
   return stand >= Math.max(phase1, phase2);
+}
+
+type SimulatedLog = { readonly world: World; readonly progress: LogProgress; readonly logSettings: LogSettings };
+
+/**
+ * Returns every configuration that the pending membership changes could still produce. We try all orders of the
+ * changes, because a leader may have proposed them in any order before it stopped.
+ */
+export function possibleConfigurations(
+  { world, progress, logSettings }: SimulatedLog,
+  requestedChanges: readonly string[] = progress.requestedChanges,
+): readonly MemberConfiguration[] {
+  const { configurations } = progress;
+  const [first, newest] = [configurations[0], configurations.at(-1)];
+  if (first === undefined || newest === undefined) return [];
+  const disks = new Map(replicasOf(logSettings).map((node) => [node, diskOf(world.nodes, node).id]));
+  const found: MemberConfiguration[] = [];
+  const applyChanges = (from: MemberConfiguration, changes: readonly string[], depth: number): void => {
+    const membership: Membership = {
+      slotWindow: logSettings.window,
+      initialQuorums: first.quorums,
+      configurations: [from],
+      additionCountByNode: new Map(),
+    };
+    for (const change of depth === 0 ? [] : changes) {
+      const after = configurationAfterChange(membership, addDiskIds(change, disks));
+      if (after === null) continue;
+      found.push(after);
+      applyChanges(
+        after,
+        changes.filter((other) => other !== change),
+        depth - 1,
+      );
+    }
+  };
+  applyChanges(newest, requestedChanges, membershipChangesMax);
+  return found;
+}
+
+const membershipChangesMax = 3;
+
+/** Two changes that each leave a quorum may leave none together. The leader then delays the second for good. */
+export function fitsPendingChanges(log: SimulatedLog, change: string): boolean {
+  const { requestedChanges } = log.progress;
+  if (requestedChanges.length === 0) return true;
+  return canFormQuorums(log.world, possibleConfigurations(log, [...requestedChanges, change]), () => true);
 }
