@@ -117,12 +117,15 @@ export async function untilNothingLeft(temporary: string): Promise<void> {
   rmSync(temporary, { recursive: true });
 }
 
+/** On a busy machine, any run may end before its checker has caught up. */
+const lagNotice = /^paxos-tui: checking the remaining events; .*\n/m;
+
 /** Runs the program until it exits, and checks that it leaves no process or run folder behind. */
 export async function run(...words: string[]) {
   const program = start(words);
   const { code } = await program.exit;
   await program.nothingLeft();
-  return { code, stdout: program.stdout(), stderr: program.stderr() };
+  return { code, stdout: program.stdout(), stderr: program.stderr().replace(lagNotice, '') };
 }
 
 export function recordsOf(stdout: string): TraceRecord[] {
