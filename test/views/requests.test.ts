@@ -356,6 +356,15 @@ test("the time without an answer outlasts a timeout, also if another client's ol
   expect(accountOf(layouts.log, [...own, ...other]).account.unansweredSinceMs).toBe(20);
 });
 
+test.each([
+  ['all lines', ['a', 'b'], 20],
+  ['only an older line', ['a'], 40],
+])('the last answer is the newest line, also if a late learner was first with %s', (_, lines, sinceMs) => {
+  const submitted = step(10, [invoke(1, 'a'), invoke(2, 'b'), invoke(3, 'c')]);
+  const records = [submitted, prints(40, 0, ['a', 'b']), prints(20, 0, lines, otherLearner)];
+  expect(accountOf(layouts.broadcast, records).account.unansweredSinceMs).toBe(sinceMs);
+});
+
 test('a wait stops growing when the run is over', () => {
   expect(accountOf(layouts.log, [step(10, [invoke(1)]), shutdown(30)]).account.waitedMs(10, 500)).toBe(20);
 });

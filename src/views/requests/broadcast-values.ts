@@ -69,6 +69,8 @@ export class BroadcastValues {
       else firstPrints.push(this.#printFirst(print, ledger));
     }
     ledger.sortReopened();
+    // Learners print in order, so the newest line is the last answer. A late learner may have moved it back.
+    ledger.lastAnswerAtMs = firstPrints.at(-1)?.atMs ?? ledger.lastAnswerAtMs;
     this.lineCount = Math.max(lineCount, from + lines.length);
     lineCounts.set(node, from + lines.length);
     const printedByAll = this.#indexOfLine(minOf(lineCounts.values()));
