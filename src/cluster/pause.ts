@@ -101,12 +101,17 @@ export class ClusterPause {
       this.#sendClock(false);
     } else {
       this.#awaitedTypes = [];
-      this.pause(report.messageType);
+      this.pause(report);
     }
   }
 
-  pause(cause: RuleMessageType | null): void {
-    this.options.runtimeSettings.changeRunningClock('paused', { messageType: cause && ruleTypeName(cause) });
+  pause(report: Extract<PauseReport, { type: 'paused-at' }> | null): void {
+    const { runtimeSettings } = this.options;
+    const cause = report && {
+      messageType: ruleTypeName(report.messageType),
+      lateMs: Math.max(0, Math.round(runtimeSettings.runningMs() - report.runningMs)),
+    };
+    runtimeSettings.changeRunningClock('paused', { cause });
     // The clock comes first: a worker that runs and no longer watches would take the message that is on its way.
     this.#sendClock(false);
     this.#watchFor([]);

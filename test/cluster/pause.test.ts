@@ -1,5 +1,5 @@
 /** A worker reads datagrams between any two frames of the supervisor, so their order matters. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ClusterPause } from '../../src/cluster/pause.js';
 import { RuntimeSettings } from '../../src/cluster/workers/conditions.js';
 import { Supervisor } from '../../src/cluster/workers/supervisor.js';
@@ -24,7 +24,7 @@ async function createCluster() {
     workerPause.handleFrame(frame);
     states.push(scheduler.isPaused ? 'stands' : workerPause.watcher === null ? 'runs' : 'watches');
   };
-  const journal = { subscribe() {}, add() {}, note() {}, nowMs: () => 0 };
+  const journal = { subscribe() {}, add: vi.fn(), note() {}, nowMs: () => 0 };
   const runtimeSettings = new RuntimeSettings(preset, 'full', journal);
   const supervisor = new Supervisor({ preset, journal, runtimeSettings } as never);
   const worker = {
@@ -40,15 +40,24 @@ async function createCluster() {
   const pause = new ClusterPause({ preset, journal, supervisor, runtimeSettings } as never);
   const reconnect = () =>
     supervisor.handleHello({ type: 'hello', node, incarnation: 1, port: 1, disk: '00000000000000aa' }, {} as never);
-  return { pause, runtimeSettings, workerPause, states, reconnect };
+  return { pause, runtimeSettings, workerPause, states, reconnect, clock, journal };
 }
 
 test('while a cluster stops at a message, a worker watches for it until its own clock stands still', async () => {
   const { pause, workerPause, states } = await createCluster();
   await pause.request({ type: 'pause-at', types: ['accept'] });
-  pause.handleReport(nodeId(0), { type: 'paused-at', messageType: 'accept' });
+  pause.handleReport(nodeId(0), { type: 'paused-at', messageType: 'accept', runningMs: 0 });
   expect([...new Set(states)]).toEqual(['watches', 'stands']);
   expect(workerPause.watcher).toBeNull();
+});
+
+test('the trace says how late the supervisor has heard that a worker stands at a message', async () => {
+  const { pause, workerPause, clock, journal } = await createCluster();
+  await pause.request({ type: 'pause-at', types: ['accept'] });
+  clock.nowMs = () => 1_000;
+  journal.nowMs = () => 5_000;
+  workerPause.watcher?.('accept');
+  expect(journal.add.mock.lastCall?.[0]).toMatchObject({ change: 'paused', messageType: 'accept', lateMs: 4_000 });
 });
 
 test('a worker that was away when the cluster resumed watches for the message before its clock goes on', async () => {

@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { parseCommand } from '../../src/tui/keys/command-line.js';
+import { waitingMessages } from '../../src/tui/state/selected-message.js';
 import { isLong } from './picture/runs.js';
-import { factsOf, feedAt, feedOf, press, stateAt, widthOf } from './scene.js';
+import { factsOf, feedAt, feedOf, headerRows, press, stateAt, widthOf } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 test('":pause at" pauses, Right takes a step, "." one event, and Z goes on', async () => {
@@ -36,6 +37,23 @@ test('in a live pause, Right steps at the newest event, however the user got the
   const step = [expect.objectContaining({ request: { type: 'step-cluster' } })];
   expect([commandsAt(null, 'right'), commandsAt(total, 'right')]).toEqual([step, step]);
   expect([commandsAt(total - 1, 'right'), commandsAt(null, '.')]).toEqual([[], []]);
+});
+
+test.each([
+  ['wait if their worker has stood still since', { lateMs: 4_000 }, 3, / [3-6] messages wait/],
+  ['are otherwise gone, from the picture and from the count', {}, 0, / no message waits/],
+])('prepares that were sent 4 s before a pause %s', async (_, late, count, header) => {
+  const { records, type, pass } = await openDashboard('run3');
+  await type(...':pause at prepares', 'enter');
+  await pass(10_000);
+  const delayed = records.map((record) =>
+    record.kind === 'pause'
+      ? { ...record, atMs: record.atMs + 4_000, runningMs: record.atMs + 4_000, ...late }
+      : record,
+  );
+  const facts = factsOf(feedOf(delayed));
+  expect(waitingMessages(facts).filter(({ message }) => message.type === 'prepare')).toHaveLength(count);
+  expect(headerRows(stateAt(120, 36), facts, 2).join('\n')).toMatch(header);
 });
 
 test.each([

@@ -47,6 +47,7 @@ const pauseReportSchema = v.variant('type', [
   v.object({
     type: v.literal('paused-at'),
     messageType: v.custom<RuleMessageType>((value) => typeof value === 'string'),
+    runningMs: v.number(),
   }),
 ]);
 

@@ -10,7 +10,9 @@ import type { Journal } from '../run/journal.js';
 import { neverPausedClock, type RunningClock, runningMsAt } from '../../faults/running-clock.js';
 import type { PauseRecord } from '../../schema/trace.js';
 
-type ClockChange = Partial<Pick<PauseRecord, 'messageType' | 'isHold'>> & {
+type ClockChange = Pick<PauseRecord, 'isHold'> & {
+  /** Set if the cluster pauses at a message. */
+  readonly cause?: Pick<PauseRecord, 'messageType' | 'lateMs'> | null;
   /** Where a step moves the clock to. */
   readonly toMs?: number;
   /** Is called with the new clock in force, before the journal's listeners take their time over its record. */
@@ -60,15 +62,12 @@ export class RuntimeSettings {
     return this.runningClock.isPaused && this.runningClock.isHold !== true;
   }
 
-  changeRunningClock(
-    change: PauseRecord['change'],
-    { toMs, messageType = null, beforeRecord, ...hold }: ClockChange = {},
-  ): void {
+  changeRunningClock(change: PauseRecord['change'], { toMs, cause, beforeRecord, ...hold }: ClockChange = {}): void {
     const sinceMs = this.journal.nowMs();
     const runningMs = toMs ?? runningMsAt(this.runningClock, sinceMs);
     this.runningClock = { isPaused: change !== 'resumed', sinceMs, runningMs, ...hold };
     beforeRecord?.();
-    this.journal.add({ kind: 'pause', change, runningMs, messageType, ...hold }, sinceMs);
+    this.journal.add({ kind: 'pause', change, runningMs, messageType: null, ...cause, ...hold }, sinceMs);
   }
 
   setClockSpeed(speed: number): void {

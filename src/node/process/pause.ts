@@ -47,8 +47,9 @@ export class WorkerPause {
   #pauseAt(messageType: RuleMessageType): void {
     this.watcher = null;
     this.#isAhead = true;
-    this.scheduler.setRunningClock({ isPaused: true, sinceMs: 0, runningMs: this.scheduler.runningMs() }, false);
-    this.report({ type: 'paused-at', messageType });
+    const runningMs = this.scheduler.runningMs();
+    this.scheduler.setRunningClock({ isPaused: true, sinceMs: 0, runningMs }, false);
+    this.report({ type: 'paused-at', messageType, runningMs });
   }
 
   #settle(id: number): void {

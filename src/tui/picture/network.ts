@@ -105,7 +105,7 @@ export function visibleFlights(facts: RunFacts): readonly Flight[] {
       return cluster.isPaused
         ? ageMs <= durationMs / 2
         : ageMs < Math.max(visibleFlightMinMs, durationMs) * lostLingerRatio;
-    return ageMs < durationMs + overdueMs || cluster.nodes.get(to)?.processState === 'paused';
+    return ageMs - cluster.pauseLateMs < durationMs + overdueMs || cluster.nodes.get(to)?.processState === 'paused';
   };
   // A message is given up when its receiver ends. But it may outlast a restart, and in a scenario it often does.
   const withHindsight = (flight: Flight): Flight =>

@@ -164,6 +164,8 @@ export type ClusterView = {
   readonly clockSpeed: number;
   /** Whether the whole cluster is paused: its timers and messages wait for a step. */
   readonly isPaused: boolean;
+  /** For how long messages had already been waiting when this pause stopped the running time. 0 outside a pause. */
+  readonly pauseLateMs: number;
   /** Converts a time of the trace to running time. The times in the views of nodes and messages are running time. */
   readonly runningTime: Pick<RunningTime, 'msAt'>;
   readonly faultSettings: FaultSettings | null;
