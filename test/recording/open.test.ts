@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { toCurrentRecord, recordingLine } from '../../src/schema/released-names.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { openRecording } from '../../src/recording/open.js';
@@ -47,10 +47,23 @@ test('a recording that is opened before it is fully read delivers the same recor
   expect(whole).toEqual({ told: recordsIn(lines), share: 1, problem: null });
 });
 
-test.each([
+const storages = [
   ['held in memory', Number.POSITIVE_INFINITY],
   ['left in its file', 0],
-])('a recording that is %s ends at a damaged line, and reports the line', async (_, heldMax) => {
+] as const;
+
+test.each(storages)('on a slow machine, a recording that is %s is fully read when it ends', async (_, heldMax) => {
+  // Each line takes a second, so the reading pauses wherever it can.
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1000));
+  onTestFinished(() => clock.mockRestore());
+  const whole = { told: recordsIn(lines), share: 1, problem: null };
+  expect(await opened(lines, 0, heldMax)).toEqual(whole);
+  expect(await opened([...lines, '', ''], 0, heldMax)).toEqual(whole);
+  expect(await opened(lines.slice(0, -1), 0, heldMax)).toMatchObject({ share: 1, problem: null });
+});
+
+test.each(storages)('a recording that is %s ends at a damaged line, and reports the line', async (_, heldMax) => {
   // Opening checks only the start of the file. This line is beyond that part, so the recording still opens.
   const damaged = lines.with(200, '{"kind":"step"}');
   const { told, share, problem } = await opened(damaged, 0, heldMax);
