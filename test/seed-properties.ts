@@ -1,4 +1,11 @@
-/** Fixes the seed of property tests, so that `npm test` always tries the same inputs. `test:long` tries new ones. */
+/** Seeds the property tests and, under the fuzzer, the programs that tests start. */
 import fc from 'fast-check';
+import { isFuzzing, testSeed } from './seeds.js';
 
-if (process.env.PAXOS_TUI_LONG === undefined) fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({
+  get seed() {
+    return testSeed();
+  },
+});
+
+if (isFuzzing) process.env.PAXOS_SEED = String(testSeed());
