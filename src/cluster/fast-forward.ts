@@ -23,7 +23,7 @@ export class FastForward {
   fold(records: readonly TraceRecord[]): void {
     for (const record of records) {
       if (record.kind === 'pace') this.#pace = record.pace;
-      if (record.kind === 'pause' && !record.isHold) this.#isPaused = record.change !== 'resumed';
+      if (record.kind === 'pause') this.#isPaused = record.change !== 'resumed';
       this.#silence.fold(this.#runningTime.retime(record));
     }
     this.#update();

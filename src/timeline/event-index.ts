@@ -3,7 +3,7 @@
  * run need not be replayed. `Milestones` finds the important events, so that users can jump from one to the next.
  */
 import type { Decree } from '../paxos/ballot.js';
-import { isHoldRecord, type StepRecord, type TraceRecord, type ProcessEvent } from '../schema/trace.js';
+import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
 import { decisionUnitOf } from '../paxos/configuration.js';
 import type { DecisionUnit } from '../paxos/layout.js';
 import { keepNewest } from '../collections/update.js';
@@ -41,7 +41,7 @@ export class DecreeIndex {
       this.#lastOf.delete(`${record.subject} ${record.subjectIncarnation}`);
     }
     // Holds are too many to keep. The latest one has the running time of what follows.
-    if (isHoldRecord(record)) this.#lastOf.set('hold', event);
+    if (record.kind === 'hold') this.#lastOf.set('hold', event);
     if (changesClusterState(record)) this.#lastingEvents.push(event);
     if (record.kind === 'decree') this.#openings.push(event);
     this.#highestDecree = Math.max(this.#highestDecree, highestDecreeIn(record));
@@ -117,7 +117,7 @@ function changesClusterState(record: TraceRecord): boolean {
     case 'clock':
       return true;
     case 'pause':
-      return record.change !== 'stepped' && !record.isHold;
+      return record.change !== 'stepped';
     case 'step':
       return stepChangesClusterState(record);
     default:

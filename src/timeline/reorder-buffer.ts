@@ -1,7 +1,7 @@
 /**
  * Sorts records by time. Nodes send their records in batches, so "message received" may reach us before "message sent".
  */
-import { isHoldRecord, type TraceRecord } from '../schema/trace.js';
+import type { TraceRecord } from '../schema/trace.js';
 
 /**
  * Minimum time that the reorder buffer holds a record, so that earlier records can still arrive. This is three times
@@ -62,7 +62,7 @@ export class ReorderBuffer {
   add(record: TraceRecord): void {
     this.#held.push(record);
     // A hold begins because earlier records are still on their way, and must not make them look late.
-    if (isHoldRecord(record)) return;
+    if (record.kind === 'hold') return;
     const lateMs = this.#newestAtMs - record.atMs;
     if (lateMs > 0) this.#windowMs = Math.max(this.#windowMs, Math.min(windowMaxMs, lateMs * windowGrowth));
     else this.#newestAtMs = record.atMs;

@@ -4,7 +4,7 @@ import { loadRun } from '../../src/cli/basics/load-run.js';
 import { installationAt } from '../../src/cli/on-computer.js';
 import { startCluster } from '../../src/cluster/live-session.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { isHoldRecord, type TraceRecord } from '../../src/schema/trace.js';
+import { changesRunningClock, type TraceRecord } from '../../src/schema/trace.js';
 import { pendingRecordsMax, RecordFeed } from '../../src/timeline/feed.js';
 import { holdingListener } from '../../src/timeline/screen-hold.js';
 import { defaultLoad } from '../../src/tui/keys/load-commands.js';
@@ -35,7 +35,9 @@ async function open(name: string, ...overrides: readonly string[]) {
 const has = (type: 'respond' | 'adopted' | 'decide') => (record: TraceRecord) =>
   record.kind === 'step' && hasEffect(record, type);
 const clockChanges = (records: readonly TraceRecord[]) =>
-  records.flatMap((record) => (record.kind === 'pause' ? `${record.isHold ? 'hold' : 'user'} ${record.change}` : []));
+  records.flatMap((record) =>
+    changesRunningClock(record) ? `${record.kind === 'hold' ? 'hold' : 'user'} ${record.change}` : [],
+  );
 
 test.each(['replicas', 'bench/ping-pong.mjs'])('%s waits for a slow screen, which misses no record', async (name) => {
   const user = await open(name);
@@ -56,7 +58,7 @@ test.each(['replicas', 'bench/ping-pong.mjs'])('%s waits for a slow screen, whic
     await user.ask({ type: 'load', client: null, workload: defaultLoad });
   }
   let changeCount = 0;
-  await user.until((record) => isHoldRecord(record) && ++changeCount === 6);
+  await user.until((record) => record.kind === 'hold' && ++changeCount === 6);
   await user.session.stop?.();
   await feed.catchUp();
   expect(longestQueue).toBeLessThanOrEqual(pendingRecordsMax + batchRecordsMax);

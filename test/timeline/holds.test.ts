@@ -1,6 +1,8 @@
 /** Waits for the screen change nothing that is shown or judged, and the feed keeps its bounds. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
+import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
+import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { type FeedOptions, feedOptionsByKind, pendingRecordsMax, RecordFeed } from '../../src/timeline/feed.js';
 import { shortListLength } from '../../src/timeline/past.js';
@@ -20,20 +22,20 @@ const holdMs = 7_000;
 const note = (atMs: number): TraceRecord => ({ ...header, kind: 'note', atMs, level: 'info', text: `${atMs}` });
 const notes = (count: number) => Array.from({ length: count }, (_, index) => note(index));
 
-function hold(atMs: number, runningMs: number, mark: { isHold?: true } = { isHold: true }): readonly TraceRecord[] {
-  const common = { ...header, ...mark, kind: 'pause', runningMs, messageType: null } as const;
+function hold(atMs: number, runningMs: number, kind: 'hold' | 'pause' = 'hold'): readonly TraceRecord[] {
+  const common = { ...header, kind, runningMs, messageType: null } as const;
   return [
     { ...common, change: 'paused', atMs },
     { ...common, change: 'resumed', atMs: atMs + holdMs },
   ];
 }
 
-function withHolds(records: readonly TraceRecord[], count: number, mark?: { isHold?: true }): readonly TraceRecord[] {
+function withHolds(records: readonly TraceRecord[], count: number, kind?: 'pause'): readonly TraceRecord[] {
   const held: TraceRecord[] = [];
   let done = 0;
   for (const [index, record] of records.entries()) {
     for (; done < (count * index) / (records.length - 1); done++)
-      held.push(...hold(record.atMs + done * holdMs, record.atMs, mark));
+      held.push(...hold(record.atMs + done * holdMs, record.atMs, kind));
     held.push({ ...record, atMs: record.atMs + done * holdMs });
   }
   return held;
@@ -66,7 +68,15 @@ function shown(records: readonly TraceRecord[]) {
 test.each(['run3', 'replicas', 'multicast'])('50,000 holds change nothing in %s', { tags: 'slow' }, async (name) => {
   const records = await recordsOf(name, { untilMs: 20_000 });
   expect(shown(withHolds(records, 50_000))).toEqual(shown(records));
-  expect(shown(withHolds(records, 1, {})).lines).not.toEqual(shown(records).lines);
+  expect(shown(withHolds(records, 1, 'pause')).lines).not.toEqual(shown(records).lines);
+});
+
+test('a hold is stored as a pause with a mark, and is read as a hold', () => {
+  for (const record of hold(10, 10)) {
+    const stored = JSON.parse(recordingLine(record));
+    expect(stored).toEqual({ ...record, kind: 'pause', isHold: true });
+    expect(parseTraceRecord(stored)).toEqual({ ok: true, record });
+  }
 });
 
 test('forks of the running time do not see the later holds of each other', () => {

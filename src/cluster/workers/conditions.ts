@@ -10,7 +10,7 @@ import type { Journal } from '../run/journal.js';
 import { neverPausedClock, type RunningClock, runningMsAt } from '../../faults/running-clock.js';
 import type { PauseRecord } from '../../schema/trace.js';
 
-type ClockChange = Pick<PauseRecord, 'isHold'> & {
+type ClockChange = Pick<RunningClock, 'isHold'> & {
   /** Set if the cluster pauses at a message. */
   readonly cause?: Pick<PauseRecord, 'messageType' | 'lateMs'> | null;
   /** Where a step moves the clock to. */
@@ -67,7 +67,8 @@ export class RuntimeSettings {
     const runningMs = toMs ?? runningMsAt(this.runningClock, sinceMs);
     this.runningClock = { isPaused: change !== 'resumed', sinceMs, runningMs, ...hold };
     beforeRecord?.();
-    this.journal.add({ kind: 'pause', change, runningMs, messageType: null, ...cause, ...hold }, sinceMs);
+    const kind = hold.isHold ? 'hold' : 'pause';
+    this.journal.add({ kind, change, runningMs, messageType: null, ...cause }, sinceMs);
   }
 
   setClockSpeed(speed: number): void {

@@ -60,7 +60,7 @@ export class DroppedMessages {
 
   /** Takes the next record. Returns the message if the record reports a loss. */
   fold(record: TraceRecord): DroppedMessage | null {
-    if (record.kind === 'pause' && !record.isHold) this.#isPaused = record.change !== 'resumed';
+    if (record.kind === 'pause') this.#isPaused = record.change !== 'resumed';
     if (record.kind === 'process') this.#foldProcess(record);
     if (record.kind === 'step' && hasEffect(record, 'send')) this.#remember(record);
     if (record.kind !== 'fate') return null;

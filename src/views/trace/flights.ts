@@ -93,8 +93,7 @@ export class FlightsFold {
       this.arrivedFlights ??= new Map();
     if (record.kind === 'step') this.#foldStep(record, pace, groups);
     else if (record.kind === 'process') this.#foldProcess(record);
-    else if (record.kind === 'pause' && !record.isHold)
-      this.flightsMax = flightsMax[record.change === 'resumed' ? 'running' : 'paused'];
+    else if (record.kind === 'pause') this.flightsMax = flightsMax[record.change === 'resumed' ? 'running' : 'paused'];
   }
 
   #foldStep(

@@ -99,6 +99,7 @@ export class IdleFaults {
         this.#foldProcess(record);
         break;
       case 'pause':
+      case 'hold':
         this.#runningTime.fold(record);
         break;
       case 'pace':

@@ -3,7 +3,7 @@
  * measures a wait, a latency or a time limit uses it. The order of events is judged by the times of the trace.
  */
 import { firstPlace } from '../../collections/binary-search.js';
-import type { PauseRecord, TraceRecord } from '../../schema/trace.js';
+import { changesRunningClock, type ClockChangeRecord, type TraceRecord } from '../../schema/trace.js';
 
 /**
  * The screen converts the times of old lines too. Each hold makes two changes, and each step in a pause one, so this
@@ -13,14 +13,9 @@ const changesMax = 200_000;
 
 const timestampResolutionMs = 0.001;
 
-type ClockChange = PauseRecord & { readonly runningMs: number };
-
-const isClockChange = (record: TraceRecord): record is ClockChange =>
-  record.kind === 'pause' && record.runningMs !== null;
-
 export class RunningTime {
   /** The first `#count` are our changes, the oldest first. The list is only appended to, so that forks share it. */
-  #changes: ClockChange[] = [];
+  #changes: ClockChangeRecord[] = [];
   #count = 0;
 
   fork(): RunningTime {
@@ -32,7 +27,7 @@ export class RunningTime {
 
   /** Takes the next record. */
   fold(record: TraceRecord): void {
-    if (!isClockChange(record)) return;
+    if (!changesRunningClock(record)) return;
     if (this.#count < this.#changes.length || this.#count >= 1.25 * changesMax)
       this.#changes = this.#changes.slice(Math.max(0, this.#count - changesMax), this.#count);
     this.#count = this.#changes.push(record);
@@ -62,7 +57,7 @@ export class RunningTime {
     return next === undefined ? Number.POSITIVE_INFINITY : next.atMs - timestampResolutionMs;
   }
 
-  #countBefore(isLater: (change: ClockChange) => boolean): number {
+  #countBefore(isLater: (change: ClockChangeRecord) => boolean): number {
     const newest = this.#changes[this.#count - 1];
     return newest !== undefined && isLater(newest) ? firstPlace(this.#changes, isLater) : this.#count;
   }

@@ -16,7 +16,7 @@ import { neverPausedClock, type RunningClock, runningMsAt } from '../../faults/r
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import { isElectionMessage, type Message, type MessageType } from '../../paxos/message.js';
-import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { changesRunningClock, type ProcessRecord, type StepRecord, type TraceRecord } from '../../schema/trace.js';
 import { messageTraits, messageTypes } from '../../schema/wire/messages.js';
 import { forkInto } from './fork.js';
 import { readEffect, type StepEvent } from './step-events.js';
@@ -93,7 +93,7 @@ export class StepFinder {
   }
 
   #runningMsOf(record: TraceRecord): number {
-    if (record.kind === 'pause' && record.runningMs !== null)
+    if (changesRunningClock(record))
       this.clock = { isPaused: record.change !== 'resumed', sinceMs: record.atMs, runningMs: record.runningMs };
     return runningMsAt(this.clock, record.atMs);
   }
@@ -190,7 +190,7 @@ export class StepFinder {
         this.untilMs = Math.min(this.untilMs, this.nowMs);
         return null;
       case 'pause':
-        if (record.change === 'stepped' || record.isHold) return null;
+        if (record.change === 'stepped') return null;
         this.isPaused = record.change === 'paused';
         this.untilMs = this.isPaused ? this.nowMs : Number.NEGATIVE_INFINITY;
         return null;

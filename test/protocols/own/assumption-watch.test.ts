@@ -30,7 +30,7 @@ const endings = (how: 'stop' | 'kill'): readonly TraceRecord[] => {
   );
 };
 
-const hold = { ...header, kind: 'pause', isHold: true, messageType: null } as const;
+const hold = { ...header, kind: 'hold', messageType: null } as const;
 /** The clock stands still from `fromMs` until just before the end. */
 const vanishedWithHold = (fromMs: number): readonly TraceRecord[] => [
   ...records.filter((record) => !isArrival(record)),

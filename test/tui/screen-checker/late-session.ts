@@ -39,7 +39,7 @@ export function lateSession(run: Session, wallClock: WallClock, random: Random):
     } else if (record.kind === 'pause') {
       pausedMs = atMs - record.atMs;
       pause = record.change === 'resumed' ? null : { wallMs: wallClock.nowMs() };
-      supervise({ ...record, atMs, runningMs: record.atMs, ...(holds ? { isHold: true } : {}) });
+      supervise({ ...record, atMs, runningMs: record.atMs, kind: holds ? 'hold' : 'pause' });
     } else {
       // The supervisor reads a worker's connection to its end, but a killed worker may not have written all.
       if (record.kind === 'process' && record.event.type === 'exited') {

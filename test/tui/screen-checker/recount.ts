@@ -64,13 +64,13 @@ export const hasSteps = ({ trace = 'steps' }: Preset): boolean => trace === 'ste
 
 /** The clock stands still in a pause. */
 export function clockMs(records: readonly TraceRecord[], atMs: number): number {
-  const pause = records.findLast((record) => record.kind === 'pause' && record.atMs <= atMs);
-  if (pause?.kind !== 'pause' || pause.runningMs === null) return atMs;
+  const pause = records.findLast((record) => ['pause', 'hold'].includes(record.kind) && record.atMs <= atMs);
+  if ((pause?.kind !== 'pause' && pause?.kind !== 'hold') || pause.runningMs === null) return atMs;
   return pause.change === 'resumed' ? pause.runningMs + (atMs - pause.atMs) : pause.runningMs;
 }
 
 export function onClock(records: readonly TraceRecord[]): readonly TraceRecord[] {
-  const pauses = records.filter(({ kind }) => kind === 'pause');
+  const pauses = records.filter(({ kind }) => kind === 'pause' || kind === 'hold');
   return records.map((record) => ({ ...record, atMs: clockMs(pauses, record.atMs) }));
 }
 

@@ -67,6 +67,7 @@ export class AssumptionWatch {
     else if (record.kind === 'step') this.#foldStep(record);
     else if (record.kind === 'process') this.#foldProcess(record);
     else if (record.kind === 'pause') this.#foldPause(record);
+    else if (record.kind === 'hold') this.#runningTime.fold(record);
     else if (record.kind === 'end') this.#lookForVanished(record.atMs);
     else if (record.kind === 'fate' && this.#assumptions.noLoss) {
       const link = this.#link(record.message, record.node);
@@ -85,7 +86,6 @@ export class AssumptionWatch {
 
   #foldPause(record: PauseRecord): void {
     this.#runningTime.fold(record);
-    if (record.isHold) return;
     this.#isPaused = record.change !== 'resumed';
     this.#unpausedSinceMs = record.atMs;
   }
