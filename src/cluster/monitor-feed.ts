@@ -1,45 +1,47 @@
 /**
- * Feeds a monitor from the journal of a live cluster. Each worker has its own connection, so records are held back for
- * a moment and sorted by time: the monitor then sees the nodes' states together much as they were together.
+ * Feeds a monitor from the journal of a live cluster. The monitor's time is that of the trace, so a listener that is
+ * behind changes nothing that it finds.
  */
 import type { CreateRunMonitor, RunMonitor } from '../schema/run-monitor.js';
 import type { TraceRecord } from '../schema/trace.js';
-import type { RecordedRun } from './recorded-run.js';
+import type { Journal } from './run/journal.js';
+import type { RecordMerge } from './run/record-merge.js';
 
-const intervalMs = 50;
+type MonitoredRun = { readonly journal: Journal; readonly merge: RecordMerge; cutOff(reason: string): void };
+
+/** How often the monitor learns that time has passed, even if all nodes are silent. */
+const tickIntervalMs = 200;
+/** A call of the monitor has its cost, so records are collected for this long. */
+const batchDelayMs = 20;
 /** In a flood, reading keeps this process so busy that no timer fires. The monitor has to see the flood all the same. */
 const waitingMax = 500;
 
 export class MonitorFeed {
   readonly #monitor: RunMonitor;
-  readonly #timer: NodeJS.Timeout;
+  readonly #tickTimer: NodeJS.Timeout;
   readonly #unsubscribe: () => void;
-  #waiting: TraceRecord[] = [];
-  /** The time of the previous round. All connections have been read since, so earlier records have arrived. */
-  #settledMs = 0;
+  readonly #waiting: TraceRecord[] = [];
+  #batchTimer: NodeJS.Timeout | undefined;
+  #isStopped = false;
 
   constructor(
     createMonitor: CreateRunMonitor,
-    private readonly run: RecordedRun,
-    cutOff: (reason: string) => void,
+    private readonly run: MonitoredRun,
   ) {
-    const { journal } = run;
+    const { journal, merge, cutOff } = run;
     this.#monitor = createMonitor({
-      report: (finding) => journal.add({ kind: 'finding', finding }),
-      warn: (text) => journal.note('warning', text),
-      print: (line) => journal.note('info', line),
+      report: (finding) => journal.insert({ kind: 'finding', finding }),
+      warn: (text) => journal.insert({ kind: 'note', level: 'warning', text }),
+      print: (text) => journal.insert({ kind: 'note', level: 'info', text }),
       cutOff,
     });
-    this.#unsubscribe = run.subscribe((records) => {
+    this.#unsubscribe = journal.subscribe((batch) => {
+      const records = batch.records();
       for (const record of records) this.#waiting.push(record);
-      if (records[0]?.kind === 'run') this.#feed(records[0].atMs);
-      else if (this.#waiting.length > waitingMax) this.#feed(this.#settledMs, run.nowMs());
+      if (records[0]?.kind === 'run' || this.#waiting.length > waitingMax) this.#feed();
+      else this.#batchTimer ??= setTimeout(() => this.#feed(), batchDelayMs);
     });
-    this.#timer = setInterval(() => {
-      const untilMs = this.#settledMs;
-      this.#settledMs = Math.max(untilMs, run.deliveredUntilMs());
-      this.#feed(untilMs);
-    }, intervalMs);
+    this.#tickTimer = setInterval(() => merge.inTurn(journal.nowMs(), () => this.#feed()), tickIntervalMs);
   }
 
   get hasTimeLeft(): boolean {
@@ -48,21 +50,23 @@ export class MonitorFeed {
 
   /** Gives the monitor no further records, and no end. */
   stop(): void {
-    clearInterval(this.#timer);
+    this.#isStopped = true;
+    clearInterval(this.#tickTimer);
+    clearTimeout(this.#batchTimer);
     this.#unsubscribe();
   }
 
-  /** Call it when all workers have exited. */
+  /** Call it when the journal has the exits of all workers. */
   async finish(): Promise<void> {
-    clearInterval(this.#timer);
     await this.run.journal.waitForListeners();
-    this.#feed(this.run.nowMs());
+    this.#feed();
+    this.stop();
     this.#monitor.finish();
   }
 
-  #feed(settledMs: number, untilMs = settledMs): void {
-    const due = this.#waiting.filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs);
-    this.#waiting = this.#waiting.filter(({ atMs }) => atMs > untilMs);
-    this.#monitor.advance(due, settledMs);
+  #feed(): void {
+    clearTimeout(this.#batchTimer);
+    this.#batchTimer = undefined;
+    if (!this.#isStopped) this.#monitor.advance(this.#waiting.splice(0), this.run.merge.passedUntilMs);
   }
 }

@@ -29,6 +29,7 @@ import { ruleTypeName } from '../views/words/message-words.js';
 import { formatList } from '../views/words/words.js';
 import type { Journal } from './run/journal.js';
 import type { RuntimeSettings } from './workers/conditions.js';
+import type { RollCall } from './workers/roll-call.js';
 import type { Supervisor } from './workers/supervisor.js';
 import { processStateOf, type WorkerProcess } from './workers/worker-process.js';
 import { minOf } from '../collections/long-lists.js';
@@ -44,6 +45,7 @@ type ClusterPauseOptions = {
   readonly preset: Preset;
   readonly journal: Journal;
   readonly supervisor: Supervisor;
+  readonly rollCall: RollCall;
   readonly runtimeSettings: RuntimeSettings;
   /** Null until the protocol has started. */
   plannedFaults(): PlannedFaults | null;
@@ -69,8 +71,8 @@ export class ClusterPause {
   #onNews: (() => void) | null = null;
 
   constructor(private readonly options: ClusterPauseOptions) {
-    options.journal.subscribe((batch) => {
-      if (this.#onRecord !== null) for (const record of batch.records()) this.#onRecord(record);
+    options.journal.watchArrivals((records) => {
+      if (this.#onRecord !== null) for (const record of records) this.#onRecord(record);
       this.#onNews?.();
     });
   }
@@ -83,7 +85,7 @@ export class ClusterPause {
   async request(request: SessionRequest): Promise<SessionAnswer> {
     if (!this.#isPaused && this.#openRequests === 0 && !isPauseRequest(request)) return this.options.carryOut(request);
     this.#openRequests++;
-    const answer = this.#turns.then(() => this.#answer(request));
+    const answer = this.#turns.then(() => this.#answer(request).finally(() => this.options.rollCall.complete()));
     this.#turns = answer.catch(() => {}); // The caller gets the error.
     try {
       return await answer;
@@ -255,7 +257,11 @@ export class ClusterPause {
   async #waitFor(isBehind: (worker: WorkerProcess) => boolean): Promise<void> {
     const { supervisor, journal, preset } = this.options;
     const behind = (): readonly WorkerProcess[] =>
-      supervisor.workers().filter((worker) => isBehind(worker) && (!worker.isPaused || worker.requestedEnd !== null));
+      supervisor
+        .workers()
+        .filter(
+          (worker) => worker.isPausing || (isBehind(worker) && (!worker.isPaused || worker.requestedEnd !== null)),
+        );
     if (behind().length === 0) return;
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {

@@ -1,32 +1,36 @@
 /**
- * Pauses a child process. Windows has no SIGSTOP, so there the child blocks its only thread in a read from a pipe,
- * until the parent writes a byte. The effect is the same: datagrams wait in the kernel, and timers become overdue.
+ * Pauses a child process. The child is asked to block its only thread in a read from a pipe, until the parent writes a
+ * line. So it stops between two steps, and reads that line before anything else when it goes on. Datagrams wait in the
+ * kernel meanwhile, and timers become overdue. SIGSTOP follows, for a child that does not listen. Windows has none.
  */
 import type { ChildProcess } from 'node:child_process';
 import { readSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { isWindows } from './platform.js';
 
-export type ProcessPause = { pause(): void; resume(): void };
+export type ProcessPause = {
+  /** The number that the child must pass to `blockUntilResumed` for the present pause, or else for the next. */
+  nth(): number;
+  enforce(): void;
+  resume(line: string): void;
+};
 
-/** What a child needs in its `stdio` after standard error, so that it can be paused. */
-export const pauseStdio: readonly 'pipe'[] = isWindows ? ['pipe'] : [];
+/** The child needs a pipe at this place of its `stdio`. */
 const pipeDescriptor = 3;
 
-/** `askToBlock` must make the child call `blockUntilResumed` with the same number. */
-export function createProcessPause(
-  child: Pick<ChildProcess, 'kill' | 'stdio'>,
-  askToBlock: (nth: number) => void,
-): ProcessPause {
-  const pipe = child.stdio[pipeDescriptor] as Writable | undefined;
-  if (pipe === undefined) return { pause: () => void child.kill('SIGSTOP'), resume: () => void child.kill('SIGCONT') };
+export function createProcessPause(child: Pick<ChildProcess, 'kill' | 'stdio'>): ProcessPause {
+  const pipe = child.stdio[pipeDescriptor] as Writable;
   pipe.on('error', () => {}); // The child has exited, and its parent learns that in other ways.
   let resumeCount = 0;
   return {
-    pause: () => askToBlock(resumeCount + 1),
-    resume() {
+    nth: () => resumeCount + 1,
+    enforce() {
+      if (!isWindows) child.kill('SIGSTOP');
+    },
+    resume(line) {
       resumeCount++;
-      pipe.write('.');
+      pipe.write(`${line}\n`);
+      if (!isWindows) child.kill('SIGCONT');
     },
   };
 }
@@ -34,14 +38,26 @@ export function createProcessPause(
 let resumesRead = 0;
 
 /**
- * Blocks this process until its parent has resumed it for the `nth` time, or has exited. Resumptions are counted, since
- * one may overtake the request to block, and a request may be lost.
+ * Blocks this process until its parent has resumed it for the `nth` time, and returns that line, which is ASCII. Returns
+ * null if that was read before, or if the parent has exited. Resumptions are counted, since one may overtake the request
+ * to block, and a request may be lost.
  */
-export function blockUntilResumed(nth: number): void {
+export function blockUntilResumed(nth: number): string | null {
   const byte = Buffer.alloc(1);
+  let line = '';
+  while (resumesRead < nth && readByte(byte)) {
+    if (byte.toString() !== '\n') line += byte.toString();
+    else if (++resumesRead === nth) return line;
+    else line = '';
+  }
+  return null;
+}
+
+function readByte(byte: Buffer): boolean {
   try {
-    while (resumesRead < nth && readSync(pipeDescriptor, byte) > 0) resumesRead++;
-  } catch {
-    // The pipe is broken, so the parent has exited.
+    return readSync(pipeDescriptor, byte) > 0;
+  } catch (error) {
+    // A signal that the process ignores, such as that of ctrl-c, ends no pause. Otherwise the parent has exited.
+    return (error as NodeJS.ErrnoException).code === 'EINTR' && readByte(byte);
   }
 }

@@ -1,5 +1,7 @@
 /**
  * Sorts records by time. Nodes send their records in batches, so "message received" may reach us before "message sent".
+ * The buffer has to guess how long to wait. That is needed only for nodes that were started by hand, and for runs of
+ * earlier releases. Other live runs say that their records are in order, and these pass unchanged.
  */
 import type { TraceRecord } from '../schema/trace.js';
 
@@ -45,6 +47,7 @@ const byTime = (a: TraceRecord, b: TraceRecord): number => a.atMs - b.atMs;
 
 export class ReorderBuffer {
   #held: TraceRecord[] = [];
+  #isTimeOrdered = false;
   #newestAtMs = 0;
   #windowMs = windowMinMs;
   /** The value of `#newestAtMs` when `takeReady` last looked for ready records. */
@@ -54,13 +57,9 @@ export class ReorderBuffer {
     return this.#held.length === 0;
   }
 
-  /** The time of the earliest record that waits; infinite if none does. */
-  get heldFromMs(): number {
-    return this.#held.reduce((earliest, { atMs }) => Math.min(earliest, atMs), Number.POSITIVE_INFINITY);
-  }
-
   add(record: TraceRecord): void {
     this.#held.push(record);
+    if (record.kind === 'run') this.#isTimeOrdered = record.isTimeOrdered === true;
     // A hold begins because earlier records are still on their way, and must not make them look late.
     if (record.kind === 'hold') return;
     const lateMs = this.#newestAtMs - record.atMs;
@@ -78,6 +77,7 @@ export class ReorderBuffer {
    * sorted by time, with a stable sort.
    */
   takeReady(everything: boolean): readonly TraceRecord[] {
+    if (this.#isTimeOrdered) return this.#held.splice(0);
     if (!everything && this.#held.length >= heldRecordsMax)
       return this.#held.sort(byTime).splice(0, heldRecordsMax / 2);
     if (!everything && this.#newestAtMs - this.#takenAtMs < releaseIntervalMs) return noRecords;

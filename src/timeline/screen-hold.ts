@@ -1,8 +1,8 @@
 /** Decides when a cluster has to wait for the feed of its screen. */
 import type { RecordListener, Session } from '../schema/session.js';
-import { pendingRecordsMax, type RecordFeed } from './feed.js';
+import type { RecordFeed } from './feed.js';
 
-/** How far the cluster may be ahead of the checker. The upper end leaves room for batching and the reorder buffer. */
+/** How far the cluster may be ahead of the checker. The upper end leaves room for batching and the roll call. */
 const leadRangeMs = { min: 80, max: 350 };
 /** If catching up takes longer than this, the cluster gets a shorter lead the next time. */
 const holdAimMs = 450;
@@ -21,9 +21,9 @@ export function holdingListener(session: Pick<Session, 'holdUntil' | 'nowMs'>, f
     heldSinceMs = null;
   };
   const isBehind = (arrivedFromMs: number): boolean => {
-    if (feed.pendingRecordCount >= pendingRecordsMax / 2) return true;
+    if (feed.pendingRecordCount >= feed.pendingRecordsMax / 2) return true;
     // If the feed has nothing to do, a backlog can still lie before it, and make the records arrive late.
-    const fromMs = feed.pendingRecordCount > 0 ? feed.uncheckedFromMs : arrivedFromMs;
+    const fromMs = feed.pendingFromMs ?? arrivedFromMs;
     return nowMs() - Math.max(fromMs, resumedAtMs) > leadMaxMs;
   };
   return (records) => {

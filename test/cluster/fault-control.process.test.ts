@@ -49,6 +49,7 @@ describe('faults of a running cluster', () => {
     expect(await cluster.request({ type: 'loss', node: null, lossRatio: 0.5 })).toEqual(done);
     const cut = { ...noFault, from: at(4), to: at(5), lossRatio: 1 };
     const settings = { seed: 7, rules: [held, cut, { ...noFault, lossRatio: 0.5 }], groups };
+    await cluster.whenComplete();
     expect(seen.records.findLast(({ kind }) => kind === 'faults')).toMatchObject({ settings });
     await seen.untilSome(() => heardBy(seen, 3).filter(({ type }) => type === 'faults').length === 5);
     expect(heardBy(seen, 3).at(-1)).toEqual({ type: 'faults', settings });

@@ -113,6 +113,7 @@ test("a user's pause takes over from a hold, and a hold from a user's pause", as
   await user.ask({ type: 'propose', value: 'put B 1', proposer: null, client: null });
   await user.step();
   await user.hold(() => user.ask({ type: 'resume-cluster' }));
+  await user.session.whenComplete();
   const changes = clockChanges(user.records).filter((each) => each !== 'user stepped');
   expect(changes).toEqual(['hold paused', 'user paused', 'user resumed', 'hold paused', 'hold resumed']);
   await user.until(has('respond'));
@@ -152,4 +153,33 @@ test('a planned fault waits through a hold', async () => {
   const time = new RunningTime();
   for (const record of records) time.fold(record);
   expect(time.msAt(kill.atMs)).toBeGreaterThanOrEqual(readyAtMs + 500);
+});
+
+test('a node that has missed holds in its pause goes on with the current clock, and no timer of it is early', async () => {
+  const user = await open('test/cluster/fixtures/times-its-timers.mjs');
+  const { session, records } = user;
+  const node = nodeId(1);
+  const pass = (ms: number) => {
+    const untilMs = session.nowMs() + ms;
+    return until(() => session.nowMs() > untilMs, { wanted: `${ms} ms of real time`, seen: () => records.at(-1) });
+  };
+  await user.until((record) => record.node === node);
+  await user.ask({ type: 'pause', node });
+  for (let count = 0; count < 4; count++) {
+    await pass(100);
+    await user.hold(() => pass(500));
+  }
+  await user.ask({ type: 'resume', node });
+  const resumed = await user.until(processEvent(1, 'resumed'));
+  const stepsOf = (type: string) =>
+    records.flatMap((each) => (each.kind === 'step' && each.node === node && each.input.type === type ? each : []));
+  await user.until(() => stepsOf('message').some(({ atMs }) => atMs > resumed.atMs));
+  const count = stepsOf('message').length;
+  await user.until(() => stepsOf('timer').length >= count);
+  await session.stop?.();
+  const time = new RunningTime();
+  for (const record of records) time.fold(record);
+  for (const { atMs, effects } of stepsOf('message'))
+    expect(effects.find((effect) => effect.type === 'read')?.clockMs).toBeLessThanOrEqual(time.msAt(atMs));
+  expect(records.filter((each) => each.kind === 'finding' && each.finding.type === 'invariant-broken')).toEqual([]);
 });

@@ -24,6 +24,7 @@ async function started(storage: 'memory' | 'disk' = 'disk') {
   }
   const ask = async (request: SessionRequest): Promise<void> => {
     expect(await cluster.request(request)).toEqual({ ok: true });
+    await cluster.whenComplete();
   };
   return { cluster, seen, ask };
 }

@@ -24,7 +24,7 @@ async function createCluster() {
     workerPause.handleFrame(frame);
     states.push(scheduler.isPaused ? 'stands' : workerPause.watcher === null ? 'runs' : 'watches');
   };
-  const journal = { subscribe() {}, add: vi.fn(), note() {}, nowMs: () => 0 };
+  const journal = { watchArrivals() {}, add: vi.fn(), note() {}, nowMs: () => 0 };
   const runtimeSettings = new RuntimeSettings(preset, 'full', journal);
   const supervisor = new Supervisor({ preset, journal, runtimeSettings } as never);
   const worker = {
@@ -34,14 +34,29 @@ async function createCluster() {
     isPaused: false,
     requestedEnd: null,
     send,
+    begin() {},
     attachLink: () => true,
   };
   Object.assign(supervisor.workerSlots.get(node) ?? expect.fail('run has a node 1'), { worker });
-  const pause = new ClusterPause({ preset, journal, supervisor, runtimeSettings } as never);
+  const rollCall = { complete() {} };
+  const pause = new ClusterPause({ preset, journal, supervisor, runtimeSettings, rollCall } as never);
   const reconnect = () =>
     supervisor.handleHello({ type: 'hello', node, incarnation: 1, port: 1, disk: '00000000000000aa' }, {} as never);
-  return { pause, runtimeSettings, workerPause, states, reconnect, clock, journal };
+  return { pause, runtimeSettings, workerPause, states, reconnect, clock, journal, scheduler };
 }
+
+test('a worker keeps the newest clock, whatever older ones have waited for it', async () => {
+  const { workerPause, clock, scheduler } = await createCluster();
+  clock.nowMs = () => 5_000;
+  for (const each of [
+    { isPaused: false, sinceMs: 4_000, runningMs: 2_000 },
+    { isPaused: true, sinceMs: 1_000, runningMs: 1_000 },
+    { isPaused: false, sinceMs: 1_500, runningMs: 1_000 },
+  ]) {
+    workerPause.handleFrame({ type: 'running-clock', clock: each, isStep: false });
+    expect(scheduler.runningMs()).toBe(3_000);
+  }
+});
 
 test('while a cluster stops at a message, a worker watches for it until its own clock stands still', async () => {
   const { pause, workerPause, states } = await createCluster();

@@ -1,13 +1,10 @@
 /** The outbox that batches a worker's records into frames for the hub. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import {
-  batchRecordsMax,
-  createRecordOutbox,
-  waitingCharactersMax,
-  waitingRecordsMax,
-} from '../../src/node/control-link.js';
+import { batchRecordsMax, createRecordOutbox, linkBounds } from '../../src/node/control-link.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { NodeRecord } from '../../src/schema/trace.js';
+
+const { waitingRecords: waitingRecordsMax, waitingCharacters: waitingCharactersMax } = linkBounds;
 
 beforeEach(() => {
   vi.useFakeTimers();

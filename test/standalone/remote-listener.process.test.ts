@@ -80,7 +80,6 @@ test('a hub disconnects a node that does not answer its pings, and keeps a node 
       greet();
       return true;
     },
-    onRecords: () => {},
     onRequest: async () => ({ ok: true }),
   });
   const remoteListener = await openRemoteListener({ hub, cluster, key, port: 0, onUnauthenticated: () => {} });

@@ -31,6 +31,9 @@ function seats() {
     const link: WorkerLink = {
       send: () => {},
       end: () => close(false),
+      passTo: () => {},
+      readOn: () => {},
+      hasWaitingFrames: () => false,
       readToEnd: async () => {},
       receivedFrameCount: () => 0,
       closedNormally,

@@ -1,4 +1,4 @@
-/** The pause of a system without SIGSTOP. Its pipe works on every system. */
+/** The pause of a process that blocks on a pipe, which works on every system. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
@@ -22,20 +22,21 @@ async function startChild() {
 
 test('a child blocks until it is resumed, even after a pause whose request was lost', async () => {
   const { child, ask, nextLine } = await startChild();
-  const { pause, resume } = createProcessPause(child, (nth) => nth > 1 && ask(nth));
-  pause();
-  resume();
-  pause();
+  const { nth, resume } = createProcessPause(child);
+  resume('first');
+  ask(nth());
   expect(await nextLine()).toBe('blocks');
   const resumedAtNs = process.hrtime.bigint();
-  resume();
-  expect(BigInt((await nextLine()) ?? 0)).toBeGreaterThan(resumedAtNs);
+  resume('second');
+  const [atNs = 0, line] = (await nextLine())?.split(' ') ?? [];
+  expect(BigInt(atNs)).toBeGreaterThan(resumedAtNs);
+  expect(line).toBe('second');
 });
 
 test('a blocked child goes on when its parent is gone, so that it can exit', async () => {
   const { child, ask, nextLine } = await startChild();
-  createProcessPause(child, ask).pause();
+  ask(createProcessPause(child).nth());
   expect(await nextLine()).toBe('blocks');
   child.stdio[3]?.destroy();
-  expect(await nextLine()).toMatch(/^\d+$/);
+  expect(await nextLine()).toMatch(/^\d+ null$/);
 });

@@ -107,6 +107,15 @@ test('all batches of a turn share one deadline, and what waits is counted exactl
   expect([feed.timeline.total, feed.pendingRecordCount]).toEqual([3_000, 0]);
 });
 
+test('a feed that catches up sorts what waits in its queue too, and leaves nothing in the reorder buffer', async () => {
+  const feed = slowFeed();
+  void feed.addRecords(notes(1_000).map(({ atMs }) => note(atMs % 2 === 0 ? atMs : atMs + 100)));
+  await feed.catchUp();
+  const times = feed.eventLog.lines.map(({ atMs }) => atMs);
+  expect(times).toHaveLength(1_000);
+  expect(times).toEqual(times.toSorted((a, b) => a - b));
+});
+
 test('a full feed asks its session to wait', async () => {
   const feed = slowFeed();
   await (feed.addRecords(notes(pendingRecordsMax + 500)) ?? expect.fail('it has not asked'));

@@ -5,6 +5,8 @@
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { Preset } from '../../schema/preset.js';
+import { isShutdown } from '../../schema/trace.js';
+import type { IdleFault } from '../../views/trace/idle-faults.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { EndingSignal } from '../../system/signal-codes.js';
 import { reportHeadlessFallback } from '../basics/output-mode.js';
@@ -80,8 +82,13 @@ async function judgeCluster(
     import('../../views/trace/idle-faults.js'),
   ]);
   const idle = new IdleFaults();
+  let idleFaults: readonly IdleFault[] | undefined;
   cluster.subscribe((records) => {
-    for (const record of records) idle.fold(record);
+    for (const record of records) {
+      // The trace may be far behind when the run ends, so the list is taken where the trace shows that end.
+      if (isShutdown(record)) idleFaults ??= idle.list();
+      idle.fold(record);
+    }
   });
   const { timeScale } = paces[pace];
   let readyAtMs: number | null = null;
@@ -137,7 +144,6 @@ async function judgeCluster(
   const isJudged = hasClusterStarted(start) && interruption.receivedSignal() === null;
   watch.flush();
   if (isJudged && options.json !== true) printExpectation(result);
-  const idleFaults = idle.list();
   if (isJudged && isUnread && isUnknown) {
     const advice = fewerRecordsAdvice({ preset, url: cluster.url });
     printNotice(`the time is up, but the checker or the reader of the output has not kept up with the nodes${advice}`);
@@ -166,7 +172,8 @@ async function judgeCluster(
     return exitCodes.fatalError;
   }
   printResult(verdict, result, liveSeedText(preset.seed), options);
-  if (verdict.state !== 'violated') for (const warning of idleFaultWarnings(idleFaults)) printNotice(warning);
+  if (verdict.state !== 'violated')
+    for (const warning of idleFaultWarnings(idleFaults ?? idle.list())) printNotice(warning);
   const ownFault = watch.fatalError();
   if (ownFault !== null && verdict.state !== 'violated') {
     printNotice(ownFault.sentence);

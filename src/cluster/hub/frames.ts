@@ -36,7 +36,9 @@ const helloFrameSchema = v.object({
   clock: v.exactOptional(hex64Schema),
 });
 
-const pauseReportSchema = v.variant('type', [
+const workerReportSchema = v.variant('type', [
+  v.object({ type: v.literal('present'), atMs: v.number() }),
+  v.object({ type: v.literal('blocked'), nth: nonNegativeInteger }),
   v.object({
     type: v.literal('settled'),
     id: nonNegativeInteger,
@@ -115,7 +117,7 @@ export function parseWorkerFrame(text: string): WorkerToHub | null {
       ? { type: 'records', records: records.map(toCurrentRecord) as NodeRecord[] }
       : null;
   }
-  const other = frame.type === 'hello' ? v.safeParse(helloFrameSchema, frame) : v.safeParse(pauseReportSchema, frame);
+  const other = frame.type === 'hello' ? v.safeParse(helloFrameSchema, frame) : v.safeParse(workerReportSchema, frame);
   return other.success ? other.output : null;
 }
 

@@ -11,7 +11,7 @@ import {
   frameBytesMax,
   type HubToViewer,
   type HubToWorker,
-  type PauseReport,
+  type WorkerReport,
   type WorkerToHub,
 } from '../../schema/control.js';
 import { withReleasedMessageTypes } from '../../schema/released-names.js';
@@ -22,14 +22,24 @@ import { authorizeConnection, type Tokens, viewTokenParameter } from './tokens.j
 import { extractRecordLines, parseViewerFrame, parseWorkerFrame, frameText, slowViewerCloseCode } from './frames.js';
 import { Outbox } from './outbox.js';
 import type { RecordBatch, Journal } from '../run/journal.js';
-import type { NodeId } from '../../paxos/ballot.js';
-import { Inbox } from './inbox.js';
+import { Inbox, type inboxBounds } from './inbox.js';
 
 export type HelloFrame = Extract<WorkerToHub, { type: 'hello' }>;
+
+export type WorkerReceiver = {
+  addRecords(records: readonly NodeRecord[], lines: readonly string[]): void;
+  handleReport(report: WorkerReport): void;
+  hasRoom(): boolean;
+};
 
 /** The hub's WebSocket connection to one worker. */
 export type WorkerLink = {
   send(frame: HubToWorker): void;
+  /** Without a receiver, records go straight into the journal, as those of nodes that were started by hand do. */
+  passTo(receiver: WorkerReceiver): void;
+  /** Call it when the receiver has room again. */
+  readOn(): void;
+  hasWaitingFrames(): boolean;
   /** Passes on what has been read, and ends the connection. */
   end(): void;
   /** For a worker that is ending: reads its socket even while a listener is full. Resolves when that is closed. */
@@ -50,9 +60,7 @@ export type HubOptions = {
    * accepted worker can send records.
    */
   onHello(hello: HelloFrame, link: WorkerLink): boolean;
-  onRecords(records: readonly NodeRecord[], lines: readonly string[]): void;
-  /** Absent if the nodes keep their own clocks. */
-  onPauseReport?(node: NodeId, report: PauseReport): void;
+  readonly inboxBounds?: typeof inboxBounds;
   onRequest(request: SessionRequest): Promise<SessionAnswer>;
 };
 
@@ -80,7 +88,7 @@ export class WebSocketHub {
   readonly inbox: Inbox;
 
   private constructor(private readonly options: HubOptions) {
-    this.inbox = new Inbox(options.journal.backpressure);
+    this.inbox = new Inbox(options.journal.backpressure, options.inboxBounds);
     this.#server = createServer((_request, response) => {
       response
         .writeHead(426, { 'content-type': 'text/plain' })
@@ -156,6 +164,7 @@ export class WebSocketHub {
       );
       refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
     } else {
+      if (admission.admittedAs === 'worker') ignoreWriteErrors(socket);
       this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
         if (this.#authenticatedStreams.has(request.socket)) closeWhenSilent(request.socket, () => webSocket.ping());
         if (admission.admittedAs === 'worker') this.#serveWorker(webSocket);
@@ -176,17 +185,20 @@ export class WebSocketHub {
   }
 
   #linkWorker(socket: WebSocket, hello: HelloFrame): void {
-    const { journal, onHello, onRecords, onPauseReport } = this.options;
+    const { journal, onHello } = this.options;
+    let receiver: WorkerReceiver | null = null;
     const refuseFrame = (): void => this.#refuseWorker(socket, `the process of node ${hello.node}`);
     // The frame was too long or invalid. `ws` has already closed the connection.
     socket.on('error', refuseFrame);
     const handleFrame = (text: string): number | undefined => {
       const frame = parseWorkerFrame(text);
       if (frame?.type === 'records' && areRecordsOfWorker(hello, frame.records)) {
-        onRecords(frame.records, extractRecordLines(text, frame.records));
+        const lines = extractRecordLines(text, frame.records);
+        if (receiver === null) journal.addAll(frame.records, lines);
+        else receiver.addRecords(frame.records, lines);
         return frame.records.at(-1)?.atMs;
       }
-      if (frame?.type === 'settled' || frame?.type === 'paused-at') onPauseReport?.(hello.node, frame);
+      if (frame !== null && frame.type !== 'records' && frame.type !== 'hello') receiver?.handleReport(frame);
       else {
         frames.discard();
         refuseFrame();
@@ -196,6 +208,12 @@ export class WebSocketHub {
     const frames = this.inbox.add(socket, handleFrame, () => journal.nowMs());
     const link: WorkerLink = {
       send: (frame) => socket.send(JSON.stringify(withReleasedMessageTypes(frame))),
+      passTo(next) {
+        receiver = next;
+        frames.hasRoom = next.hasRoom;
+      },
+      readOn: () => this.inbox.schedule(),
+      hasWaitingFrames: () => !frames.isEmpty,
       end() {
         while (!frames.isEmpty) frames.handleNext();
         frames.discard();
@@ -282,6 +300,17 @@ function sendBatch(outbox: Outbox, { lines }: RecordBatch): Promise<void> {
     from = to;
   }
   return outbox.sent;
+}
+
+/**
+ * A write to a process that has just died fails. Node.js would then destroy the socket, with the records that wait in
+ * the kernel. Reading finds the end of the connection too, but after those.
+ */
+export function ignoreWriteErrors(socket: Duplex): void {
+  const write = socket._write.bind(socket);
+  const writeAll = socket._writev?.bind(socket);
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, () => done());
+  if (writeAll !== undefined) socket._writev = (chunks, done) => writeAll(chunks, () => done());
 }
 
 function refuseUpgrade(socket: Duplex, status: string, reason: string): void {

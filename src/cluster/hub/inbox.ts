@@ -12,10 +12,14 @@ import { frameText } from './frames.js';
 /** Returns the time of the frame's last record, if it has records. */
 type FrameHandler = (text: string) => number | undefined;
 
-/** A socket with more waiting bytes is not read. This is several slices, so that no socket runs dry within a turn. */
-export const waitingBytesMax = 1024 * 1024;
-/** The bound after `readToEnd`, above which the connection is ended. A viewer's full outbox fits. */
-const lastBytesMax = 64 * 1024 * 1024;
+export const inboxBounds = {
+  /** A socket with more waiting bytes is not read. This is several slices, so that no socket runs dry within a turn. */
+  socketBytes: 1024 * 1024,
+  /** But all are read while fewer bytes than this wait in all. */
+  sharedBytes: 0,
+  /** So many more are taken after `readToEnd`, before the connection is ended. A viewer's full outbox fits. */
+  lastBytes: 64 * 1024 * 1024,
+};
 export const sliceBytes = 256 * 1024;
 const sliceMs = 8;
 
@@ -23,7 +27,16 @@ export class Inbox {
   readonly #queues = new Set<FrameQueue>();
   #isScheduled = false;
 
-  constructor(private readonly backpressure: Backpressure) {}
+  constructor(
+    private readonly backpressure: Backpressure,
+    readonly bounds = inboxBounds,
+  ) {}
+
+  get waitingBytes(): number {
+    let bytes = 0;
+    for (const queue of this.#queues) bytes += queue.bytes;
+    return bytes;
+  }
 
   /** The time up to which the records of all sockets are handled. It is infinite if no frame waits. */
   get handledUntilMs(): number {
@@ -32,7 +45,7 @@ export class Inbox {
 
   /** Passes the socket's further frames to `handle`, in order. */
   add(socket: WebSocket, handle: FrameHandler, nowMs = (): number => 0): FrameQueue {
-    const queue = new FrameQueue(socket, { handle, nowMs, onFrame: () => this.#schedule() });
+    const queue = new FrameQueue(socket, { handle, nowMs, inbox: this });
     this.#queues.add(queue);
     void queue.finished.then(() => this.#queues.delete(queue));
     return queue;
@@ -44,7 +57,8 @@ export class Inbox {
     for (const queue of this.#queues) queue.discard();
   }
 
-  #schedule(): void {
+  /** Call it when a queue may have a frame to handle. */
+  schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.backpressure.afterRoom(() => this.#handleSlice());
@@ -54,24 +68,26 @@ export class Inbox {
     this.#isScheduled = false;
     const untilMs = performance.now() + sliceMs;
     let bytes = 0;
-    for (let queue = this.#furthestBehind(); queue !== null; queue = this.#furthestBehind()) {
+    const next = (): FrameQueue | null => this.#furthestBehind((queue) => queue.hasRoom());
+    for (let queue = next(); queue !== null; queue = next()) {
       if (this.backpressure.isFull || bytes >= sliceBytes || performance.now() > untilMs) {
-        this.#schedule();
+        this.schedule();
         return;
       }
       bytes += queue.handleNext();
     }
   }
 
-  #furthestBehind(): FrameQueue | null {
+  #furthestBehind(counts: (queue: FrameQueue) => boolean = () => true): FrameQueue | null {
     let found: FrameQueue | null = null;
     for (const queue of this.#queues)
-      if (!queue.isEmpty && (found === null || queue.handledUntilMs < found.handledUntilMs)) found = queue;
+      if (!queue.isEmpty && counts(queue) && (found === null || queue.handledUntilMs < found.handledUntilMs))
+        found = queue;
     return found;
   }
 }
 
-type QueueOptions = { readonly handle: FrameHandler; nowMs(): number; onFrame(): void };
+type QueueOptions = { readonly handle: FrameHandler; nowMs(): number; readonly inbox: Inbox };
 
 /** The waiting frames of one socket. */
 export class FrameQueue {
@@ -82,9 +98,11 @@ export class FrameQueue {
   receivedCount = 0;
   /** The time of the last handled record. If the queue was empty since, the time at which the next frame arrived. */
   handledUntilMs = 0;
+  /** Whether the handler can take a frame. */
+  hasRoom = (): boolean => true;
   #frames: Buffer[] = [];
-  /** #bytes = the sum of the lengths of #frames */
-  #bytes = 0;
+  /** bytes = the sum of the lengths of #frames */
+  bytes = 0;
   #isEnding = false;
   #onEmpty = (): void => {};
 
@@ -106,13 +124,18 @@ export class FrameQueue {
     return this.#frames.length === 0;
   }
 
+  get #isFull(): boolean {
+    const { inbox } = this.options;
+    return this.bytes > inbox.bounds.socketBytes && inbox.waitingBytes > inbox.bounds.sharedBytes;
+  }
+
   /** Returns the length of the frame. */
   handleNext(): number {
     const frame = this.#frames.shift();
     if (frame === undefined) return 0;
-    this.#bytes -= frame.length;
+    this.bytes -= frame.length;
     this.handledUntilMs = this.options.handle(frameText(frame)) ?? this.handledUntilMs;
-    if (this.socket.isPaused && this.#bytes <= waitingBytesMax) this.socket.resume();
+    if (this.socket.isPaused && !this.#isFull) this.socket.resume();
     if (this.isEmpty) this.#onEmpty();
     return frame.length;
   }
@@ -127,7 +150,7 @@ export class FrameQueue {
   discard(): void {
     this.socket.off('message', this.#receive).resume();
     this.#frames = [];
-    this.#bytes = 0;
+    this.bytes = 0;
     this.#onEmpty();
   }
 
@@ -135,9 +158,10 @@ export class FrameQueue {
     if (this.isEmpty) this.handledUntilMs = this.options.nowMs();
     this.receivedCount++;
     this.#frames.push(frame);
-    this.#bytes += frame.length;
-    if (this.#bytes > lastBytesMax) this.socket.terminate();
-    else if (this.#bytes > waitingBytesMax && !this.#isEnding) this.socket.pause();
-    this.options.onFrame();
+    this.bytes += frame.length;
+    const { inbox } = this.options;
+    if (this.bytes > inbox.bounds.sharedBytes + inbox.bounds.lastBytes) this.socket.terminate();
+    else if (this.#isFull && !this.#isEnding) this.socket.pause();
+    inbox.schedule();
   };
 }

@@ -10,6 +10,7 @@ import type { SubscribeOptions } from '../../schema/session.js';
 import type { SupervisorRecord, TraceRecord } from '../../schema/trace.js';
 import { recordedPartText } from '../../views/words/missed-records.js';
 import { Backpressure } from './backpressure.js';
+import { mergeBounds, RecordMerge } from './record-merge.js';
 import { chunkBytes, RecordingFile, type RecordingLimits } from './recording-file.js';
 
 /** A record without the fields that the journal adds. */
@@ -44,6 +45,8 @@ export class Journal {
   /** The supervisor's newest record on each subject since the recording ended, the oldest first. */
   readonly #unrecordedStates = new Map<string, TraceRecord>();
   #sequence = 0;
+  #merge: RecordMerge | null = null;
+  readonly #arrivalListeners: ((records: readonly TraceRecord[]) => void)[] = [];
 
   /** `zeroMs` is the machine's clock at the start of the run. */
   constructor(
@@ -54,16 +57,39 @@ export class Journal {
     this.recording = new RecordingFile(path, limits);
   }
 
+  /** From now on, the supervisor's records take their turn among those that workers add to the returned merge. */
+  startMerge(bounds = mergeBounds): RecordMerge {
+    const { backpressure } = this;
+    this.#merge = new RecordMerge({ backpressure, bounds, passOn: (records, lines) => this.addAll(records, lines) });
+    return this.#merge;
+  }
+
   /** Adds a record that comes from the main process (the supervisor) rather than from a node. */
   add(entry: JournalEntry, atMs = this.nowMs()): void {
-    const record = {
-      node: null,
-      incarnation: 1,
-      sequence: this.#sequence++,
-      atMs,
-      ...entry,
-    } as SupervisorRecord;
+    if (this.#merge === null) this.insert(entry, atMs);
+    else {
+      this.#merge.inTurn(atMs, () => this.insert(entry, atMs));
+      this.announce([this.#recordOf(entry, atMs)]);
+    }
+  }
+
+  /** Adds a record about those that the listeners have just got. It comes next, however many newer ones wait. */
+  insert(entry: JournalEntry, atMs = this.#merge?.passedUntilMs ?? this.nowMs()): void {
+    const record = this.#recordOf(entry, atMs);
+    this.#sequence++;
     this.addAll([record], [recordingLine(record)]);
+  }
+
+  /**
+   * Passes new records to the listener as they enter the merge: unsorted, and those of the supervisor without their final
+   * numbers. This is for what steers the cluster, and cannot wait.
+   */
+  watchArrivals(listener: (records: readonly TraceRecord[]) => void): void {
+    this.#arrivalListeners.push(listener);
+  }
+
+  announce(records: readonly TraceRecord[]): void {
+    for (const listener of this.#arrivalListeners) listener(records);
   }
 
   /** The time on the clock of the records. */
@@ -82,7 +108,11 @@ export class Journal {
     const part = this.recording.append(records, lines);
     if (this.recording.part !== null) for (const record of records) this.#rememberState(record);
     if (part !== null && records.at(-1)?.kind !== 'end')
-      this.note('warning', `${recordedPartText(part)}; the run goes on, and is still checked`);
+      this.insert({
+        kind: 'note',
+        level: 'warning',
+        text: `${recordedPartText(part)}; the run goes on, and is still checked`,
+      });
     this.#deliver();
   }
 
@@ -127,6 +157,10 @@ export class Journal {
   async close(): Promise<void> {
     await this.waitForListeners({ includesPassive: true });
     await this.recording.close();
+  }
+
+  #recordOf(entry: JournalEntry, atMs: number): SupervisorRecord {
+    return { node: null, incarnation: 1, sequence: this.#sequence, atMs, ...entry } as SupervisorRecord;
   }
 
   #rememberState(record: TraceRecord): void {

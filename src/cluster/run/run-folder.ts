@@ -33,6 +33,7 @@ export type RunFolder = {
   readonly path: string;
   readonly controlFilePath: string;
   readonly tracePath: string;
+  readonly dueCountsPath: string;
   /** The default place for a recording that is kept after its run. */
   readonly keptTracePath: string;
 };
@@ -73,6 +74,7 @@ export function planRunFolder(): RunFolder {
     path,
     controlFilePath: join(path, 'control.json'),
     tracePath: join(path, traceFileName),
+    dueCountsPath: join(path, 'due-counts'),
     keptTracePath: join(runtimeFolder, `trace-${mark}.ndjson`),
   };
 }

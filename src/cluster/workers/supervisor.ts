@@ -15,12 +15,21 @@ import {
   WorkerProcess,
   type WorkerSlot,
 } from './worker-process.js';
-import { type HubToWorker, plannedCrashExitCode, type UserFile, type WorkerOptions } from '../../schema/control.js';
+import {
+  type HubToWorker,
+  type PauseReport,
+  plannedCrashExitCode,
+  type UserFile,
+  type WorkerOptions,
+} from '../../schema/control.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import type { ProcessEvent } from '../../schema/trace.js';
 import { waitForBusyWorkers } from './worker-wait.js';
 import { createWorkerWarnings } from './worker-warnings.js';
 import { neverPausedClock } from '../../faults/running-clock.js';
+import type { DueCounts } from '../../system/due-counts.js';
+import { missedRecordsText } from '../../views/words/missed-records.js';
+import type { RollCall } from './roll-call.js';
 
 export type StartResult = { readonly ok: true } | { readonly ok: false; readonly reason: string };
 
@@ -28,6 +37,9 @@ export type SupervisorOptions = {
   readonly preset: Preset;
   readonly journal: Journal;
   readonly runtimeSettings: RuntimeSettings;
+  readonly rollCall: RollCall;
+  readonly dueCounts: DueCounts;
+  onPauseReport(node: NodeId, report: PauseReport): void;
   readonly workerPath: string;
   readonly protocolFile?: UserFile | undefined;
   readonly cluster: string;
@@ -77,7 +89,7 @@ export class Supervisor {
    * the job, which wakes these workers too.
    */
   readonly #pauseAgain = (): void => {
-    for (const worker of this.workers()) if (worker.isPaused) worker.pause();
+    for (const worker of this.workers()) worker.enforcePause();
   };
 
   get phase(): 'starting' | 'begun' | 'closed' {
@@ -158,7 +170,7 @@ export class Supervisor {
 
   /**
    * Asks the running workers to stop, and kills any that remain after `workerCloseGraceMs`. A worker that is paused or
-   * still starting is killed at once. Resolves when all exits are recorded.
+   * still starting is killed at once. Resolves when the journal has all records and exits.
    */
   async close(): Promise<void> {
     process.off('SIGCONT', this.#pauseAgain);
@@ -168,6 +180,7 @@ export class Supervisor {
     this.#settleStart({ ok: false, reason: 'the run was stopped while its nodes were still starting' });
     for (const worker of this.workers()) {
       if (worker.requestedEnd === 'kill') continue;
+      worker.enforcePause();
       const how = worker.isUp && !worker.isPaused ? 'stop' : 'kill';
       if (worker.requestedEnd !== how) this.recordProcessEvent(worker, { type: 'ending', how, isShutdown: true });
       if (how === 'kill') worker.kill();
@@ -175,6 +188,18 @@ export class Supervisor {
     }
     for (const worker of this.workers()) worker.afterGrace(workerCloseGraceMs, () => worker.kill());
     await Promise.all([...this.workerSlots.values()].map((workerSlot) => workerSlot.exitRecorded));
+    await this.options.rollCall.complete();
+  }
+
+  resume(worker: WorkerProcess): void {
+    const { scaledClock, runningClock } = this.options.runtimeSettings;
+    worker.enforcePause();
+    // The record comes first, so that it is older than the worker's next step.
+    this.recordProcessEvent(worker, { type: 'resumed' });
+    worker.resume([
+      { type: 'scaled-clock', clock: scaledClock },
+      { type: 'running-clock', clock: runningClock, isStep: false },
+    ]);
   }
 
   /** Only a user's code reads a clock. */
@@ -202,7 +227,8 @@ export class Supervisor {
   }
 
   #spawn(workerSlot: WorkerSlot, portOptions: { readonly port: number; readonly portRequired: boolean }): void {
-    const { preset, guard, workerPath, protocolFile } = this.options;
+    const { preset, guard, workerPath, protocolFile, journal, rollCall } = this.options;
+    const dueCount = this.options.dueCounts.add();
     const appFile = preset.configuration.log?.app === 'custom' ? customApp()?.file : null;
     const incarnation = workerSlot.incarnation + 1;
     const options: WorkerOptions = {
@@ -225,9 +251,24 @@ export class Supervisor {
       ...(protocolFile === undefined ? {} : { protocolFile }),
       ...(preset.trace === undefined ? {} : { trace: preset.trace }),
       logFolder: this.options.logFolderOf(workerSlot.node),
+      dueCount: dueCount.place,
     };
     const label = labelOf(preset.configuration, workerSlot.node);
-    const worker = new WorkerProcess(workerPath, options, guard, (sentence) => this.#warnings.add(label, sentence));
+    const worker = new WorkerProcess(workerPath, options, {
+      guard,
+      rollCall,
+      dueCount: dueCount.read,
+      onMissing: () =>
+        journal.insert({
+          kind: 'note',
+          level: 'warning',
+          text: missedRecordsText(label),
+          missesRecordsOf: options.node,
+        }),
+      onWarning: (sentence) => this.#warnings.add(label, sentence),
+      onArrival: (records) => journal.announce(records),
+      onPauseReport: (report) => this.options.onPauseReport(options.node, report),
+    });
     workerSlot.incarnation = incarnation;
     workerSlot.worker = worker;
     workerSlot.exitRecorded = worker.exited.then((exit) => this.#onWorkerExit(workerSlot, worker, exit));
@@ -287,6 +328,7 @@ export class Supervisor {
     const { runtimeSettings } = this.options;
     const { decree } = runtimeSettings;
     for (const [node, workerSlot] of this.workerSlots) {
+      workerSlot.worker?.begin();
       const plan = runtimeSettings.plannedValueOf(node);
       if (plan !== null) workerSlot.worker?.send(plan);
       workerSlot.worker?.send({ type: 'peers', peers, decree, seated: hasVotingDisk(workerSlot) });

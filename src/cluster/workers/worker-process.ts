@@ -7,14 +7,30 @@ import module from 'node:module';
 import { execa } from 'execa';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
-import { type HubToWorker, type PeerAddress, type WorkerOptions, workerWarningMark } from '../../schema/control.js';
-import { createProcessPause, pauseStdio, type ProcessPause } from '../../system/process-pause.js';
+import {
+  type HubToWorker,
+  type PauseReport,
+  type PeerAddress,
+  type WorkerOptions,
+  type WorkerReport,
+  workerWarningMark,
+} from '../../schema/control.js';
+import { createProcessPause, type ProcessPause } from '../../system/process-pause.js';
 import type { OrphanGuard } from '../run/guard.js';
 import type { WorkerLink } from '../hub/hub.js';
 import type { ProcessPhase } from '../../faults/grammar/request-problems.js';
 import { allNodes } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { NodeFaults } from '../../schema/node-faults.js';
+import type { NodeRecord } from '../../schema/trace.js';
+import { WorkerRecords, type WorkerRecordsOptions } from './worker-records.js';
+
+type WorkerSurroundings = WorkerRecordsOptions & {
+  readonly guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>;
+  onWarning(sentence: string): void;
+  onArrival(records: readonly NodeRecord[]): void;
+  onPauseReport(report: PauseReport): void;
+};
 
 export type WorkerExit = { readonly code: number | null; readonly signal: string | null; readonly stderrTail: string };
 
@@ -26,6 +42,8 @@ const stderrTailLengthMax = 2_000;
  */
 const stopGraceMs = 1_000;
 const gracePeriodsMax = 10;
+/** How long a worker has to send its records and block, before it is paused by force. */
+const pauseGraceMs = 100;
 /**
  * The kernel normally closes the connection of a worker that has exited. If the connection stays open, we close it
  * after this long without a frame.
@@ -36,8 +54,9 @@ export class WorkerProcess {
   readonly node: NodeId;
   readonly incarnation: number;
   readonly pid: number;
-  /** Resolves when the process has exited and everything that it sent has been read. */
+  /** Resolves when the process has exited and everything that it sent is in the inbox. No listener delays that. */
   readonly exited: Promise<WorkerExit>;
+  readonly records: WorkerRecords;
   isPaused = false;
   /** How the supervisor has asked the process to end; null if it has not asked. */
   requestedEnd: 'stop' | 'kill' | null = null;
@@ -48,7 +67,10 @@ export class WorkerProcess {
   /** The worker's latest connection to the hub. It is open while `#isLinked` is true. */
   #link: WorkerLink | null = null;
   #isLinked = false;
+  #hasBegun = false;
   #hasExited = false;
+  /** Set from the request to pause until the process stands still. */
+  #finishPause: (() => void) | null = null;
 
   /**
    * Starts the process, registers it with `guard` (which kills orphans), and only then sends the worker's options.
@@ -57,9 +79,9 @@ export class WorkerProcess {
   constructor(
     workerPath: string,
     options: WorkerOptions,
-    guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>,
-    onWarning: (sentence: string) => void,
+    private readonly surroundings: WorkerSurroundings,
   ) {
+    const { guard, onWarning } = surroundings;
     this.node = options.node;
     this.incarnation = options.incarnation;
     this.plannedCrashes = options.crashes;
@@ -69,7 +91,8 @@ export class WorkerProcess {
     }
     const { pid, stdin } = subprocess;
     this.#subprocess = subprocess;
-    this.#pause = createProcessPause(subprocess, (nth) => this.send({ type: 'block', nth }));
+    this.#pause = createProcessPause(subprocess);
+    this.records = new WorkerRecords(surroundings, (frame) => this.send(frame));
     this.pid = pid;
     guard.addProcess(pid);
     // Ignore write errors: they mean that the process exited before reading its options, and `exited` reports that.
@@ -82,6 +105,10 @@ export class WorkerProcess {
     return this.#link !== null && !this.#hasExited;
   }
 
+  get isPausing(): boolean {
+    return this.#finishPause !== null;
+  }
+
   /**
    * Stores the worker's connection to the hub, on first connect or on reconnect. Returns false if the previous
    * connection is still open, or if the process has exited.
@@ -90,24 +117,58 @@ export class WorkerProcess {
     if (this.#isLinked || this.#hasExited) return false;
     this.#link = link;
     this.#isLinked = true;
+    this.records.attachLink(link);
+    link.passTo({
+      addRecords: (records, lines) => {
+        this.records.add(records, lines);
+        this.surroundings.onArrival(records);
+      },
+      handleReport: (report) => this.#handleReport(report),
+      hasRoom: () => !this.records.isFull,
+    });
     void link.closedNormally.then(() => {
       this.#isLinked = false;
     });
     return true;
   }
 
+  /** A frame for a process that is ending could reset its connection, and the kernel would drop its last records. */
   send(frame: HubToWorker): void {
-    if (!this.#hasExited) this.#link?.send(frame);
+    if (!this.#hasExited && (this.requestedEnd === null || frame.type === 'stop')) this.#link?.send(frame);
   }
 
-  pause(): void {
+  /** Call it before the worker gets the addresses of its peers. Until then, it makes no records. */
+  begin(): void {
+    if (this.#hasBegun || !this.isUp) return;
+    this.#hasBegun = true;
+    if (!this.isPaused) this.records.expect();
+  }
+
+  /** Lets the worker send its records, and calls `onPaused` when it stands still. */
+  pause(onPaused: () => void): void {
     this.isPaused = true;
-    this.#pause.pause();
+    this.send({ type: 'block', nth: this.#pause.nth() });
+    const timer = setTimeout(() => this.enforcePause(), pauseGraceMs);
+    this.#finishPause = () => {
+      this.#finishPause = null;
+      clearTimeout(timer);
+      onPaused();
+    };
   }
 
-  resume(): void {
+  /** If the worker is to be paused, stops its process at once. */
+  enforcePause(): void {
+    if (!this.isPaused) return;
+    this.#pause.enforce();
+    this.#finishPause?.();
+  }
+
+  /** The worker gets `clocks` before anything else. If it has not blocked, it finds them on its link. */
+  resume(clocks: readonly HubToWorker[]): void {
     this.isPaused = false;
-    this.#pause.resume();
+    this.records.expect();
+    for (const frame of clocks) this.send(frame);
+    this.#pause.resume(JSON.stringify(clocks));
   }
 
   /** Asks the worker to send its last trace records and exit. Kills the worker if it does not exit in time. */
@@ -139,6 +200,15 @@ export class WorkerProcess {
     this.#subprocess.kill('SIGKILL');
   }
 
+  #handleReport(report: WorkerReport): void {
+    if (report.type === 'present') this.records.handleAnswer(report.atMs);
+    else if (report.type !== 'blocked') this.surroundings.onPauseReport(report);
+    else if (report.nth === this.#pause.nth()) {
+      this.records.excuse();
+      this.enforcePause();
+    }
+  }
+
   async #waitForExit(onProcessGone: () => void, onWarning: (sentence: string) => void): Promise<WorkerExit> {
     const stderrTail = readStderr(this.#subprocess, onWarning);
     // Remove the pid from the guard's kill list on 'exit', not on the later 'close'. The system may reuse the pid at
@@ -148,6 +218,8 @@ export class WorkerProcess {
       this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));
     });
     this.#hasExited = true;
+    this.#finishPause?.();
+    void this.records.close();
     if (this.#link !== null) await drainLink(this.#link);
     return { ...end, stderrTail: stderrTail() };
   }
@@ -165,7 +237,7 @@ function startWorker(workerPath: string): ChildProcess | null {
   try {
     return execa(process.execPath, [workerPath], {
       env,
-      stdio: ['pipe', 'ignore', 'pipe', ...pauseStdio],
+      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
       buffer: false,
       reject: false,
       forceKillAfterDelay: stopGraceMs,
@@ -209,7 +281,6 @@ async function drainLink(link: WorkerLink): Promise<void> {
   }, idleLinkTimeoutMs);
   await link.readToEnd();
   clearInterval(timer);
-  await link.closedNormally;
 }
 
 /** Returns the state of a node's process. Pass null if the node has no process. */

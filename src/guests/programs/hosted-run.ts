@@ -109,7 +109,9 @@ export class HostedRun {
     this.finishedAtMs = new Promise((resolve) => {
       this.#resolveFinished = resolve;
     });
-    this.#run.recordRunStart({ program: options.programVersion, cluster: this.runId, preset, url: null });
+    // This process stamps all records itself.
+    const program = options.programVersion;
+    this.#run.recordRunStart({ program, cluster: this.runId, preset, url: null, isTimeOrdered: true });
     this.#run.removeStaleFolders();
     this.#watchMachineLoad();
   }

@@ -165,6 +165,8 @@ export class DrivenCluster implements ClusterCalls {
   async #request(request: SessionRequest): Promise<void> {
     const answer = await this.session.request(request);
     if (!answer.ok) throw new PaxosError(answer.reason, false);
+    // The next call, such as `leader`, must see the change. A proposal has an answer of its own to wait for.
+    if (request.type !== 'propose') await this.session.whenComplete();
   }
 
   /** Resolves with the first result of `find` that is neither null nor false. `what` names it in an error. */

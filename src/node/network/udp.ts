@@ -240,6 +240,8 @@ export type DatagramReceiver = {
    * Does nothing if there is no such copy.
    */
   release(key: MessageKey, how: ReleaseAction): void;
+  /** Delivers all messages that a fault rule is holding back. */
+  releaseAll(): void;
   /** Lets the current faults reach the messages that wait in a pause. Otherwise a fate is drawn only on receipt. */
   applyFaults(): void;
   /** Stops receiving. Reports any refused datagrams that are not in the trace yet. */
@@ -424,6 +426,9 @@ export function createDatagramReceiver(options: {
       for (const datagram of early.splice(0)) receive(datagram);
     },
     release,
+    releaseAll() {
+      for (const key of held.keys()) held.release(key, 'deliver');
+    },
     applyFaults,
     close() {
       phase = 'closed';

@@ -1,4 +1,5 @@
 /** A worker's part in the pause of its cluster. The supervisor's part is cluster/pause.ts. */
+import { neverPausedClock } from '../../faults/running-clock.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { HubToWorker, PauseReport } from '../../schema/control.js';
 import type { Scheduler } from './scheduler.js';
@@ -10,6 +11,8 @@ export class WorkerPause {
   watcher: ((type: RuleMessageType) => void) | null = null;
   /** Whether this worker has stopped its own clock, and the supervisor has yet to follow. */
   #isAhead = false;
+  /** A worker that is resumed gets the current clock before the older ones that waited for it. */
+  #newestClock = neverPausedClock;
   #pendingWrites = 0;
   #afterWrites: (() => void) | null = null;
 
@@ -26,9 +29,11 @@ export class WorkerPause {
         if (frame.types.includes(type)) this.#pauseAt(type);
       };
       this.watcher = frame.types.length === 0 ? null : watch;
-    } else if ((frame.clock.isPaused && !frame.clock.isHold) || !this.#isAhead) {
-      this.#isAhead = false;
-      this.scheduler.setRunningClock(frame.clock, frame.isStep);
+    } else {
+      const { clock, isStep } = frame;
+      if (clock.sinceMs >= this.#newestClock.sinceMs) this.#newestClock = clock;
+      if (clock.isPaused && !clock.isHold) this.#isAhead = false;
+      if (!this.#isAhead) this.scheduler.setRunningClock(this.#newestClock, isStep);
     }
   }
 

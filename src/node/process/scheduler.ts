@@ -55,6 +55,11 @@ export type Scheduler = {
   /** Says that all messages that were sent before the next step have been received. */
   markSettled(): void;
   runningMs(): number;
+  /**
+   * The running time for a user's code. It never goes back, as `runningMs` does when news of a pause comes late, and no
+   * timer is early by it.
+   */
+  readClock(): number;
   /** When the next wait ends, in running time; null if there is none. */
   nextAtMs(): number | null;
   /** Returns the delayed messages, the earliest first. */
@@ -111,6 +116,9 @@ export function createScheduler(options: {
   let isDraining = false;
   let runningClock = neverPausedClock;
   const runningMs = (): number => runningMsAt(runningClock, clock.nowMs() - zeroMs);
+  let lastReadMs = Number.NEGATIVE_INFINITY;
+  const startMsOf = (kind: ScheduledWait['kind'], nowMs: number): number =>
+    kind === 'timer' ? Math.max(nowMs, lastReadMs) : nowMs;
 
   const add = (
     kind: ScheduledWait['kind'],
@@ -124,7 +132,7 @@ export function createScheduler(options: {
       durationMs,
       onDue,
       message,
-      dueAtMs: runningMs() + durationMs(pace) / speed,
+      dueAtMs: startMsOf(kind, runningMs()) + durationMs(pace) / speed,
       wasPostponed: false,
       isUnsettled: kind === 'datagram' && runningClock.isPaused,
     });
@@ -219,7 +227,10 @@ export function createScheduler(options: {
       // This worker has heard of a pause late. No wait that it has begun since may last longer for that.
       if (nowMs < beforeMs)
         for (const wait of waits.takeAll())
-          waits.add({ ...wait, dueAtMs: Math.min(wait.dueAtMs, nowMs + wait.durationMs(pace) / speed) });
+          waits.add({
+            ...wait,
+            dueAtMs: Math.min(wait.dueAtMs, startMsOf(wait.kind, nowMs) + wait.durationMs(pace) / speed),
+          });
       if (isStep) {
         for (const wait of waits.takeAll())
           waits.add(wait.isUnsettled ? { ...wait, dueAtMs: wait.dueAtMs + (nowMs - beforeMs) } : wait);
@@ -237,6 +248,10 @@ export function createScheduler(options: {
       for (const wait of waits.all()) wait.isUnsettled = false;
     },
     runningMs,
+    readClock() {
+      lastReadMs = Math.max(lastReadMs, runningMs());
+      return lastReadMs;
+    },
     nextAtMs: waits.firstDueAtMs,
     delayedMessages: () => waits.all().flatMap(({ dueAtMs, message }) => (message ? { dueAtMs, message } : [])),
     hasOrderedMessageOf: (sender) => waits.all().some((wait) => orderedSenderOf(wait) === sender),

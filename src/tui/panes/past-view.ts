@@ -68,7 +68,7 @@ export class PastView {
       const viewedEvent = newest === null ? null : describeMoment({ ...newest, messages, turns }, cluster, false);
       return {
         cluster,
-        verdict: this.#feed.verdict(),
+        verdict: this.#feed.judge.verdict(),
         viewedEvent,
         decisionReasons,
         slots,

@@ -32,7 +32,6 @@ beforeEach(async () => {
     tokens,
     journal,
     onHello: (hello) => hello.node === 1,
-    onRecords: (records, lines) => journal.addAll(records, lines),
     onRequest: async (request) => {
       requests.push(request);
       return { ok: true };

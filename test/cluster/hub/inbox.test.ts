@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Inbox, sliceBytes, waitingBytesMax } from '../../../src/cluster/hub/inbox.js';
+import { Inbox, inboxBounds, sliceBytes } from '../../../src/cluster/hub/inbox.js';
 import { Backpressure } from '../../../src/cluster/run/backpressure.js';
 
 class FakeSocket extends EventEmitter {
@@ -39,7 +39,7 @@ test('while a listener is full, a socket is read up to the bound; then each turn
   const { socket, frames } = connect();
   backpressure.observe(handled, new Promise(() => {}));
   for (let atMs = 0; !socket.isPaused && atMs < 100; atMs++) socket.receive(atMs, sliceBytes);
-  expect(frames.receivedCount).toBe(waitingBytesMax / sliceBytes + 1);
+  expect(frames.receivedCount).toBe(inboxBounds.socketBytes / sliceBytes + 1);
   await nextTurn();
   expect(handled).toEqual([]);
   backpressure.forget(handled);

@@ -206,3 +206,17 @@ test('a faster clock shortens what is left of every wait, and keeps their order'
   stage.runUntil(10_000);
   expect(stage.heard).toEqual(['50 heartbeat', '500 tick', '1300 timeout']);
 });
+
+test("by the clock that a user's code has read, no timer is early, even if news of a hold comes late", () => {
+  const stage = new Stage(paces.full);
+  const { scheduler } = stage;
+  stage.runUntil(400);
+  expect(scheduler.readClock()).toBe(400);
+  stage.timer('before the news', 1_000);
+  scheduler.setRunningClock({ isPaused: false, sinceMs: 400, runningMs: 100, isHold: true }, false);
+  expect(scheduler.readClock()).toBe(400);
+  stage.timer('after it', 1_000);
+  stage.runUntil(1_700);
+  expect(stage.heard).toEqual(['1700 before the news', '1700 after it']);
+  expect(scheduler.readClock()).toBe(1_400);
+});

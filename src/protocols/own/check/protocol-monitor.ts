@@ -98,6 +98,7 @@ export class ProtocolMonitor implements RunMonitor {
       else if (record.kind === 'run') this.#begin(record);
       else if (record.kind === 'process' && record.event.type === 'exited' && record.event.code === userCodeExitCode)
         this.#endWithNode(record.event.stderrTail.split('\n').at(-1) ?? '');
+      else if (record.kind === 'note' && record.missesRecordsOf !== undefined) this.#endAtGap();
       if (!this.#hasCopies) continue;
       if (record.node === null) this.#ready.push(record);
       this.#order.fold(record);
@@ -118,6 +119,12 @@ export class ProtocolMonitor implements RunMonitor {
   #endWithNode(reason: string): void {
     this.#judgeReady();
     if (!this.#isCutOff) this.#cutOff(reason);
+  }
+
+  /** A violation in the steps before stands. */
+  #endAtGap(): void {
+    this.#judgeReady();
+    this.#giveUpCopies();
   }
 
   #begin(run: RunStartRecord): void {

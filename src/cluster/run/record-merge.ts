@@ -1,0 +1,176 @@
+/**
+ * Merges the records of a cluster's processes into the order of their times. All stamp their records on one clock, and
+ * a step is stamped before its messages leave. So every prefix of the result is a state in which the cluster has been.
+ *
+ * A record goes on once no source can still send an earlier one. Each source has a *watermark* for that, as in Flink:
+ * the time of its newest record, or of the newest roll call that it has answered (workers/roll-call.ts).
+ */
+import type { NodeRecord } from '../../schema/trace.js';
+import type { Backpressure } from './backpressure.js';
+
+export const mergeBounds = {
+  /** A source with so many waiting records or characters is full, and its further frames stay in the inbox. */
+  records: 2_000,
+  characters: 2 * 1024 * 1024,
+  /** A listener can say that it is full after so many records. */
+  batchRecords: 500,
+};
+
+type MergeOptions = {
+  readonly backpressure: Backpressure;
+  readonly bounds: typeof mergeBounds;
+  passOn(records: readonly NodeRecord[], lines: readonly string[]): void;
+};
+
+type Entry =
+  | { readonly atMs: number; readonly record: NodeRecord; readonly line: string }
+  | { readonly atMs: number; readonly record: null; readonly call: () => void };
+
+/** What one process has reported, and waits for its turn. Call `RecordMerge.advance` after a change. */
+export class RecordSource {
+  /** While `isAwaited`: every record that is still to come has atMs >= watermarkMs. */
+  watermarkMs = 0;
+  /** False while the process makes no records, or is left behind. */
+  isAwaited = false;
+  /** Set once nothing more will be added. */
+  isClosed = false;
+  readonly entries: Entry[] = [];
+  /** #characters = the sum of the lengths of the entries' lines */
+  #characters = 0;
+
+  constructor(
+    private readonly bounds: typeof mergeBounds,
+    private readonly onRoom: () => void,
+  ) {}
+
+  get isFull(): boolean {
+    return this.entries.length >= this.bounds.records || this.#characters >= this.bounds.characters;
+  }
+
+  addRecord(record: NodeRecord, line: string): void {
+    const { atMs } = record;
+    this.entries.push({ atMs, record, line });
+    this.#characters += line.length;
+    this.watermarkMs = Math.max(this.watermarkMs, atMs);
+  }
+
+  addCall(atMs: number, call: () => void): void {
+    this.entries.push({ atMs, record: null, call });
+  }
+
+  removeFirst(): void {
+    const wasFull = this.isFull;
+    const entry = this.entries.shift();
+    if (entry?.record) this.#characters -= entry.line.length;
+    if (wasFull && !this.isFull) this.onRoom();
+  }
+}
+
+export class RecordMerge {
+  /** The trace is complete up to this time. */
+  passedUntilMs = 0;
+  /** Is called whenever something is left waiting. */
+  onWaiting = (): void => {};
+  readonly #sources = new Set<RecordSource>();
+  /** The supervisor's own source needs no watermark, since what it adds is newer than all that has arrived. */
+  readonly #own: RecordSource;
+  #isAdvancing = false;
+  #awaitsRoom = false;
+
+  constructor(private readonly options: MergeOptions) {
+    this.#own = this.addSource(() => {});
+  }
+
+  /** The time of the newest entry that waits; null if none does. */
+  get newestAtMs(): number | null {
+    let newestAtMs: number | null = null;
+    for (const { entries } of this.#sources) {
+      const atMs = entries.at(-1)?.atMs;
+      if (atMs !== undefined) newestAtMs = Math.max(atMs, newestAtMs ?? atMs);
+    }
+    return newestAtMs;
+  }
+
+  /** The time of the record that waits only for a full listener; infinite if none does. */
+  get blockedFromMs(): number {
+    return this.#earliest()?.entries[0]?.atMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** `onRoom` is called when the source is no longer full. */
+  addSource(onRoom: () => void): RecordSource {
+    const source = new RecordSource(this.options.bounds, onRoom);
+    this.#sources.add(source);
+    return source;
+  }
+
+  /** Calls `call` after all records up to the present, `nowMs`, and before all later ones. */
+  inTurn(nowMs: number, call: () => void): void {
+    this.#own.addCall(nowMs, call);
+    this.advance();
+  }
+
+  /** Passes on all that has its turn. */
+  advance(): void {
+    if (this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    try {
+      while (this.#passNext());
+    } finally {
+      this.#isAdvancing = false;
+    }
+    if (this.newestAtMs !== null) this.onWaiting();
+  }
+
+  /** Makes one call, or passes on one batch. Returns whether it could. */
+  #passNext(): boolean {
+    const { backpressure, bounds, passOn } = this.options;
+    const records: NodeRecord[] = [];
+    const lines: string[] = [];
+    while (records.length < bounds.batchRecords) {
+      const source = this.#earliest();
+      const entry = source?.entries[0];
+      if (source === null || entry === undefined || (entry.record === null && records.length > 0)) break;
+      if (entry.record !== null && backpressure.isFull) {
+        this.#advanceAfterRoom();
+        break;
+      }
+      source.removeFirst();
+      this.passedUntilMs = Math.max(this.passedUntilMs, entry.atMs);
+      if (entry.record === null) {
+        entry.call();
+        return true;
+      }
+      records.push(entry.record);
+      lines.push(entry.line);
+    }
+    if (records.length > 0) passOn(records, lines);
+    return records.length > 0;
+  }
+
+  /** The source of the earliest entry; null if there is none, or if an earlier one may still come. */
+  #earliest(): RecordSource | null {
+    let earliest: RecordSource | null = null;
+    let earliestAtMs = Number.POSITIVE_INFINITY;
+    let watermarkMs = Number.POSITIVE_INFINITY;
+    for (const source of this.#sources) {
+      const first = source.entries[0];
+      if (first === undefined) {
+        if (source.isClosed) this.#sources.delete(source);
+        else if (source.isAwaited) watermarkMs = Math.min(watermarkMs, source.watermarkMs);
+      } else if (first.atMs < earliestAtMs) {
+        earliest = source;
+        earliestAtMs = first.atMs;
+      }
+    }
+    return earliestAtMs <= watermarkMs ? earliest : null;
+  }
+
+  #advanceAfterRoom(): void {
+    if (this.#awaitsRoom) return;
+    this.#awaitsRoom = true;
+    this.options.backpressure.afterRoom(() => {
+      this.#awaitsRoom = false;
+      this.advance();
+    });
+  }
+}

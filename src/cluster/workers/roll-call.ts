@@ -1,0 +1,51 @@
+/**
+ * Moves the watermarks of silent workers on. While records wait in the merge, the supervisor calls the roll, and each
+ * worker answers after its records. A cluster in which nothing happens is not called.
+ */
+import type { RecordMerge } from '../run/record-merge.js';
+import type { WorkerRecords } from './worker-records.js';
+
+/** The least time between two calls. Each call wakes every worker, so a large cluster gets fewer. */
+const intervalMs = { min: 40, perWorker: 2 };
+/** Of a longer time between two rounds, the rest does not count against a worker: we were busy, and read no answer. */
+const roundMaxMs = 150;
+
+export class RollCall {
+  readonly workers = new Set<WorkerRecords>();
+  #roundAtMs = Number.NEGATIVE_INFINITY;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(
+    readonly merge: RecordMerge,
+    private readonly nowMs: () => number,
+  ) {
+    merge.onWaiting = () => this.#planRound();
+  }
+
+  /** Resolves when the journal's listeners have all records up to now, except those of a worker that hangs. */
+  complete(): Promise<void> {
+    const nowMs = this.nowMs();
+    for (const worker of this.workers) worker.call(nowMs);
+    return new Promise((resolve) => this.merge.inTurn(nowMs, resolve));
+  }
+
+  #planRound(): void {
+    if (this.#timer !== null) return;
+    const dueAtMs = this.#roundAtMs + Math.max(intervalMs.min, intervalMs.perWorker * this.workers.size);
+    this.#timer = setTimeout(() => this.#round(), Math.max(0, dueAtMs - this.nowMs()));
+  }
+
+  #round(): void {
+    this.#timer = null;
+    const { newestAtMs } = this.merge;
+    if (newestAtMs === null) return;
+    const nowMs = this.nowMs();
+    const passedMs = Math.min(nowMs - this.#roundAtMs, roundMaxMs);
+    this.#roundAtMs = nowMs;
+    for (const worker of this.workers) {
+      if (worker.owesAnswer) worker.noteSilence(passedMs);
+      else if (worker.watermarkMs < newestAtMs) worker.call(nowMs);
+    }
+    this.merge.advance();
+  }
+}

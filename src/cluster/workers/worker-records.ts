@@ -1,0 +1,108 @@
+/** Takes the records of one worker process into the merge, and notices if the worker hangs or records are missing. */
+import type { HubToWorker } from '../../schema/control.js';
+import type { NodeRecord } from '../../schema/trace.js';
+import type { WorkerLink } from '../hub/hub.js';
+import type { RecordSource } from '../run/record-merge.js';
+import type { RollCall } from './roll-call.js';
+
+export type WorkerRecordsOptions = {
+  readonly rollCall: RollCall;
+  /** How many records the worker has sent, or should have. */
+  dueCount(): number;
+  /** Is called at most once, when the trace has reached the place of the first missing record. */
+  onMissing(): void;
+};
+
+/** A worker that owes an answer for so long is left behind, until it sends something again. */
+export const silenceMaxMs = 1_000;
+
+export class WorkerRecords {
+  readonly #source: RecordSource;
+  #link: WorkerLink | null = null;
+  #calledAtMs = 0;
+  #silenceMs = 0;
+  #nextSequence = 0;
+  #missesRecords = false;
+
+  constructor(
+    private readonly options: WorkerRecordsOptions,
+    private readonly send: (frame: HubToWorker) => void,
+  ) {
+    this.#source = options.rollCall.merge.addSource(() => this.#link?.readOn());
+    options.rollCall.workers.add(this);
+  }
+
+  get isFull(): boolean {
+    return this.#source.isFull;
+  }
+
+  get watermarkMs(): number {
+    return this.#source.watermarkMs;
+  }
+
+  get owesAnswer(): boolean {
+    return this.#source.isAwaited && this.#calledAtMs > this.watermarkMs;
+  }
+
+  /** An open call may be lost with the previous link, so it is made again. */
+  attachLink(link: WorkerLink): void {
+    this.#link = link;
+    this.#calledAtMs = 0;
+  }
+
+  /** From now on, the merge waits for this worker. Call it before the worker starts its protocol, or is resumed. */
+  expect(): void {
+    this.#source.isAwaited = true;
+    this.#silenceMs = 0;
+  }
+
+  /** The merge goes on without this worker, which has sent all that it will for now. */
+  excuse(): void {
+    if (this.options.dueCount() > this.#nextSequence) this.#noteMissing();
+    this.#source.isAwaited = false;
+    this.options.rollCall.merge.advance();
+  }
+
+  add(records: readonly NodeRecord[], lines: readonly string[]): void {
+    this.expect();
+    for (const [index, record] of records.entries()) {
+      if (record.sequence > this.#nextSequence) this.#noteMissing();
+      this.#nextSequence = record.sequence + 1;
+      this.#source.addRecord(record, lines[index] ?? '');
+    }
+    this.options.rollCall.merge.advance();
+  }
+
+  call(nowMs: number): void {
+    if (!this.#source.isAwaited) return;
+    this.#calledAtMs = nowMs;
+    this.send({ type: 'roll-call', atMs: nowMs });
+  }
+
+  handleAnswer(calledAtMs: number): void {
+    this.expect();
+    this.#source.watermarkMs = Math.max(this.watermarkMs, calledAtMs);
+    this.options.rollCall.merge.advance();
+  }
+
+  /** A worker whose frames wait in the inbox is not silent. */
+  noteSilence(ms: number): void {
+    if (this.#link?.hasWaitingFrames() === true) return;
+    this.#silenceMs += ms;
+    if (this.#silenceMs >= silenceMaxMs) this.excuse();
+  }
+
+  /** Call it when the process has exited. What it has sent still comes before all that is newer. */
+  async close(): Promise<void> {
+    this.expect();
+    await this.#link?.closedNormally;
+    this.options.rollCall.workers.delete(this);
+    this.#source.isClosed = true;
+    this.excuse();
+  }
+
+  #noteMissing(): void {
+    if (!this.#missesRecords) this.#source.addCall(this.watermarkMs, this.options.onMissing);
+    this.#missesRecords = true;
+  }
+}
