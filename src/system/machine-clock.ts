@@ -1,6 +1,7 @@
 /**
- * The monotonic clock that all processes of a machine share. Nobody can set this clock, and it stops while the machine
- * sleeps. Only this clock can order events of several processes. The wall clock is for display.
+ * The monotonic clock that all processes of a machine share. Nobody can set this clock. While the machine sleeps, it
+ * stops on Linux, but runs on under macOS (see `FreezeMeter`). Only this clock can order events of several processes.
+ * The wall clock is for display.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
