@@ -10,12 +10,14 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statfsSync,
   writeSync,
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { recordingLine } from '../../schema/released-names.js';
 import { createCutOffRecord, type RecordedPart, type TraceRecord, traceRecordsMax } from '../../schema/trace.js';
 import { writeErrorReason, writeWholeLines } from '../../system/line-file.js';
+import { temporaryFolderVariable } from '../../system/platform.js';
 import { recordedPartText } from '../../views/words/missed-records.js';
 import { formatThousands } from '../../views/words/words.js';
 import { RunningTime } from '../../views/trace/running-time.js';
@@ -29,6 +31,15 @@ export type RecordingLimits = { readonly bytes: number; readonly records: number
 const defaultLimits: RecordingLimits = { bytes: 2 ** 30, records: traceRecordsMax - 1 };
 export const chunkBytes = 256 * 1024;
 
+/**
+ * The nodes' disks are on the same file system, so the recording leaves this much of it free. A short recording needs
+ * to leave only a multiple of its own size, or else nothing would be recorded on a small file system.
+ */
+const reserveBytesMax = 512 * 2 ** 20;
+const reserveRatio = 7;
+const bytesPerRoomCheck = 64 * 1024;
+const noRoomText = `the nodes need the space that is left in the temporary folder (set ${temporaryFolderVariable} to a larger one)`;
+
 const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
 
 export class RecordingFile {
@@ -37,6 +48,7 @@ export class RecordingFile {
   part: RecordedPart | null = null;
   #file: number | null;
   #writtenRecords = 0;
+  #nextRoomCheckBytes = bytesPerRoomCheck;
   #nextSupervisorSequence = 0;
   #lastAtMs = 0;
   readonly #runningTime = new RunningTime();
@@ -46,6 +58,7 @@ export class RecordingFile {
   constructor(
     readonly path: string,
     private readonly limits = defaultLimits,
+    private readonly freeBytes = freeBytesAt,
   ) {
     // This file may later become the saved recording, so give it the usual permissions (0o666 minus the umask). During
     // the run, the private folder protects the file.
@@ -102,16 +115,28 @@ export class RecordingFile {
       return `it has reached its limit of ${sizeText(this.limits.bytes)}`;
     if (this.#writtenRecords + lines.length > this.limits.records)
       return `it has reached its limit of ${formatThousands(this.limits.records + 1)} records`;
+    if (!this.#hasRoomFor(bytes.length)) return this.#fail(noRoomText);
     try {
       for (let from = 0; from < bytes.length; ) from += writeSync(file, bytes, from);
     } catch (error) {
       ftruncateSync(file, this.writtenBytes); // Remove the incomplete last record.
-      this.#problem = `the recording is incomplete: ${writeErrorReason(error)}`;
-      return writeErrorReason(error);
+      return this.#fail((error as NodeJS.ErrnoException).code === 'ENOSPC' ? noRoomText : writeErrorReason(error));
     }
     this.writtenBytes += bytes.length;
     this.#writtenRecords += lines.length;
     return null;
+  }
+
+  #hasRoomFor(addedBytes: number): boolean {
+    const totalBytes = this.writtenBytes + addedBytes;
+    if (totalBytes < this.#nextRoomCheckBytes) return true;
+    this.#nextRoomCheckBytes = totalBytes + bytesPerRoomCheck;
+    return this.freeBytes(this.path) - addedBytes >= Math.min(reserveBytesMax, reserveRatio * totalBytes);
+  }
+
+  #fail(reason: string): string {
+    this.#problem = `the recording is incomplete: ${reason}`;
+    return reason;
   }
 
   #closeFile(): void {
@@ -158,6 +183,16 @@ export class RecordingFile {
       const lines = readFileChunks(this.path);
       this.#problem = writeWholeLines(path, { lines, canOverwrite: true, mode: 0o666 }) ?? this.#problem;
     }
+  }
+}
+
+/** Infinity if the file system has no size, like ramfs, or does not tell it. */
+function freeBytesAt(path: string): number {
+  try {
+    const { blocks, bavail, bsize } = statfsSync(path);
+    return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
+  } catch {
+    return Number.POSITIVE_INFINITY;
   }
 }
 
