@@ -38,6 +38,10 @@ function open(first: readonly TraceRecord[], last: readonly TraceRecord[], { sho
       deeds.push('stop');
       listener(last);
     },
+    holdUntil(work) {
+      deeds.push('hold');
+      return work();
+    },
     close: async () => void deeds.push('close'),
   };
   const onExit = vi.fn();
@@ -54,7 +58,7 @@ function open(first: readonly TraceRecord[], last: readonly TraceRecord[], { sho
   });
   runner.start(store, { session, isOwned: true, showsEvidence, onViolation: () => void deeds.push('keep') });
   listener(first);
-  return { runner, store, deeds, onExit, runSaver };
+  return { runner, store, deeds, onExit, runSaver, clock };
 }
 
 test.each([
@@ -66,6 +70,25 @@ test.each([
   await runner.shutDown();
   expect(deeds).toEqual(expected);
   expect(onExit.mock.calls).toEqual([[0, null]]);
+});
+
+test('a violation in records that still wait to be checked keeps the recording', async () => {
+  const { runner, deeds, clock } = open([], broken);
+  // Time flies, so the feed never gets far in one turn.
+  let nowMs = 0;
+  clock.mockImplementation(() => (nowMs += 1));
+  runner.runCommand(quit);
+  await runner.shutDown();
+  expect(deeds).toEqual(['stop', 'keep', 'close']);
+});
+
+test('ctrl-z suspends the program only while the cluster is held', async () => {
+  const { runner, deeds } = open(correct, []);
+  const emit = vi.spyOn(process, 'emit').mockImplementation((name) => deeds.push(String(name)) as never);
+  runner.runCommand({ type: 'suspend' });
+  emit.mockRestore();
+  expect(deeds).toEqual(['hold', 'SIGTSTP']);
+  await runner.shutDown();
 });
 
 test.each([

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { Journal } from '../../../src/cluster/run/journal.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
 import { machineClockMs } from '../../../src/system/machine-clock.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -111,4 +112,17 @@ test('the end of a recording is told on the clock of the screen, in which pauses
   journal.note('info', 'é'.repeat(500));
   await journal.close();
   expect(journal.recording.part).toEqual({ records: 2, untilMs: 2_000, reason: expect.stringContaining('1000 bytes') });
+});
+
+test('a listener that comes after the limit learns the newest states in the order in which they arose', async () => {
+  const journal = new Journal(path.join(folder, 'states'), machineClockMs(), { bytes: 1_000, records: 1 });
+  journal.note('info', 'recorded');
+  for (const type of ['paused', 'resumed', 'paused'] as const)
+    journal.add({ kind: 'process', subject: nodeId(1), subjectIncarnation: 1, event: { type } });
+  const events: string[] = [];
+  journal.subscribe((batch) => {
+    for (const record of batch.records()) if (record.kind === 'process') events.push(record.event.type);
+  });
+  await journal.close();
+  expect(events).toEqual(['resumed', 'paused']);
 });

@@ -1,0 +1,39 @@
+/** A worker that is asked to stop gets more time while its last records keep arriving, but not for ever. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { WorkerProcess } from '../../../src/cluster/workers/worker-process.js';
+
+const ignore = (): void => {};
+
+test.each([
+  { sending: 0, ended: 1 },
+  { sending: 3, ended: 4 },
+  { sending: 100, ended: 10 },
+])('a worker that sends for $sending periods of grace is ended after $ended', ({ sending, ended }) => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
+  const file = path.join(folder, 'idle.mjs');
+  writeFileSync(file, 'setTimeout(() => {}, 60_000);');
+  const options = { node: 0, incarnation: 1, crashes: [] } as never;
+  const worker = new WorkerProcess(file, options, { addProcess: ignore, removeProcess: ignore }, ignore);
+  onTestFinished(async () => {
+    vi.useRealTimers();
+    worker.kill();
+    await worker.exited;
+    rmSync(folder, { recursive: true });
+  });
+  let periods = 0;
+  worker.attachLink({
+    send: ignore,
+    end: ignore,
+    readToEnd: async () => {},
+    receivedFrameCount: () => Math.min(periods, sending),
+    closedNormally: Promise.resolve(true),
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const endedAfter: number[] = [];
+  worker.afterGrace(1_000, () => endedAfter.push(periods));
+  while (++periods < 20) vi.advanceTimersByTime(1_000);
+  expect(endedAfter).toEqual([ended]);
+});
