@@ -68,6 +68,10 @@ export class LinearizabilitySearch {
     return this.#searchStates.map(({ state }) => state);
   }
 
+  get openCallCount(): number {
+    return this.#open.length;
+  }
+
   /**
    * Adds an event. Events must be added in time order. If the times are equal, calls come before answers. Returns the
    * number of operations tried. The search also gives up if this event needs more than `triesMax` of them.

@@ -38,7 +38,7 @@ export class Violations {
   #stalls: readonly Violation[] = [];
   readonly #nodesWithGap = new Set<NodeId | null>();
   readonly #lastReportsAtMs = new Map<NodeId, number>();
-  /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
+  /** Reasons for 'unknown' that leave the other checks intact: possible false alarms, and checks skipped at a bound. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
   readonly #labels = new Map<NodeId, string>();
@@ -164,6 +164,11 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
+  /** A bound on memory or work has prevented a check. The verdict becomes 'unknown', unless it is so already. */
+  addSkippedCheck(reason: string): void {
+    if (this.unknownCount === 0) this.#unexplained.add(reason);
+  }
+
   /** Notes something that was not tested. This changes no verdict. */
   addLimit(text: string): void {
     if (!this.limits.includes(text)) this.limits = [...this.limits, text];
@@ -283,6 +288,10 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
 /** Tells the user that the causes of some events are missing from the recording. `waiting` counts these events. */
 const missingCauseText = (waiting: number): string =>
   `the recording lacks the cause of ${waiting === 1 ? 'one event' : `${waiting} events`}`;
+
+/** `deed` is, for example, "r0 applied". */
+export const forgottenSlotText = (deed: string, slot: number): string =>
+  `${deed} a value in slot ${slot}, which is so old that the checker has forgotten its decision`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;

@@ -30,6 +30,8 @@ export class DeliveredLog {
   readonly #linesBelowSlot = new Uint32List();
   readonly #recentLines: DeliveredLine[] = [];
   readonly #decidedAhead = new Set<string>();
+  /** The highest slot whose values did not fit into `#decidedAhead`. */
+  #highestSkippedSlot = -1;
 
   /** `onDelivered` is called once for each value, in log order. */
   constructor(
@@ -62,15 +64,19 @@ export class DeliveredLog {
     return slot === this.nextSlot ? this.lineCount : (this.#linesBelowSlot.at(slot) ?? null);
   }
 
-  /** Whether the value is decided, even if an earlier slot is still undecided. */
-  isDecided(session: number, sequence: number): boolean {
-    return this.#isDone(session, sequence) || this.#decidedAhead.has(`${session}.${sequence}`);
+  /** Whether the value is decided, even if an earlier slot is still undecided. Null if it may be in a skipped slot. */
+  isDecided(session: number, sequence: number): boolean | null {
+    if (this.#isDone(session, sequence) || this.#decidedAhead.has(`${session}.${sequence}`)) return true;
+    return this.#highestSkippedSlot >= this.nextSlot ? null : false;
   }
 
   recordChosenValue(history: SlotHistory): void {
     const batch = history.chosen === null ? null : valueTextOf(history, history.chosen.digest);
-    if (history.slot > this.nextSlot && batch !== null && this.#decidedAhead.size < outOfOrderValuesMax) {
-      for (const { session, sequence } of commandsOf(batch) ?? []) this.#decidedAhead.add(`${session}.${sequence}`);
+    if (history.slot > this.nextSlot && batch !== null) {
+      if (this.#decidedAhead.size >= outOfOrderValuesMax)
+        this.#highestSkippedSlot = Math.max(this.#highestSkippedSlot, history.slot);
+      else
+        for (const { session, sequence } of commandsOf(batch) ?? []) this.#decidedAhead.add(`${session}.${sequence}`);
     }
     this.deliverDecidedSlots();
   }

@@ -9,7 +9,12 @@ import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import type { LogProperties } from '../../slots/check/log-properties.js';
 import { type SlotHistory, valueTextOf } from '../../slots/check/slots.js';
-import { compactEvidence, type EvidenceRecord, evidence } from '../../../checker/verdict/violations.js';
+import {
+  compactEvidence,
+  type EvidenceRecord,
+  evidence,
+  forgottenSlotText,
+} from '../../../checker/verdict/violations.js';
 
 type StoredDecision = { readonly node: NodeId; readonly value: string; readonly origin: EvidenceRecord };
 
@@ -48,7 +53,7 @@ export class StoredDecisions {
     };
     if (written.type === 'log-accepted') {
       for (const [index, value] of written.values.entries()) votes.set(written.first + index, value);
-      keepNewest(votes, openSlotsMax);
+      if (votes.size > openSlotsMax) this.#dropVotes(votes);
     } else if (written.type === 'log-decided') {
       for (const [index, { value }] of written.proposals.entries()) decide(written.first + index, value);
     } else if (written.type === 'log-known') {
@@ -56,23 +61,44 @@ export class StoredDecisions {
     }
   }
 
+  /** A vote for the chosen value cannot become a wrong decision, so these votes go first. */
+  #dropVotes(votes: Map<number, string>): void {
+    for (const [slot, value] of votes) if (this.#chosenDigest(slot) === digestOfText(value)) votes.delete(slot);
+    this.#keepBound(votes);
+  }
+
+  #keepBound(bySlot: Map<number, unknown>): void {
+    if (bySlot.size <= openSlotsMax) return;
+    keepNewest(bySlot, openSlotsMax / 2);
+    this.logProperties.violations.addSkippedCheck(
+      'too many slots had no known decision, so the checker skipped what the acceptors stored for some of them',
+    );
+  }
+
+  #chosenDigest(slot: number): number | undefined {
+    const { slots } = this.logProperties;
+    return (slots.findHistory(slot)?.chosen ?? slots.retiredSlot(slot))?.digest;
+  }
+
   #judge(slot: number, stored: StoredDecision): void {
     const { slots, violations, chosenValues } = this.logProperties;
+    const label = violations.label(stored.node);
     const history = slots.findHistory(slot);
-    if (history === null) return;
-    const { chosen } = history;
-    if (chosen === null) {
-      this.#unconfirmed.set(slot, stored);
-      keepNewest(this.#unconfirmed, openSlotsMax);
+    const digest = this.#chosenDigest(slot);
+    if (digest === undefined) {
+      if (history !== null) this.#keepBound(this.#unconfirmed.set(slot, stored));
+      else if (slots.isForgotten(slot)) violations.addSkippedCheck(forgottenSlotText(`${label} stored`, slot));
       return;
     }
-    const right = valueTextOf(history, chosen.digest);
-    if (stored.value === right || digestOfText(stored.value) === chosen.digest) return;
-    const label = violations.label(stored.node);
+    if (slots.digestOf(slot, stored.value) === digest) return;
+    const right = violations.batchOrDigestText(digest, history === null ? null : valueTextOf(history, digest));
     const what = `${violations.batchOrDigestText(0, stored.value)} as the decision for slot ${slot}`;
-    const text = `${label} stores ${what}, but ${violations.batchOrDigestText(chosen.digest, right)} was chosen`;
+    const first =
+      history === null || history.chosen === null
+        ? evidence(stored.origin, `long before, ${right} was chosen`)
+        : chosenValues.quorumEvidence(history, history.chosen);
     const second = evidence(stored.origin, `${label} stored ${what}`, { slot });
     // A later vote of this acceptor, if its record is missing, would make the decision right.
-    violations.addMissingEvent('agreement', text, chosenValues.quorumEvidence(history, chosen), second);
+    violations.addMissingEvent('agreement', `${label} stores ${what}, but ${right} was chosen`, first, second);
   }
 }

@@ -88,7 +88,14 @@ export class SubmittedValues {
     if (submission === undefined || submission.isAcknowledged) return;
     submission.isAcknowledged = true;
     if (submission.isDelivered) this.#forget(session, sequence);
-    if (this.isDecided(session, sequence) || senderLost) return;
+    const isDecided = this.isDecided(session, sequence);
+    if (isDecided === true || senderLost) return;
+    if (isDecided === null) {
+      this.violations.addSkippedCheck(
+        'too many values were decided behind an open slot, so some answers were not checked',
+      );
+      return;
+    }
     const label = this.violations.label(submission.client);
     const value = quoteBytes(submission.value);
     const text = `${label} was told that ${value} is decided, but ${this.violations.missingFromLogText('this value')}`;

@@ -78,13 +78,15 @@ export type DecreeHistory = {
   readonly decisions: Map<NodeId, ValueWithEvidence<string>>;
 };
 
+export type RetiredDecision = ValueWithEvidence<string> & { readonly chosenIn: Ballot | null };
+
 const liveDecreesMax = 512;
 const retiredDecreesMax = 100_000;
 
 export class DecreeHistories {
   readonly #live = new Map<Decree, DecreeHistory>();
   /** The first known decision of each decree whose history was dropped, oldest first. */
-  readonly #retired = new Map<Decree, ValueWithEvidence<string>>();
+  readonly #retired = new Map<Decree, RetiredDecision>();
   #newest = -1;
 
   /** Returns the history of a decree, and creates it if necessary. Returns null if it was dropped. */
@@ -116,18 +118,22 @@ export class DecreeHistories {
   }
 
   /** Returns the decision of a decree whose history was dropped. A long value is shortened by `compactValue`. */
-  retiredDecision(decree: Decree): ValueWithEvidence<string> | null {
+  retiredDecision(decree: Decree): RetiredDecision | null {
     return this.#retired.get(decree) ?? null;
   }
 
   #retire(): void {
-    for (const [decree, { firstDecision }] of this.#live) {
+    for (const [decree, { firstDecision, chosen }] of this.#live) {
       if (decree > this.#newest - liveDecreesMax) continue;
       this.#live.delete(decree);
       if (firstDecision === null) continue;
       const { node, incarnation, sequence, atMs } = firstDecision.origin;
       const origin = { node, incarnation, sequence, atMs };
-      this.#retired.set(decree, { value: compactValue(firstDecision.value), origin });
+      this.#retired.set(decree, {
+        value: compactValue(firstDecision.value),
+        origin,
+        chosenIn: chosen?.proposal.ballot ?? null,
+      });
     }
     keepNewest(this.#retired, retiredDecreesMax);
   }

@@ -12,7 +12,7 @@ import {
   type Violations,
 } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
-import type { AcceptorHistory, BallotHistory, DecreeHistory } from './acceptors.js';
+import type { AcceptorHistory, BallotHistory, DecreeHistory, RetiredDecision } from './acceptors.js';
 import type { Message } from '../../../paxos/message.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
 import { type ValueWithEvidence, compactValue, ballotKey } from '../../../checker/verdict/remembered-values.js';
@@ -54,6 +54,29 @@ export function judgeRetiredDecree(
   const { decree, decided } = retired;
   const thing = compactValue(value);
   if (decided.value !== thing) reportDisagreement(violations, decree, decided, node, { value: thing, origin });
+}
+
+/** Checks a proposal in a decree whose history was dropped. Only a lower ballot may have another value than the chosen. */
+export function judgeRetiredProposal(
+  violations: Violations,
+  decided: RetiredDecision | null,
+  { decree, proposal, origin }: { decree: number; proposal: Proposal; origin: EvidenceRecord },
+): void {
+  if (decided?.value === compactValue(proposal.value)) return;
+  if (decided === null || decided.chosenIn === null) {
+    violations.addSkippedCheck(`a proposal in decree ${decree} came too late to be checked`);
+    return;
+  }
+  const order = compareBallots(proposal.ballot, decided.chosenIn);
+  if (order < 0) return;
+  const proposed = `${labelOrSupervisor(violations, origin.node)} proposed ${violations.proposalText(proposal)}`;
+  const chosen = `${decided.value} was chosen in ballot ${violations.ballotText(decided.chosenIn)}`;
+  violations.addViolation(
+    order === 0 ? 'one-value-per-ballot' : 'safe-at',
+    `${proposed} for ${decreeText(decree)}, although ${chosen}`,
+    evidence(decided.origin, chosen),
+    evidence(origin, proposed, { slot: decree }),
+  );
 }
 
 function reportDisagreement(
@@ -364,7 +387,10 @@ export class ValidityChecker {
     if (history.submittedValues.has(value)) return;
     const { decree } = history;
     if (history.untraceableValues.has(value)) {
-      if (this.#unproven.size >= untraceableValuesMax) return;
+      if (this.#unproven.size >= untraceableValuesMax) {
+        this.violations.addSkippedCheck('too many values could not be traced to a client, so some were not checked');
+        return;
+      }
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
@@ -384,9 +410,10 @@ export class ValidityChecker {
   }
 
   get unknownReasons(): Iterable<string> {
-    return this.#unproven.values();
+    return [...this.#unproven.values()].slice(0, untraceableValuesShownMax);
   }
 }
 
 /** Maximum number of warnings about values that cannot be traced back to a client. */
-const untraceableValuesMax = 16;
+const untraceableValuesMax = 1_000;
+const untraceableValuesShownMax = 16;

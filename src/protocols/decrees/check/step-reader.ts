@@ -25,6 +25,7 @@ import {
   judgeProposal,
   judgeQuorum,
   judgeRetiredDecree,
+  judgeRetiredProposal,
   judgeReceivedDecision,
   recordReceivedPromise,
   ValidityChecker,
@@ -153,7 +154,12 @@ export class DecreeStepReader {
   #send(record: StepRecord, { message }: SendEffect): void {
     if (message.type !== 'promise' && message.type !== 'accept' && message.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(message.decree);
-    if (history === null) return;
+    if (history === null) {
+      if (message.type !== 'accept') return;
+      const decided = this.#decreeHistories.retiredDecision(message.decree);
+      judgeRetiredProposal(this.violations, decided, { ...message, origin: record });
+      return;
+    }
     const { node } = record;
     if (message.type === 'accept') {
       judgeProposal(this.violations, history, node, message.proposal, record);

@@ -22,7 +22,7 @@ import {
   shortenedText,
 } from '../../../checker/verdict/violations.js';
 import type { LogReplay, ReplayedCommand } from './replay.js';
-import { type OrderedOperation, RealTimeOrder } from './real-time.js';
+import { type OpenOperation, type OrderedOperation, RealTimeOrder } from './real-time.js';
 import { getOrAdd } from '../../../collections/update.js';
 
 /** The checker's own execution of the decided log. */
@@ -35,6 +35,7 @@ type ExecutedLog = Pick<
   | 'lacksValues'
   | 'isReadOperation'
   | 'couldReadReturn'
+  | 'firstSlotThatReturns'
   | 'isRepeatedEnd'
 >;
 
@@ -68,6 +69,8 @@ export class ClientChecker {
   /** Operations known only from a message that a replica received, oldest first. No record may ever answer them. */
   readonly #inferred = new Set<ClientOperation>();
   #wasKilled = false;
+  /** Whether executed commands were dropped at a limit. An answer that has no slot may belong to one of them. */
+  #hasDroppedCommands = false;
   #total: string | null = null;
   readonly #unknownReasons = new Set<string>();
 
@@ -79,7 +82,9 @@ export class ClientChecker {
     private readonly app: AppName,
     private readonly onUnreportedCall: (operation: string) => void,
   ) {
-    this.#realTime = new RealTimeOrder(violations, clocks);
+    this.#realTime = new RealTimeOrder(violations, clocks, () =>
+      [...this.#sessions.values()].flatMap((ofSession) => [...ofSession.values()].map(openOperationOf)),
+    );
     this.#lostReads = new ReadsOfKilledReplicas(violations, replay, this.#realTime);
   }
 
@@ -149,6 +154,7 @@ export class ClientChecker {
     }
     if (this.#inferred.size <= unreportedCallsMax) return;
     this.#addUnknownReason(tooManyUnreportedText);
+    this.#hasDroppedCommands = true;
     for (const asked of [...this.#inferred].slice(0, unreportedCallsMax / 2)) {
       if (asked.executedCommand === null) this.#lossySessions.add(asked.session);
       this.#forget(asked);
@@ -234,6 +240,7 @@ export class ClientChecker {
         this.violations.followsLostStep(executed.origin) && this.#commandsWithoutCall.size < lateRequestsMax;
       if (this.#commandsWithoutCall.size >= unreportedCallsMax) {
         this.#addUnknownReason(tooManyUnreportedText);
+        this.#hasDroppedCommands = true;
         for (const each of this.#commandsWithoutCall.takeAll(() => true)) this.onUnreportedCall(each.command.operation);
       }
       if (this.#wasKilled || mayWait) this.#commandsWithoutCall.add(executed);
@@ -388,7 +395,7 @@ export class ClientChecker {
     if (!isOver && answer.followsLostStep) return;
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
-    if (isUntold || this.replay.lacksValues()) {
+    if (isUntold || this.#hasDroppedCommands || this.replay.lacksValues()) {
       if (isOver) this.#addUnknownReason(unknownPositionText(label));
       return;
     }
@@ -405,6 +412,7 @@ export class ClientChecker {
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
       this.#addUnknownReason(unknownPositionText(this.violations.label(asked.client)));
+      this.#lossySessions.add(asked.session);
       this.#forget(asked);
       return;
     }
@@ -460,6 +468,12 @@ export class ClientChecker {
   #answeredEvidence({ client }: ClientOperation, { origin, result }: ReceivedAnswer) {
     return evidence(origin, `${this.violations.label(client)} got "${shortenedText(result)}"`);
   }
+}
+
+function openOperationOf({ client, origin, executedCommand, servedReads }: ClientOperation): OpenOperation {
+  const logPositions = servedReads?.map(({ slot }) => slot * 2) ?? [];
+  if (executedCommand !== null) logPositions.push(executedCommand.slot * 2 + 1);
+  return { client, callOrigin: origin, logPositions };
 }
 
 const createOrderedOperation = (
@@ -577,7 +591,7 @@ export class ReadsOfKilledReplicas {
 
   constructor(
     private readonly violations: Violations,
-    private readonly replay: Pick<LogReplay, 'couldReadReturn' | 'lacksValues' | 'nextSlot'>,
+    private readonly replay: Pick<LogReplay, 'couldReadReturn' | 'firstSlotThatReturns' | 'lacksValues' | 'nextSlot'>,
     private readonly realTime: RealTimeOrder,
   ) {}
 
@@ -603,7 +617,10 @@ export class ReadsOfKilledReplicas {
     const before = this.realTime.logPositionBefore(client, origin);
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(Math.max(from, untried), operation, answer.result);
-    if (wasReadable === true) return 'settled';
+    if (wasReadable === true) {
+      this.#place(asked, answer, Math.max(from, untried));
+      return 'settled';
+    }
     // No state replayed so far explains the answer to this read, but a later state might. We can stop waiting once we
     // have replayed an operation that began after the read ended. The read cannot have seen any state after that
     // operation.
@@ -624,5 +641,14 @@ export class ReadsOfKilledReplicas {
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);
     return 'settled';
+  }
+
+  /** Later operations must not come before the first state that explains the answer. */
+  #place(asked: ClientOperation, answer: ReceivedAnswer, from: number): void {
+    // A trace with gaps may have very many such reads, and cannot pass anyway.
+    if (this.violations.unknownCount > 0) return;
+    const slot = this.replay.firstSlotThatReturns(from, asked.operation, answer.result);
+    if (slot !== null)
+      this.realTime.addOperation(createOrderedOperation(slot * 2, asked, answer), { isLowerBound: true });
   }
 }

@@ -36,6 +36,8 @@ type KeyHistory = {
    */
   readonly pendingEvents: TimedEvent[];
   searchedUntilMs: number;
+  /** What is left of `reservedTriesPerKey`. */
+  reservedTries: number;
   /**
    * For each client, the time of its latest answer, and the ids of all operations answered at that time. The client's
    * next call may have an equal timestamp. We use the ids to order the call after these operations.
@@ -60,6 +62,11 @@ const triedOperationsMax = 20_000;
  * answer adds this many tries to it, up to `triedOperationsMax`. Under the default load, an answer needs about four.
  */
 const triesPerAnswer = 32;
+
+/** Each key has these tries to itself, for when a crowded key has just spent the allowance. */
+const reservedTriesPerKey = 1_000;
+/** With more open calls, the reserve would only be wasted. */
+const quietCallsMax = 5;
 
 /** The linearizability search gives up on a key whose serialised state grows longer than this. */
 const stateLengthMax = 4_000;
@@ -143,6 +150,7 @@ export class KeyHistories {
       search: new LinearizabilitySearch(model, triedOperationsMax),
       pendingEvents: [],
       searchedUntilMs: -1,
+      reservedTries: reservedTriesPerKey,
       lastAnswers: new Map(),
     }));
     if (history === null) return null;
@@ -169,7 +177,11 @@ export class KeyHistories {
       if (origin.atMs >= untilMs) break;
       count++;
       if (event.type === 'answer') this.#allowance = Math.min(this.#allowance + triesPerAnswer, triedOperationsMax);
-      this.#allowance -= search.addEvent(event, this.#allowance);
+      const reserve = search.openCallCount <= quietCallsMax ? history.reservedTries : 0;
+      const tries = search.addEvent(event, this.#allowance + reserve);
+      const sharedTries = Math.min(tries, this.#allowance);
+      this.#allowance -= sharedTries;
+      history.reservedTries -= tries - sharedTries;
       history.searchedUntilMs = origin.atMs;
       if (event.type === 'call' || (search.finding === 'linearizable' && hasSmallStates(search))) continue;
       if (search.finding === 'violated') this.#charge(key, event.result, origin);

@@ -7,7 +7,12 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Clocks } from '../../../checker/verdict/clocks.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
 import { getOrAdd } from '../../../collections/update.js';
-import { firstPlace } from '../../../collections/binary-search.js';
+import { PrefixMaxima } from './prefix-maxima.js';
+
+/** An operation that has begun, and may still be added. `logPositions` are those at which it has taken effect so far. */
+export type OpenOperation = Pick<OrderedOperation, 'client' | 'callOrigin'> & {
+  readonly logPositions: readonly number[];
+};
 
 const unknownReasonsMax = 4;
 
@@ -17,22 +22,30 @@ export class RealTimeOrder {
   /** Reasons why the real-time order of some operations could not be checked. */
   readonly unknownReasons = new Set<string>();
 
+  /** What the `openOperations` must be compared with is never forgotten, however long they take. */
   constructor(
     private readonly violations: Violations,
     private readonly clocks: Clocks,
+    private readonly openOperations: () => readonly OpenOperation[] = () => [],
   ) {}
 
-  addOperation(placed: OrderedOperation): void {
+  /** If the position `isLowerBound`, the operation is compared only with those that began after it had ended. */
+  addOperation(placed: OrderedOperation, { isLowerBound = false } = {}): void {
     const { client, callOrigin, answerOrigin } = placed;
     // Whether the client itself recorded the call. If the client's record is lost, `callOrigin` comes from the node
     // that received the request.
-    const isTold = callOrigin.node === client;
-    const own = getOrAddTimeline(this.#byClient, client);
+    const isTold = callOrigin.node === client && !isLowerBound;
+    const own = getOrAdd(
+      this.#byClient,
+      client,
+      () =>
+        new OperationTimeline(() => this.openOperations().filter((open) => open.client === client), momentAfterStep),
+    );
     // Without the client's record, the call may have begun at any earlier time.
     const from = isTold ? momentAfterStep(callOrigin) : Number.NEGATIVE_INFINITY;
     own.addOperation(from, momentOfStep(answerOrigin), placed, (earlier, later) => this.#charge(earlier, later));
     const clock = this.clocks.clockOf(client, answerOrigin.incarnation);
-    const ofClock = getOrAddTimeline(this.#byClock, clock.name);
+    const ofClock = getOrAdd(this.#byClock, clock.name, () => new OperationTimeline(this.openOperations));
     if (this.#byClock.size > 1) this.#addUnknownReason(incomparableClocksText);
     ofClock.addOperation(isTold ? callOrigin.atMs : from, answerOrigin.atMs, placed, (earlier, later) => {
       // Two operations of the same client were already compared above, in that client's own timeline.
@@ -44,6 +57,7 @@ export class RealTimeOrder {
             `By that clock, ${this.#wrongOrderText(earlier, later)}`,
         );
     });
+    if (own.hasMissedComparison || ofClock.hasMissedComparison) this.#addUnknownReason(forgottenOperationsText);
   }
 
   /** Among the operations that ended before `called` began, finds the highest log position. Null if there is none. */
@@ -95,9 +109,8 @@ export class RealTimeOrder {
 const incomparableClocksText =
   'the clients use different clocks, so the checker cannot tell which of their operations came first';
 
-function getOrAddTimeline<Key>(timelines: Map<Key, OperationTimeline>, key: Key): OperationTimeline {
-  return getOrAdd(timelines, key, () => new OperationTimeline());
-}
+const forgottenOperationsText =
+  'an operation was reported so late that the checker had forgotten the operations to compare it with';
 
 /**
  * Returns the logical time of a client's call. In one step, a client may receive an answer and then make its next call.
@@ -127,18 +140,30 @@ export type OrderedOperation = {
   readonly answerOrigin: EvidenceRecord;
 };
 
-type TimelineEntry = { readonly from: number; readonly to: number; readonly orderedOperation: OrderedOperation };
-
-/** When an `OperationTimeline` exceeds twice this many operations, it drops this many of the oldest. */
-const recentEntriesMax = 2_048;
-
-const positionOf = ({ orderedOperation }: TimelineEntry): number => orderedOperation.logPosition;
+/**
+ * So many of the latest log positions are kept in any case. They span more slots than `LogReplay` keeps states for. So
+ * if `logPositionBefore` is too low, it leads to no state that could excuse a stale read.
+ */
+const recentPositionsMin = 2_048;
 
 export class OperationTimeline {
-  /** Each of these operations had the highest log position when it ended. So both ends and positions ascend. */
-  readonly #highest: TimelineEntry[] = [];
-  /** Operations sorted by start time, the earliest first. Searches go backwards from the latest. */
-  readonly #byBeginning: TimelineEntry[] = [];
+  /** Whether some operation may contradict a forgotten one. */
+  hasMissedComparison = false;
+  readonly #positionsByEnd: PrefixMaxima<OrderedOperation>;
+  readonly #beginningsByPosition: PrefixMaxima<OrderedOperation>;
+  #latestBeginning = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    openOperations: () => readonly OpenOperation[] = () => [],
+    momentOfCall = ({ atMs }: EvidenceRecord): number => atMs,
+  ) {
+    this.#positionsByEnd = new PrefixMaxima(recentPositionsMin, () =>
+      openOperations().map(({ callOrigin }) => momentOfCall(callOrigin)),
+    );
+    this.#beginningsByPosition = new PrefixMaxima(recentPositionsMin, () =>
+      openOperations().flatMap(({ logPositions }) => logPositions),
+    );
+  }
 
   /**
    * Adds an operation, and reports violations by calling `charge(earlier, later)`. In a violation, `earlier` ended
@@ -147,55 +172,34 @@ export class OperationTimeline {
   addOperation(
     from: number,
     to: number,
-    orderedOperation: OrderedOperation,
+    operation: OrderedOperation,
     charge: (earlier: OrderedOperation, later: OrderedOperation) => void,
   ): void {
-    const before = this.highestOperationBefore(from);
-    if (before !== null && before.logPosition > orderedOperation.logPosition) charge(before, orderedOperation);
-    for (let index = this.#byBeginning.length - 1; index >= 0; index--) {
-      const after = this.#byBeginning[index];
-      if (after === undefined || after.from <= to) break;
-      if (after.orderedOperation.logPosition < orderedOperation.logPosition)
-        charge(orderedOperation, after.orderedOperation);
-    }
-    const entry = { from, to, orderedOperation };
-    this.#insertByEnd(entry);
-    this.#insertByBeginning(entry);
+    const { logPosition } = operation;
+    const earlier = this.#contradiction(this.#positionsByEnd, from, logPosition);
+    if (earlier !== null) charge(earlier, operation);
+    const later = this.hasOperationAfter(to) ? this.#contradiction(this.#beginningsByPosition, logPosition, to) : null;
+    if (later !== null) charge(operation, later);
+    this.#positionsByEnd.add(to, logPosition, operation);
+    this.#beginningsByPosition.add(logPosition, from, operation);
+    this.#latestBeginning = Math.max(this.#latestBeginning, from);
   }
 
   /** Returns the operation with the highest log position among those that had ended before this time. */
   highestOperationBefore(moment: number): OrderedOperation | null {
-    const endedCount = firstPlace(this.#highest, ({ to }) => to >= moment);
-    return this.#highest[endedCount - 1]?.orderedOperation ?? null;
+    return this.#positionsByEnd.highestBelow(moment)?.item ?? null;
   }
 
   /** Whether any operation began after this time. */
   hasOperationAfter(moment: number): boolean {
-    return (this.#byBeginning.at(-1)?.from ?? Number.NEGATIVE_INFINITY) > moment;
+    return this.#latestBeginning > moment;
   }
 
-  #insertByEnd(entry: TimelineEntry): void {
-    const entries = this.#highest;
-    const last = entries.at(-1);
-    if (last !== undefined && last.to > entry.to) {
-      const at = firstPlace(entries, ({ to }) => to > entry.to);
-      if (positionOf(entries[at - 1] ?? entry) > positionOf(entry)) return;
-      const lowerCount = firstPlace(entries, (each) => positionOf(each) >= positionOf(entry));
-      entries.splice(at, Math.max(0, lowerCount - at), entry);
-    } else if (positionOf(last ?? entry) <= positionOf(entry)) entries.push(entry);
-    dropOldest(entries);
+  /** Finds an operation with a lower key and a higher value. */
+  #contradiction(maxima: PrefixMaxima<OrderedOperation>, key: number, value: number): OrderedOperation | null {
+    const highest = maxima.highestBelow(key);
+    if (highest !== undefined && highest.value > value) return highest.item;
+    this.hasMissedComparison ||= maxima.forgottenBelow(key) > value;
+    return null;
   }
-
-  #insertByBeginning(entry: TimelineEntry): void {
-    const entries = this.#byBeginning;
-    if (this.hasOperationAfter(entry.from)) {
-      const at = firstPlace(entries, ({ from }) => from > entry.from);
-      entries.splice(at, 0, entry);
-    } else entries.push(entry);
-    dropOldest(entries);
-  }
-}
-
-function dropOldest(entries: TimelineEntry[]): void {
-  if (entries.length > recentEntriesMax * 2) entries.splice(0, recentEntriesMax);
 }

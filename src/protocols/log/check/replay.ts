@@ -200,15 +200,22 @@ export class LogReplay {
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;
     if (from >= this.nextSlot) return false;
+    if (this.#appBelow(from) === null) return null;
+    return this.firstSlotThatReturns(from, operation, result) !== null;
+  }
+
+  /** Returns the first slot, from `from` on, before which the read gives `result`. Null if no such slot is known. */
+  firstSlotThatReturns(from: number, operation: string, result: string): number | null {
     const [base] = this.#pastStates;
     const first = this.#appBelow(from);
     if (base === undefined || first === null) return null;
+    if (first.read(operation) === result) return from;
     const app = startApp(this.#appName, first.save());
-    for (const operations of base.operations.slice(from - base.slot)) {
-      if (app.read(operation) === result) return true;
+    for (const [index, operations] of base.operations.slice(from - base.slot).entries()) {
       for (const each of operations) app.execute(each);
+      if (app.read(operation) === result) return from + index + 1;
     }
-    return false;
+    return null;
   }
 
   bankTotal(): string {

@@ -11,13 +11,20 @@ type OldDecision = { readonly origin: EvidenceRecord; readonly value: string | n
 const wholeDecisionsMax = 2_000;
 export const oldDecisionsMax = 100_000;
 const oldValueLengthMax = 64;
+const slotsPerWord = 30;
+const forgottenWordsMax = 100_000;
+
+const wordOf = (slot: number): number => Math.floor(slot / slotsPerWord);
+const bitOf = (slot: number): number => 1 << (slot % slotsPerWord);
 
 const oldValueOf = (value: string): string | number => (value.length > oldValueLengthMax ? digestOfText(value) : value);
 
 export class FirstDecisions {
   readonly #whole = new Map<number, Decision>();
   readonly #old = new Map<number, OldDecision>();
-  #highestForgotten = -1;
+  /** A bit for each forgotten slot. A protocol may use its slots in any order, so a low slot can still be new. */
+  readonly #forgottenBits = new Map<number, number>();
+  #highestDroppedWord = -1;
 
   get hasOneSlot(): boolean {
     return this.#whole.size === 1;
@@ -25,7 +32,9 @@ export class FirstDecisions {
 
   /** Whether the slot may have had a decision that is no longer kept. */
   isForgotten(slot: number): boolean {
-    return slot <= this.#highestForgotten && !this.#whole.has(slot) && !this.#old.has(slot);
+    if (this.#whole.has(slot) || this.#old.has(slot)) return false;
+    const word = wordOf(slot);
+    return word <= this.#highestDroppedWord || ((this.#forgottenBits.get(word) ?? 0) & bitOf(slot)) !== 0;
   }
 
   /** Returns the slot's first decision if it has another value, and else null. */
@@ -50,7 +59,12 @@ export class FirstDecisions {
     for (const slot of this.#old.keys()) {
       if (this.#old.size <= oldDecisionsMax) break;
       this.#old.delete(slot);
-      this.#highestForgotten = Math.max(this.#highestForgotten, slot);
+      this.#forgottenBits.set(wordOf(slot), (this.#forgottenBits.get(wordOf(slot)) ?? 0) | bitOf(slot));
+    }
+    for (const word of this.#forgottenBits.keys()) {
+      if (this.#forgottenBits.size <= forgottenWordsMax) break;
+      this.#forgottenBits.delete(word);
+      this.#highestDroppedWord = Math.max(this.#highestDroppedWord, word);
     }
   }
 }

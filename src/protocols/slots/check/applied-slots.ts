@@ -13,9 +13,9 @@ import {
   evidence,
   compactEvidence,
   determinismHint,
+  forgottenSlotText,
 } from '../../../checker/verdict/violations.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from './slots.js';
-import { keepNewest } from '../../../collections/update.js';
 import type { ValueWithEvidence } from '../../../checker/verdict/remembered-values.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 
@@ -35,17 +35,21 @@ export type ReportedSnapshot = {
 };
 
 /** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
-type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
+type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'> & { readonly isTextDropped?: boolean };
 
 /** Reads a snapshot, and returns the digest that this version gives to its state. Throws if the text is unreadable. */
 export type RecomputeDigest = (snapshotText: string) => number;
 
 /** Number of recent snapshots that we keep, to compare them with other replicas' snapshots of the same slot. */
 const reportedStatesMax = 16;
+/** Of so many older snapshots, we keep the digest. */
+const oldStatesMax = 10_000;
 
 export class AppliedSlots {
   readonly #byNode = new Map<NodeId, ReplicaPosition>();
   readonly #states = new Map<Slot, ValueWithEvidence<ReportedState>>();
+  readonly #oldStates = new Map<Slot, ValueWithEvidence<ReportedState>>();
+  #highestForgottenState = -1;
   highestAppliedSlot = -1;
   appliedSlotCount = 0;
 
@@ -163,19 +167,25 @@ export class AppliedSlots {
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
       return;
     }
-    const known = this.#states.get(slot);
+    const states = this.#oldStates.has(slot) ? this.#oldStates : this.#states;
+    const known = states.get(slot);
     if (known === undefined) {
+      if (slot <= this.#highestForgottenState) this.violations.addSkippedCheck(oldSnapshotText(slot));
       this.#states.set(slot, told);
-      keepNewest(this.#states, reportedStatesMax);
+      this.#retireStates();
       return;
     }
     // Prefer the checker's own snapshot (`node` is null) as the reference for later comparisons.
-    if (told.origin.node === null) this.#states.set(slot, told);
+    if (told.origin.node === null) states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's
     // format before comparing them.
     const today = digestInThisVersion(this.recomputeDigest, known);
     if (today !== null && today === digestInThisVersion(this.recomputeDigest, told)) return;
+    if (known.value.isTextDropped === true) {
+      this.violations.addSkippedCheck(oldSnapshotText(slot));
+      return;
+    }
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
       const snapshot =
         origin.node === null
@@ -187,6 +197,20 @@ export class AppliedSlots {
     const hint = determinismHint(this.app);
     const text = `two snapshots differ, although both cover the same slots (those below ${slot})${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
+  }
+
+  #retireStates(): void {
+    for (const [slot, { value, origin }] of this.#states) {
+      if (this.#states.size <= reportedStatesMax) break;
+      this.#states.delete(slot);
+      const state = { digest: value.digest, text: null, isTextDropped: value.text !== null };
+      this.#oldStates.set(slot, { value: state, origin: compactEvidence(origin) });
+    }
+    for (const slot of this.#oldStates.keys()) {
+      if (this.#oldStates.size <= oldStatesMax) break;
+      this.#oldStates.delete(slot);
+      this.#highestForgottenState = Math.max(this.#highestForgottenState, slot);
+    }
   }
 
   #judgeOrder(node: NodeId, slot: Slot, origin: EvidenceRecord): void {
@@ -255,8 +279,9 @@ export class AppliedSlots {
 
   #judgeRetiredSlot(node: NodeId, slot: Slot, digest: number, history: number, origin: EvidenceRecord): void {
     const remains = this.slots.retiredSlot(slot);
-    if (remains === null) return;
-    if (remains.digest !== digest) {
+    if (remains === null)
+      this.violations.addSkippedCheck(forgottenSlotText(`${this.violations.label(node)} applied`, slot));
+    else if (remains.digest !== digest) {
       const [known, other] = [
         this.violations.batchOrDigestText(remains.digest, null),
         this.violations.batchOrDigestText(digest, null),
@@ -301,6 +326,9 @@ export class AppliedSlots {
     );
   }
 }
+
+const oldSnapshotText = (slot: number): string =>
+  `a snapshot of the slots below ${slot} is so old that the checker has forgotten what it must contain`;
 
 const hexDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
 

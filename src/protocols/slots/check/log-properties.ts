@@ -12,6 +12,7 @@ import {
   evidence,
   type EvidenceRecord,
   configurationEvidence,
+  forgottenSlotText,
   quorumAnswersText,
   slotProposalText,
 } from '../../../checker/verdict/violations.js';
@@ -160,7 +161,10 @@ export class LogProperties {
     origin: EvidenceRecord,
   ): void {
     const history = this.slots.historyOf(slot);
-    if (history === null) return;
+    if (history === null) {
+      this.chosenValues.judgeRetiredSlot(slot, { ballot, digest, origin });
+      return;
+    }
     if (text !== null && history.textDigest !== digest) recordValueText(history, digest, text);
     const candidate = this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
     if (candidate === null) return;
@@ -263,7 +267,11 @@ export class LogProperties {
     origin: EvidenceRecord,
   ): Candidate | null {
     const history = this.slots.historyOf(slot);
-    if (history === null) return null;
+    if (history === null) {
+      if (this.slots.isForgotten(slot)) this.violations.addSkippedCheck(forgottenSlotText('a leader proposed', slot));
+      else this.chosenValues.judgeRetiredSlot(slot, { ballot, digest, origin });
+      return null;
+    }
     if (text !== null) recordValueText(history, digest, text);
     return this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
   }

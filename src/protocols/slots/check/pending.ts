@@ -13,6 +13,7 @@ import { type Acceptor, type Acceptors, type Configurations, countMemberVotes, i
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
+import { minOf } from '../../../collections/long-lists.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { ballotKey } from '../../../checker/verdict/remembered-values.js';
 
@@ -83,6 +84,7 @@ type CountedPromise = {
 
 /** Number of latest promises that are remembered for each acceptor. */
 const promisesPerAcceptorMax = 256;
+const forgottenPromiseText = 'a leader counted a promise that is so old that the checker has forgotten it';
 
 export class PromiseCrossCheck {
   readonly #promised = new Map<Acceptor, Set<number>>();
@@ -123,6 +125,7 @@ export class PromiseCrossCheck {
       if (this.#wasGiven(counted)) return false;
       if (!isOver && !this.reportTimes.hasReportedSince(counted.acceptor.node, counted.origin)) return true;
       if (this.reportTimes.endsBefore(counted.acceptor.node, counted.origin)) this.#doubt(counted);
+      else if (this.#mayBeForgotten(counted)) this.violations.addSkippedCheck(forgottenPromiseText);
       else this.#charge(counted);
       return false;
     });
@@ -140,6 +143,11 @@ export class PromiseCrossCheck {
     const { recoveredState } = acceptor;
     if (recoveredState === null || !recoveredState.isAfterLostReports || recoveredState.promised === null) return false;
     return compareBallots(recoveredState.promised, ballot) >= 0;
+  }
+
+  #mayBeForgotten({ acceptor, ballot }: CountedPromise): boolean {
+    const promised = this.#promised.get(acceptor);
+    return promised?.size === promisesPerAcceptorMax && ballotKey(ballot) < minOf(promised);
   }
 
   #doubt({ leader, acceptor }: CountedPromise): void {

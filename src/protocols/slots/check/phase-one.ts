@@ -44,15 +44,14 @@ type Leadership = {
   firstSlot: number;
 };
 
-/**
- * How many recent ballots are remembered. Older ballots are unlikely to matter, since newer ones have replaced them.
- */
+/** So many recent ballots are remembered, and the highest of each proposer, which it may still lead. */
 const leadershipsMax = 64;
 
 export class PhaseOne {
   readonly #leaderships = new Map<number, Leadership>();
-  /** The highest ballot that was dropped from `#leaderships`. */
-  #forgotten: Ballot | null = null;
+  /** For each proposer, the highest round seen, and the highest that was dropped from `#leaderships`. */
+  readonly #highestRounds = new Map<number, number>();
+  readonly #forgottenRounds = new Map<number, number>();
 
   constructor(
     private readonly violations: Violations,
@@ -124,7 +123,7 @@ export class PhaseOne {
   judgeProposerLeads(node: NodeId, ballot: Ballot, slot: Slot, origin: EvidenceRecord): void {
     const known = this.#leaderships.get(ballotKey(ballot));
     if (known !== undefined && known.firstSlot <= slot) return;
-    if (known === undefined && this.#forgotten !== null && compareBallots(ballot, this.#forgotten) <= 0) return;
+    if (this.#skipsForgotten(ballot)) return;
     const who = this.violations.label(node);
     const text =
       `${who} proposes a value for slot ${slot} in ballot ${this.violations.ballotText(ballot)}, but has not ` +
@@ -146,7 +145,7 @@ export class PhaseOne {
     const heard = [...(this.#leaderships.get(ballotKey(ballot))?.completePromises.values() ?? [])];
     const counted = heard.filter((each) => each.firstSlot <= slot && isMemberOf(configuration, each.acceptor));
     const { phase1 } = configuration.quorums;
-    if (isProposalAllowed(counted, slot, value, phase1)) return;
+    if (isProposalAllowed(counted, slot, value, phase1) || this.#skipsForgotten(ballot)) return;
     const what = slotProposalText(
       this.violations.batchOrDigestText(0, value),
       slot,
@@ -177,6 +176,14 @@ export class PhaseOne {
     );
   }
 
+  /** If the ballot's promises may have been dropped, makes the verdict unknown and returns true. */
+  #skipsForgotten(ballot: Ballot): boolean {
+    if (ballot.round > (this.#forgottenRounds.get(ballot.node) ?? -1)) return false;
+    const what = `a leader proposed a value in ballot ${this.violations.ballotText(ballot)}`;
+    this.violations.addSkippedCheck(`${what}, which is so old that the checker has forgotten its promises`);
+    return true;
+  }
+
   #memberLabel(seat: NodeId): string {
     const member = this.configurations.memberWithId(seat);
     return member === null ? `the unknown member ${seat}` : this.violations.label(member.node);
@@ -202,13 +209,19 @@ export class PhaseOne {
       firstSlot: Number.POSITIVE_INFINITY,
     };
     this.#leaderships.set(key, leadership);
+    raiseRound(this.#highestRounds, ballot);
     for (const [old, { ballot: late }] of this.#leaderships) {
       if (this.#leaderships.size <= leadershipsMax) break;
+      if (late.round === this.#highestRounds.get(late.node)) continue;
       this.#leaderships.delete(old);
-      if (this.#forgotten === null || compareBallots(late, this.#forgotten) > 0) this.#forgotten = late;
+      raiseRound(this.#forgottenRounds, late);
     }
     return leadership;
   }
+}
+
+function raiseRound(rounds: Map<number, number>, { node, round }: Ballot): void {
+  rounds.set(node, Math.max(rounds.get(node) ?? round, round));
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Stores what the trace shows about each slot. Recent slots keep everything. Older slots keep only the value's digest
- * and the history hash (a hash of the log up to that slot). That is enough to check a lagging replica. The oldest slots
- * are forgotten, to bound memory.
+ * Stores what the trace shows about each slot. Recent slots keep everything. Older slots keep only the value's digest,
+ * the ballot that chose it, and the history hash (a hash of the log up to that slot). That is enough to check a lagging
+ * replica. The oldest slots are forgotten, to bound memory.
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../../paxos/ballot.js';
 import { digestOfText, emptyHistoryHash } from '../../../paxos/encoding/digest.js';
@@ -52,7 +52,7 @@ export type SlotHistory = {
 };
 
 /** What we keep of an old slot after its proposals and votes are dropped. */
-type RetiredSlot = { readonly digest: number; readonly historyHash: number };
+type RetiredSlot = { readonly digest: number; readonly historyHash: number; readonly chosenIn: Ballot | null };
 
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
@@ -64,13 +64,15 @@ const unchosenSlotsMax = 64 * liveSlotsMax;
 /** Of slots that the checker has executed, so many characters are kept. A violation names older values by checksum. */
 export const executedTextLengthMax = 4_000_000;
 const slotsPerChunk = 1_024;
-/** Maximum number of chunks that store the hashes of old slots. They hold about a million slots, in 9 MB. */
+/** Maximum number of chunks that store the hashes of old slots. They hold about a million slots, in 10 MB. */
 const retiredChunksMax = 1_024;
 
 type RetiredSlots = {
   readonly digests: Uint32Array;
   readonly historyHashes: Uint32Array;
-  readonly isRetired: Uint8Array;
+  /** For each slot, its place in `ballots`, counted from 1. It is 0 if the slot is not retired. */
+  readonly ballotPlaces: Uint16Array;
+  readonly ballots: (Ballot | null)[];
 };
 
 export class SlotLedger {
@@ -132,8 +134,13 @@ export class SlotLedger {
   retiredSlot(slot: number): RetiredSlot | null {
     const chunk = this.#chunks.get(Math.floor(slot / slotsPerChunk));
     const at = slot % slotsPerChunk;
-    if (chunk === undefined || chunk.isRetired[at] !== 1) return null;
-    return { digest: chunk.digests[at] ?? 0, historyHash: chunk.historyHashes[at] ?? 0 };
+    const chosenIn = chunk?.ballots[(chunk.ballotPlaces[at] ?? 0) - 1];
+    if (chunk === undefined || chosenIn === undefined) return null;
+    return { digest: chunk.digests[at] ?? 0, historyHash: chunk.historyHashes[at] ?? 0, chosenIn };
+  }
+
+  isForgotten(slot: number): boolean {
+    return slot < this.#floor && !this.#whole.has(slot) && this.retiredSlot(slot) === null;
   }
 
   /** Returns the hash of the log before `slot`; null if it is unknown. */
@@ -151,27 +158,31 @@ export class SlotLedger {
       const isUnsettled = firstAppliedBy !== null && chosen === null;
       if (slot >= (isUnsettled ? floor - unchosenSlotsMax : floor)) continue;
       this.#whole.delete(slot);
-      if (firstAppliedBy !== null && historyHash !== null) this.#keep(slot, firstAppliedBy.digest, historyHash);
+      if (firstAppliedBy !== null && historyHash !== null)
+        this.#keep(slot, { digest: firstAppliedBy.digest, historyHash, chosenIn: chosen?.ballot ?? null });
     }
     this.#floor = floor;
   }
 
-  #keep(slot: number, digest: number, history: number): void {
+  #keep(slot: number, { digest, historyHash, chosenIn }: RetiredSlot): void {
     const number = Math.floor(slot / slotsPerChunk);
     let chunk = this.#chunks.get(number);
     if (chunk === undefined) {
       chunk = {
         digests: new Uint32Array(slotsPerChunk),
         historyHashes: new Uint32Array(slotsPerChunk),
-        isRetired: new Uint8Array(slotsPerChunk),
+        ballotPlaces: new Uint16Array(slotsPerChunk),
+        ballots: [],
       };
       this.#chunks.set(number, chunk);
       keepNewest(this.#chunks, retiredChunksMax);
     }
     const at = slot % slotsPerChunk;
     chunk.digests[at] = digest;
-    chunk.historyHashes[at] = history;
-    chunk.isRetired[at] = 1;
+    chunk.historyHashes[at] = historyHash;
+    const last = chunk.ballots.at(-1) ?? null;
+    if (last === null || chosenIn === null || compareBallots(last, chosenIn) !== 0) chunk.ballots.push(chosenIn);
+    chunk.ballotPlaces[at] = chunk.ballots.length;
   }
 }
 
@@ -257,6 +268,24 @@ export class ChosenValues {
     const second = this.#proposalEvidence(history, { ballot, digest, origin });
     this.violations.addViolation('one-value-per-ballot', text, first, second);
     return null;
+  }
+
+  /** Checks C1 and C2 in a slot whose history was dropped. A deposed leader may still propose there, in a lower ballot. */
+  judgeRetiredSlot(slot: Slot, { ballot, digest, origin }: Pick<Candidate, 'ballot' | 'digest' | 'origin'>): void {
+    const retired = this.slots.retiredSlot(slot);
+    if (retired === null || retired.chosenIn === null || retired.digest === digest) return;
+    const order = compareBallots(ballot, retired.chosenIn);
+    if (order < 0) return;
+    const { violations } = this;
+    const what = slotProposalText(violations.batchOrDigestText(digest, null), slot, violations.ballotText(ballot));
+    const value = violations.batchOrDigestText(retired.digest, null);
+    const chosen = `${value} was chosen in ballot ${violations.ballotText(retired.chosenIn)}`;
+    violations.addViolation(
+      order === 0 ? 'one-value-per-ballot' : 'safe-at',
+      `a leader proposes ${what}, although ${chosen}`,
+      evidence(origin, `long before, ${chosen}`),
+      evidence(origin, `a leader proposed ${what}`, { slot }),
+    );
   }
 
   recordVote(history: SlotHistory, candidate: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {

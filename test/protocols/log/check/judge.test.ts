@@ -520,6 +520,7 @@ describe('broken logs are caught', () => {
       lacksValues: () => false,
       isReadOperation: () => false,
       couldReadReturn: () => null,
+      firstSlotThatReturns: () => null,
       isRepeatedEnd: () => false,
     };
     const clients = new ClientChecker(violations, broken, new Clocks(), 'bank', () => {});

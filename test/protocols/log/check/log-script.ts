@@ -20,7 +20,7 @@ const members = [r0, r1, r2] as const;
 export const diskOf = (node: NodeId, nth = 0): string => `${node}`.padStart(16, `${nth}`);
 const session = 7;
 
-const log: LogSettings = {
+export const log: LogSettings = {
   members,
   joiners: [],
   quorums: { phase1: 2, phase2: 2 },

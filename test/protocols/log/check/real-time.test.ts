@@ -188,3 +188,10 @@ test('the highest of the dropped operations is remembered, even if it was not th
   add(5, 1);
   expect(timeline.highestOperationBefore(5_000)?.logPosition).toBe(99);
 });
+
+test('an operation that may contradict forgotten ones is unknown', { tags: 'slow' }, () => {
+  const row = Array.from({ length: 7_000 }, (_, at): Told => [ann, [at, at + 1], [at, at + 0.5], at]);
+  const late = (place: number): Told => [bob, [0, 1], [100, 8_000], place];
+  expect(judged([...row, late(50)])).toEqual({ violations: [], doubts: [expect.stringContaining('forgotten')] });
+  expect(judged([...row, late(6_000)])).toEqual(nothing);
+});

@@ -27,7 +27,7 @@ test('an applied slot is not retired until its votes are reported', () => {
   };
   ledger.retireSlots(60_000);
   expect(ledger.historyOf(slot)).toBeNull();
-  expect(ledger.retiredSlot(slot)).toEqual({ digest: 7, historyHash: 9 });
+  expect(ledger.retiredSlot(slot)).toEqual({ digest: 7, historyHash: 9, chosenIn: { round: 1, node: 0 } });
 });
 
 test('a slot whose votes are never reported is retired eventually', () => {

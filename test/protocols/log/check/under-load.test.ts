@@ -65,7 +65,7 @@ test('a key with nine overlapping writes is searched', () => {
 });
 
 test('crowded keys share one note, and a quiet key beside them is still searched', () => {
-  expect(judgeWrongReads({ a: 30, b: 30, quiet: 3 })).toMatchObject({
+  expect(judgeWrongReads({ a: 30, b: 30, quiet: 5 })).toMatchObject({
     violations: [{ text: expect.stringContaining('"quiet"') }],
     unknownCount: 0,
     limits: [expect.stringContaining('"a": too many operations overlap')],

@@ -40,5 +40,5 @@ test.each([
   // The first request is forgotten, so a wrong answer to it goes unnoticed.
   clients.recordCall(c3, 7, 1, 'put a 1', origin);
   clients.recordAnswer(7, 1, 'wrong', origin);
-  expect(violations.violations.map(({ property }) => property)).not.toContain('executed-once');
+  expect(violations.violations).toEqual([]);
 });
