@@ -175,7 +175,7 @@ export class ElementSetChecker extends FinalReadChecker {
 
 /**
  * Each unanswered addition may or may not have taken effect, so the counter has many possible values. We list at most
- * this many. If there are more, we accept any value between the lowest and the highest.
+ * this many. If the value that was read is not among them, the verdict is unknown.
  */
 const possibleSumsMax = 20_000;
 
@@ -233,7 +233,12 @@ export class CounterChecker extends FinalReadChecker {
         else open.push(delta);
       }
       const value = counterValueOf(read);
-      if (value === null || isSumOfSome(open, value - acknowledged)) return [];
+      const isPossible = value === null || isSumOfSome(open, value - acknowledged);
+      if (isPossible === null)
+        this.violations.addSkippedCheck(
+          'too many add requests have an unknown outcome, so the counter was not checked',
+        );
+      if (isPossible !== false) return [];
       const excuse =
         open.length === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
@@ -244,11 +249,12 @@ export class CounterChecker extends FinalReadChecker {
   }
 }
 
-/** Whether some of the deltas add up to `sum`. */
-function isSumOfSome(deltas: readonly number[], sum: number): boolean {
+/** Whether some of the deltas add up to `sum`. Null if there are too many sums to list. */
+function isSumOfSome(deltas: readonly number[], sum: number): boolean | null {
   const sums = new Set([0]);
   for (const delta of deltas) {
-    if (sums.has(sum) || sums.size > possibleSumsMax) return true;
+    if (sums.has(sum)) return true;
+    if (sums.size > possibleSumsMax) return null;
     for (const each of [...sums]) sums.add(each + delta);
   }
   return sums.has(sum);

@@ -83,7 +83,7 @@ export class RequestedValues {
   }
 }
 
-/** A second answer follows the first closely, so we remember only this many refusals of each client. */
+/** A second answer follows the first closely, so we keep only this many refusals of each client in full. */
 const rememberedRefusalsMax = 100;
 
 /**
@@ -93,6 +93,7 @@ const rememberedRefusalsMax = 100;
 export class SecondAnswers {
   /** For each client, its refused requests by `msg_id`. */
   readonly #refused = new Map<NodeId, Map<unknown, HostedOperation>>();
+  readonly #olderIds = new Map<NodeId, Set<unknown>>();
   readonly #reported = new Set<NodeId>();
 
   constructor(private readonly violations: Violations) {}
@@ -104,7 +105,10 @@ export class SecondAnswers {
     if (id === undefined) return;
     const refused = getOrAdd(this.#refused, operation.client, () => new Map());
     refused.set(id, operation);
-    if (refused.size > rememberedRefusalsMax) refused.delete(refused.keys().next().value);
+    if (refused.size <= rememberedRefusalsMax) return;
+    const [oldest] = refused.keys();
+    refused.delete(oldest);
+    getOrAdd(this.#olderIds, operation.client, () => new Set()).add(oldest);
   }
 
   /** `record` is a step that had no effect, such as one in which a client ignored a message. */
@@ -114,6 +118,10 @@ export class SecondAnswers {
     if (refusals === undefined || input.type !== 'message' || input.message.type !== 'json') return;
     const { type, in_reply_to: id } = parseBody(input.message.body);
     const refused = refusals.get(id);
+    if (type !== 'error' && this.#olderIds.get(node)?.has(id) === true) {
+      const what = `${this.violations.label(input.from)} answered a refused request again`;
+      this.violations.addSkippedCheck(`${what}, so late that the checker had forgotten the request`);
+    }
     if (refused === undefined || type !== `${refused.request.type}_ok` || this.#reported.has(refused.node)) return;
     this.#reported.add(refused.node);
     const witness = { node: input.from, callOrigin: record };

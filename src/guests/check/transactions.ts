@@ -87,9 +87,13 @@ const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
  * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. When the order of the later
- * writes is unknown, T1 gets an edge to each writer. Writers beyond this limit get no edge.
+ * writes is unknown, T1 gets an edge to each writer. Their number can grow quadratically, so the graph has room
+ * for a fixed number, and some for each transaction. Beyond that, the verdict is unknown.
  */
-const unorderedWritesMax = 8;
+const unorderedEdgesMin = 1_000_000;
+const unorderedEdgesPerTransaction = 64;
+/** So many later writers get an edge even if real time implies it, since that makes counterexamples shorter. */
+const directEdgesMin = 8;
 
 const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 
@@ -410,6 +414,9 @@ export class TransactionChecker implements WorkloadChecker {
     }
     for (const key of this.#keys.values()) if (!key.isAmbiguous) this.#linkList(key, unordered.get(key) ?? [], link);
     const replacements = this.hasLists ? new Map<string, Replacement>() : this.#replacements();
+    let edgesLeft = unorderedEdgesMin + unorderedEdgesPerTransaction * this.#transactions.length;
+    const hasRoomFor = (kind: Dependency['kind']): boolean =>
+      cycleRules[this.#model](0, kind) !== null && --edgesLeft >= 0;
     for (const reader of this.#transactions) {
       for (const { isWrite, key, value } of reader.steps) {
         if (isWrite || key.isAmbiguous) continue;
@@ -418,8 +425,12 @@ export class TransactionChecker implements WorkloadChecker {
         const writers = unordered.get(key) ?? [];
         if (this.hasLists) {
           const next = this.#nextInList(key, value);
-          for (const each of next === undefined ? writers.slice(0, unorderedWritesMax) : [next])
-            link(reader, each, overwrite, key);
+          if (next !== undefined) link(reader, next, overwrite, key);
+          else
+            for (const each of writers) {
+              if (!hasRoomFor(overwrite)) break;
+              link(reader, each, overwrite, key);
+            }
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
@@ -429,10 +440,20 @@ export class TransactionChecker implements WorkloadChecker {
         // - If the read returned the value of write W, a write is newer if it began after W was answered.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
-        for (const each of writers.slice(from, from + unorderedWritesMax))
-          link(reader, each, value === null ? overwrite : staleRead, key);
+        const kind = value === null ? overwrite : staleRead;
+        let firstAnsweredAt = Number.POSITIVE_INFINITY;
+        for (let place = from; place < writers.length; place++) {
+          const each = writers[place] as Transaction;
+          // Real time already orders the remaining writers after one that has its edge.
+          const isImplied = kind === staleRead && each.calledAt > firstAnsweredAt;
+          if ((isImplied && place >= from + directEdgesMin) || !hasRoomFor(kind)) break;
+          link(reader, each, kind, key);
+          firstAnsweredAt = Math.min(firstAnsweredAt, each.answeredAt);
+        }
       }
     }
+    if (edgesLeft < 0)
+      this.violations.addSkippedCheck('too many writes to one key have no known order, so some were not checked');
     return graph;
   }
 
@@ -464,7 +485,7 @@ export class TransactionChecker implements WorkloadChecker {
       last = next;
       if (next.outcome === 'done') lastDone = next;
     }
-    for (const each of unread.slice(0, unorderedWritesMax)) linkNext(each);
+    for (const each of unread) linkNext(each);
   }
 
   /**

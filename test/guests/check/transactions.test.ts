@@ -409,3 +409,23 @@ describe.each([
     },
   );
 });
+
+test.each([true, false])('a write skew is found behind many other writes that nobody read (lists: %s)', (hasLists) => {
+  const write = hasLists ? 'append' : 'w';
+  const others = Array.from({ length: 20 }, (_, value): readonly Step[] => [[write, 1, value]]);
+  const skew: readonly (readonly Step[])[] = [
+    [
+      ['r', 1, null],
+      [write, 2, 50],
+    ],
+    [
+      ['r', 2, null],
+      [write, 1, 51],
+    ],
+  ];
+  const history = [...others, ...skew].map(
+    (steps, at): Transaction => ({ steps, outcome: 'done', calledAt: at, answeredAt: 100 + at }),
+  );
+  expect(violationsOf(history, 'serializable', hasLists)).toHaveLength(1);
+  expect(violationsOf(history, 'snapshot-isolation', hasLists)).toEqual([]);
+});

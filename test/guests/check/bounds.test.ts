@@ -1,0 +1,51 @@
+/** A history that is too much for a checker is unknown. It does not pass. */
+import { expect, test } from 'vitest';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { verdictOf } from '../../checker/verdict-of.js';
+import { type Exchange, traceOf } from './exchanges.js';
+
+const times = (length: number, exchange: (at: number) => Exchange) => Array.from({ length }, (_, at) => exchange(at));
+const unknown = (words: string) => ({
+  state: 'unknown',
+  unknown: expect.arrayContaining([expect.stringContaining(words)]),
+});
+
+test.each([
+  [5, { state: 'violated' }],
+  [20, unknown('too many add requests')],
+])('an odd counter after %i even additions without an answer', (count, verdict) => {
+  const additions = times(count, (at) => [{ type: 'add', delta: 2 << at }, null]);
+  const reads = times(2, () => [
+    { type: 'read', final: true },
+    { type: 'read_ok', value: 3 },
+  ]);
+  expect(verdictOf(traceOf('g-counter', [...additions, ...reads]))).toMatchObject(verdict);
+});
+
+test.each([
+  [10, { state: 'violated' }],
+  [300, unknown('a refused request again')],
+])('the first of %i refused writes is confirmed at the end', (count, verdict) => {
+  const refused = times(count, (value) => [
+    { type: 'write', key: 1, value },
+    { type: 'error', code: 11 },
+  ]);
+  const records = traceOf('lin-kv', refused);
+  const message = { type: 'json', body: '{"type":"write_ok","in_reply_to":0}' };
+  const last = records.findLast(({ node }) => node === 2);
+  const late = { ...last, sequence: count, input: { type: 'message', from: 0, message }, effects: [] };
+  expect(verdictOf(records.toSpliced(-1, 0, late as unknown as TraceRecord))).toMatchObject(verdict);
+});
+
+test('over a million pairs of an empty read and an append that nobody read', { tags: 'slow' }, () => {
+  const exchanges = times(2_200, (at) => {
+    const txn = [at < 1_100 ? ['r', 1, null] : ['append', 1, at]];
+    return [
+      { type: 'txn', txn },
+      { type: 'txn_ok', txn },
+    ];
+  });
+  expect(verdictOf(traceOf('txn-list-append', exchanges, [], 'serializable'))).toMatchObject(
+    unknown('too many writes'),
+  );
+});
