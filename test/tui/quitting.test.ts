@@ -76,7 +76,7 @@ test('a violation in records that still wait to be checked keeps the recording',
   const { runner, deeds, clock } = open([], broken);
   // Time flies, so the feed never gets far in one turn.
   let nowMs = 0;
-  clock.mockImplementation(() => (nowMs += 1));
+  clock.mockImplementation(() => (nowMs += 100));
   runner.runCommand(quit);
   await runner.shutDown();
   expect(deeds).toEqual(['stop', 'keep', 'close']);

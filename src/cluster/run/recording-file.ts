@@ -38,7 +38,8 @@ export const chunkBytes = 256 * 1024;
 const reserveBytesMax = 512 * 2 ** 20;
 const reserveRatio = 7;
 const bytesPerRoomCheck = 64 * 1024;
-const noRoomText = `the nodes need the space that is left in the temporary folder (set ${temporaryFolderVariable} to a larger one)`;
+const noRoomText =
+  'the nodes need the space that is left in the temporary folder ' + `(set ${temporaryFolderVariable} to a larger one)`;
 
 const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
 

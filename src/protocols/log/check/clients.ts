@@ -29,6 +29,7 @@ import { getOrAdd } from '../../../collections/update.js';
 type ExecutedLog = Pick<
   LogReplay,
   | 'nextSlot'
+  | 'oldestStateSlot'
   | 'bankTotal'
   | 'initialBankTotal'
   | 'readStateBelow'
@@ -591,7 +592,7 @@ export class ReadsOfKilledReplicas {
 
   constructor(
     private readonly violations: Violations,
-    private readonly replay: Pick<LogReplay, 'couldReadReturn' | 'firstSlotThatReturns' | 'lacksValues' | 'nextSlot'>,
+    private readonly replay: ExecutedLog,
     private readonly realTime: RealTimeOrder,
   ) {}
 
@@ -613,7 +614,7 @@ export class ReadsOfKilledReplicas {
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;
     const untried = this.#waiting.get(asked) ?? 0;
-    this.#waiting.delete(asked);
+    const hasWaited = this.#waiting.delete(asked);
     const before = this.realTime.logPositionBefore(client, origin);
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(Math.max(from, untried), operation, answer.result);
@@ -621,6 +622,8 @@ export class ReadsOfKilledReplicas {
       this.#place(asked, answer, Math.max(from, untried));
       return 'settled';
     }
+    // A read that was resent for long may be older than all kept states, and still have seen one of them.
+    if (wasReadable === null && !hasWaited && this.#fitsKeptState(asked, answer)) return 'settled';
     // No state replayed so far explains the answer to this read, but a later state might. We can stop waiting once we
     // have replayed an operation that began after the read ended. The read cannot have seen any state after that
     // operation.
@@ -641,6 +644,11 @@ export class ReadsOfKilledReplicas {
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);
     return 'settled';
+  }
+
+  #fitsKeptState({ operation }: ClientOperation, { result }: ReceivedAnswer): boolean {
+    const { replay, violations } = this;
+    return violations.unknownCount === 0 && replay.couldReadReturn(replay.oldestStateSlot, operation, result) === true;
   }
 
   /** Later operations must not come before the first state that explains the answer. */

@@ -142,7 +142,7 @@ export type OrderedOperation = {
 
 /**
  * So many of the latest log positions are kept in any case. They span more slots than `LogReplay` keeps states for. So
- * if `logPositionBefore` is too low, it leads to no state that could excuse a stale read.
+ * if `logPositionBefore` is too low, the kept states still all come after the true position.
  */
 const recentPositionsMin = 2_048;
 

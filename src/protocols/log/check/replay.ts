@@ -218,6 +218,11 @@ export class LogReplay {
     return null;
   }
 
+  /** The lowest slot whose preceding state can still be computed. */
+  get oldestStateSlot(): number {
+    return this.#pastStates[0]?.slot ?? this.nextSlot;
+  }
+
   bankTotal(): string {
     return this.#app.read('total');
   }

@@ -519,6 +519,7 @@ describe('broken logs are caught', () => {
       readStateBelow: () => null,
       lacksValues: () => false,
       isReadOperation: () => false,
+      oldestStateSlot: 0,
       couldReadReturn: () => null,
       firstSlotThatReturns: () => null,
       isRepeatedEnd: () => false,

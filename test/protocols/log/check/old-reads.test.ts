@@ -92,6 +92,7 @@ test('past states are right in any order of reading, also across the states that
 test.each([
   { slots: 100, result: '12', state: 'holds' },
   { slots: 100, result: '8', state: 'violated' },
+  { slots: 600, result: '590', state: 'holds' },
   { slots: 600, result: '12', state: 'unknown' },
 ])('a killed replica answers $result to a read that took $slots slots: $state', ({ slots, result, state }) => {
   const { clients, now, write, finish, loseReplies } = startLog();
