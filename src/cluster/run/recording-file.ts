@@ -39,7 +39,8 @@ const reserveBytesMax = 512 * 2 ** 20;
 const reserveRatio = 7;
 const bytesPerRoomCheck = 64 * 1024;
 const noRoomText =
-  'the nodes need the space that is left in the temporary folder ' + `(set ${temporaryFolderVariable} to a larger one)`;
+  'the nodes need the space that is left in the temporary folder ' +
+  `(set ${temporaryFolderVariable} to a folder with more space)`;
 
 const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
 
