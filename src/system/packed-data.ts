@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { deflateSync, inflateSync } from 'node:zlib';
+import { freeBytesAt, reservedBytes } from './free-space.js';
 
 /** Makes a new copy of the data. `bytes` is its size without compression. */
 export type Packed<Data> = (() => Data) & { readonly bytes?: number };
@@ -19,7 +20,9 @@ export class PackedFile {
   #file: number | null = null;
   length = 0;
 
-  /** If the disk is full, the compressed data stays in memory. */
+  constructor(private readonly freeBytes = freeBytesAt) {}
+
+  /** If the disk is nearly full, the compressed data stays in memory. */
   append<Data>(data: Data): Packed<Data> {
     const serialized = serialize(data);
     const bytes = deflateSync(serialized, { level: 1 });
@@ -35,6 +38,7 @@ export class PackedFile {
   }
 
   #write(bytes: Buffer): boolean {
+    if (this.freeBytes(tmpdir()) < reservedBytes) return false;
     try {
       if (this.#file === null) {
         this.#file = openUnlinkedFile();

@@ -10,12 +10,12 @@ import {
   readSync,
   renameSync,
   rmSync,
-  statfsSync,
   writeSync,
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { recordingLine } from '../../schema/released-names.js';
 import { createCutOffRecord, type RecordedPart, type TraceRecord, traceRecordsMax } from '../../schema/trace.js';
+import { freeBytesAt, reservedBytes } from '../../system/free-space.js';
 import { writeErrorReason, writeWholeLines } from '../../system/line-file.js';
 import { temporaryFolderVariable } from '../../system/platform.js';
 import { recordedPartText } from '../../views/words/missed-records.js';
@@ -31,11 +31,7 @@ export type RecordingLimits = { readonly bytes: number; readonly records: number
 const defaultLimits: RecordingLimits = { bytes: 2 ** 30, records: traceRecordsMax - 1 };
 export const chunkBytes = 256 * 1024;
 
-/**
- * The nodes' disks are on the same file system, so the recording leaves this much of it free. A short recording needs
- * to leave only a multiple of its own size, or else nothing would be recorded on a small file system.
- */
-const reserveBytesMax = 512 * 2 ** 20;
+/** A short recording leaves only this multiple of its size free, or nothing would be recorded on a small file system. */
 const reserveRatio = 7;
 const bytesPerRoomCheck = 64 * 1024;
 const noRoomText =
@@ -133,7 +129,7 @@ export class RecordingFile {
     const totalBytes = this.writtenBytes + addedBytes;
     if (totalBytes < this.#nextRoomCheckBytes) return true;
     this.#nextRoomCheckBytes = totalBytes + bytesPerRoomCheck;
-    return this.freeBytes(this.path) - addedBytes >= Math.min(reserveBytesMax, reserveRatio * totalBytes);
+    return this.freeBytes(this.path) - addedBytes >= Math.min(reservedBytes, reserveRatio * totalBytes);
   }
 
   #fail(reason: string): string {
@@ -185,16 +181,6 @@ export class RecordingFile {
       const lines = readFileChunks(this.path);
       this.#problem = writeWholeLines(path, { lines, canOverwrite: true, mode: 0o666 }) ?? this.#problem;
     }
-  }
-}
-
-/** Infinity if the file system has no size, like ramfs, or does not tell it. */
-function freeBytesAt(path: string): number {
-  try {
-    const { blocks, bavail, bsize } = statfsSync(path);
-    return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
-  } catch {
-    return Number.POSITIVE_INFINITY;
   }
 }
 

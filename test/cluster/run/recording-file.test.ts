@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { RecordingFile } from '../../../src/cluster/run/recording-file.js';
+import { reservedBytes } from '../../../src/system/free-space.js';
+import { PackedFile } from '../../../src/system/packed-data.js';
 
 const mebibyte = 2 ** 20;
 
@@ -21,4 +23,14 @@ test.each([
   await recording.close();
   expect(statSync(kept).size).toBe(recorded * mebibyte);
   expect(recording.problem).toEqual(problem);
+});
+
+test.each([
+  [reservedBytes, true],
+  [reservedBytes - 1, false],
+])("with %i bytes free, the dashboard's past goes to the disk: %s", (freeBytes, isWritten) => {
+  const file = new PackedFile(() => freeBytes);
+  expect(file.append('茶')()).toBe('茶');
+  expect(file.length > 0).toBe(isWritten);
+  file.close();
 });

@@ -3,6 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { Backpressure } from '../../../src/cluster/run/backpressure.js';
+import { mergeBounds, RecordMerge } from '../../../src/cluster/run/record-merge.js';
+import { RollCall } from '../../../src/cluster/workers/roll-call.js';
 import { WorkerProcess } from '../../../src/cluster/workers/worker-process.js';
 
 const ignore = (): void => {};
@@ -16,7 +19,13 @@ test.each([
   const file = path.join(folder, 'idle.mjs');
   writeFileSync(file, 'setTimeout(() => {}, 60_000);');
   const options = { node: 0, incarnation: 1, crashes: [] } as never;
-  const worker = new WorkerProcess(file, options, { addProcess: ignore, removeProcess: ignore }, ignore);
+  const merge = new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn: ignore });
+  const guard = { addProcess: ignore, removeProcess: ignore };
+  const worker = new WorkerProcess(file, options, {
+    guard,
+    rollCall: new RollCall(merge, () => 0),
+    dueCount: () => 0,
+  } as never);
   onTestFinished(async () => {
     vi.useRealTimers();
     worker.kill();
@@ -27,6 +36,9 @@ test.each([
   worker.attachLink({
     send: ignore,
     end: ignore,
+    passTo: ignore,
+    readOn: ignore,
+    hasWaitingFrames: () => false,
     readToEnd: async () => {},
     receivedFrameCount: () => Math.min(periods, sending),
     closedNormally: Promise.resolve(true),
